@@ -93,7 +93,10 @@ def _unquote(line: str) -> str:
 
 
 def _resolve_path(path: Path) -> Path:
-    """Return the absolute path. Only a symlink to a directory, located outside any repository, is followed."""
+    """Return the absolute path with symlinks resolved.
+
+    If the path itself is a symlink, it is followed only if it leads to a directory and lies outside any repository.
+    """
     if path.is_symlink() and (not path.is_dir() or is_root(find_repository_root(path.parent))):
         return path.parent.resolve() / path.name
     return Path(os.path.realpath(path))

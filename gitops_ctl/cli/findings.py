@@ -61,7 +61,7 @@ def write_findings(findings: CheckResult, *, form: str, stream: TextIO) -> None:
 
 
 def render_diagnostic(problem: Diagnostic, *, clean: Callable[[str], str] = sanitize) -> str:
-    """Render a diagnostic, with `clean` applied to all that may come from a document."""
+    """Return a diagnostic as text for a terminal. `clean` is applied to each field that may come from a document."""
     message, file, pointer, hint = map(clean, (problem.message, problem.file, problem.pointer, problem.hint))
     return replace(problem, message=message, file=file, pointer=pointer, hint=hint).render()
 

@@ -29,7 +29,7 @@ def load_objects(path: Path, *, kind: str = "") -> tuple[JsonObject, ...]:
     Raises:
         Refused: the file is not kubectl output or contains another kind (code USAGE). The error gives the location.
     """
-    objects = tuple(item for document in _documents(path, kind) for item in _flatten(document))
+    objects = tuple(item for document in _read_documents(path, kind) for item in _flatten(document))
     for item in objects:
         found = get_str(item, "kind")
         if not found or kind not in ("", found):
@@ -40,7 +40,7 @@ def load_objects(path: Path, *, kind: str = "") -> tuple[JsonObject, ...]:
     return objects
 
 
-def _documents(path: Path, kind: str) -> Iterator[JsonObject]:
+def _read_documents(path: Path, kind: str) -> Iterator[JsonObject]:
     try:
         text = path.read_text(encoding="utf-8")
         # The way through JSON turns all keys into strings.

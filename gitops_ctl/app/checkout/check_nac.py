@@ -1,7 +1,8 @@
 """The part of `gitops-ctl check` that validates raw Network as Code data.
 
-It is imported only for repositories that have such data. Resolving a fleet takes seconds, so the result is cached
-together with a digest of every file system read.
+It is imported only for repositories that have such data. Resolving a fleet takes seconds, so the result is cached. The
+cache entry has a key, made of the program and the lists of files, and a digest of every file system read. A later run
+repeats these reads, and uses the entry only if the key and all digests are the same.
 """
 
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -31,7 +32,7 @@ _FAILED: Final = "failed"
 
 @dataclass(frozen=True, slots=True)
 class _StoredProjects:
-    """The cache entry.
+    """The cached result of checking all projects.
 
     Attributes:
         answers: (method, path, digest of the result) of each file system read.
@@ -83,7 +84,7 @@ class _RecordingFiles:
 
 
 def find_nac_files(scope: CheckScope) -> tuple[list[str], list[str]]:
-    """Return the raw data files of the whole repository, and those that may be resolved from them or have their cabling."""
+    """Return the whole repository's raw data files, and its files that may be resolved ones or declare cabling."""
     root = scope.root
     chosen = select_files(
         scan_worktree(root, excluded=scope.excluded), path="", read=lambda entry: read_entry(entry, root=root)
@@ -147,7 +148,10 @@ def _check_projects(
 
 
 def _check_kept_types(root: Path, config_files: Collection[str]) -> Iterator[Diagnostic]:
-    """Yield a warning for each such change that is not pushed yet; without an upstream branch, not committed yet."""
+    """Warn where an encryption type was changed although its secret is `(on device)`, so that the change has no effect.
+
+    Only changes that are not pushed yet count. Without an upstream branch, only those that are not committed yet.
+    """
     base, changed = _list_files_with_changed_types(root) if config_files else ("", [])
     for path in sorted(set(changed).intersection(config_files)):
         if KEPT_SECRET.encode() in (content := (root / path).read_bytes()):

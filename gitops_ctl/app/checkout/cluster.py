@@ -25,7 +25,7 @@ class CheckoutCluster:
     is_rehearsal: bool = False
 
     def require_kubeconfig(self) -> Path:
-        """Return the file. If it is gone, no other cluster takes its place."""
+        """Return the kubeconfig's path. If it is gone, raise BlockedError, so that no other cluster is used."""
         if self.is_rehearsal and not os.path.isfile(self.kubeconfig):
             hint = "pull its commits into your own checkout, or start a new one there with `gitops-ctl lab`"
             raise BlockedError(
@@ -42,7 +42,7 @@ class CheckoutCluster:
 
 
 def read_checkout_cluster(directory: Path) -> CheckoutCluster | None:
-    """Return what is recorded in the checkout that contains `directory`."""
+    """Return the cluster that is recorded in the checkout that contains `directory`, or None."""
     values = read_local_git_section(_SECTION, directory=directory)
     if not values.get("kubeconfig"):
         return None

@@ -81,7 +81,10 @@ def _run(program: str, home: Path, files: Sequence[Path]) -> JsonObject:
 
 
 def _list_problems(report: JsonObject, root: Path, files: Sequence[str]) -> Iterator[Diagnostic]:
-    """A rule judges the merged data, so its findings are reported at the directory of the files."""
+    """Yield the findings in a report of nac-validate as diagnostics.
+
+    A rule judges the merged data, so its findings are reported at the common path of the files.
+    """
     code, place = ErrorCode.NAC_RULE_VIOLATED, posixpath.commonpath(files) or "."
     for error in get_objects(report, "syntax_errors"):
         file = next((path for path in files if str(root / path) == get_str(error, "file")), place)

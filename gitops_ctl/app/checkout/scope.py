@@ -32,7 +32,7 @@ class CheckScope:
         )
 
 
-def is_within(path: str, *, directory: str) -> bool:
+def is_within(path: str, directory: str) -> bool:
     """Return True if `path` is `directory` or below it. The empty directory is the repository."""
     return not directory or path == directory or path.startswith(f"{directory}/")
 

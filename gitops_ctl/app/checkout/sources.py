@@ -15,7 +15,10 @@ _COMMIT_FIELDS = (("spec", "trust", "root", "commit"), ("status", "accepted", "r
 
 
 async def list_checkout_sources(client: "KubeClient", checkout: Checkout, *, namespace: str) -> list[JsonObject]:
-    """Return the sources whose history the checkout shares. One repository has many URLs, so those are not compared."""
+    """Return the GitSources whose trust root or accepted commit is in the checkout.
+
+    URLs are not compared, because one repository has many.
+    """
     return [
         source
         for source in (await client.list_all(GIT_SOURCE.path(namespace))).items

@@ -25,9 +25,10 @@ from gitops_ctl.sync.explain.model import LiveDiagnostic
 async def live_findings(
     client: KubeClient, documents: Sequence[Document], *, options: SchedulingOptions, namespace: str, now: datetime
 ) -> tuple[LiveDiagnostic, ...]:
-    """Return the findings. The cluster is not queried unless a document is a TopologySource.
+    """Return the problems that the TopologySources among the documents would have with the cluster's Nodes.
 
-    If the user may not read Nodes, sources or NodeFeatures, that is the only finding.
+    Without such a document, the cluster is not queried. If the user may not read Nodes, sources or NodeFeatures, that
+    is the only finding.
     """
     first = next((document for document in documents if document.id.group_kind == SOURCE), None)
     if first is None:
@@ -55,7 +56,10 @@ def evaluate_sources(  # noqa: PLR0913  what a cluster holds
     namespace: str,
     now: datetime,
 ) -> tuple[LiveDiagnostic, ...]:
-    """Return the findings for objects that were already read. `namespace` is the default for ConfigMaps."""
+    """Return a finding for each declared TopologySource that would be invalid or conflict with another.
+
+    The cluster's objects are passed in. `namespace` is the default for ConfigMaps.
+    """
     valid = [item for item in documents if item.id.group_kind == SOURCE]
     valid = [item for item in valid if not source_problems(item.tree, options=options)]
     declared = {item.id.name: _as_stored(item.tree, live.get(item.id.name)) for item in valid}
@@ -70,7 +74,7 @@ def evaluate_sources(  # noqa: PLR0913  what a cluster holds
     findings = []
     for document in valid:
         obj = declared[document.id.name]
-        read = _text(obj, texts)
+        read = _find_snapshot_text(obj, texts)
         if read is None and get_object(obj, "spec").get("nodeLabels") is None:
             continue  # its snapshot is not in the checkout, or is held
         decision = plan_source(obj, read, cluster, now=now, options=options).decision
@@ -88,7 +92,7 @@ def _as_stored(obj: JsonObject, live: JsonObject | None) -> JsonObject:
     return {**obj, "metadata": {**metadata, "uid": uid}, "status": get_object(live or {}, "status")}
 
 
-def _text(obj: JsonObject, texts: Mapping[tuple[str, str], JsonObject]) -> str | None:
+def _find_snapshot_text(obj: JsonObject, texts: Mapping[tuple[str, str], JsonObject]) -> str | None:
     config = get_object(obj, "spec", "configMap")
     reference = get_object(config, "configMapRef")
     data = texts.get((get_str(reference, "namespace"), get_str(reference, "name")), {})

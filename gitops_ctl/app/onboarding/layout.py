@@ -7,11 +7,14 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app.checkout.scope import is_within
 from gitops_ctl.app.onboarding.repository import RepositoryContents
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.nac.export import find_source
 
 DEFAULT_NAMESPACE: Final = "network"
@@ -32,7 +35,9 @@ class RepositoryLayout:
 
 
 def choose_layout(contents: RepositoryContents, *, namespace: str, path: str | None, fallback: str) -> RepositoryLayout:
-    """`namespace` and `path` are the options. `fallback` is the namespace if nothing else names one.
+    """Choose the namespace, the Sync and the directories for the files of the devices.
+
+    `namespace` and `path` are the command's options. `fallback` is the namespace if nothing else names one.
 
     Raises:
         Refused: USAGE, the repository leaves a choice or contradicts an option.
@@ -52,32 +57,26 @@ def choose_layout(contents: RepositoryContents, *, namespace: str, path: str | N
     if len(syncs) > 1:
         message = f"several Syncs could apply the devices: {format_list([item.file for item in syncs])}"
         raise Refused(message, code=ErrorCode.USAGE, hint="choose one with --namespace and --path")
-    sync = syncs[0].tree if syncs else EMPTY
-    used = used or get_str(sync, "metadata", "namespace") or fallback
+    sync = view_as(Sync, syncs[0].tree if syncs else None)
+    used = used or sync.metadata.namespace or fallback
     if path is None:
         parents = [posixpath.dirname(directory) or directory for directory in (inventory, configs) if directory]
-        path = _get_path(sync) if sync else posixpath.commonpath(parents) if parents else f"clusters/{used}"
+        path = _get_path(syncs[0].tree) if syncs else posixpath.commonpath(parents) if parents else f"clusters/{used}"
     _require_usable(path, (inventory, configs))
-    spec = get_object(sync, "spec")
     return RepositoryLayout(
         used,
         path,
         inventory or posixpath.join(path, "inventory"),
         configs or posixpath.join(path, "configs"),
-        get_str(sync, "metadata", "name", default="main"),
-        get_str(spec, "sourceRef", "name", default="main"),
-        get_str(spec, "serviceAccountName", default="gitops-ctl-sync"),
-        has_sync=bool(sync),
+        sync.metadata.name or "main",
+        sync.spec.source_ref.name or "main",
+        sync.spec.service_account_name or "gitops-ctl-sync",
+        has_sync=bool(syncs),
     )
 
 
-def is_within(directory: str, parent: str) -> bool:
-    """Return True if `directory` is `parent` or below it. The empty path is the repository."""
-    return not parent or f"{directory}/".startswith(f"{parent}/")
-
-
 def _get_path(sync: JsonObject) -> str:
-    return patterns.normalize_directory(get_str(sync, "spec", "path"))
+    return patterns.normalize_directory(view_as(Sync, sync).spec.path)
 
 
 def _choose(what: str, values: Iterable[str]) -> str:

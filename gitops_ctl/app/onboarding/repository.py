@@ -13,12 +13,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, GROUP, POLICY_PATH
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import list_git_ignored, read_local_git_section, run_git
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT, is_data_file
@@ -45,17 +47,17 @@ class RepositoryContents:
     syncs: tuple[Document, ...]
 
     def list_roots(self) -> list[str]:
-        """Return each project once."""
+        """Return the path of each Network as Code project, once."""
         return list(dict.fromkeys(self.roots.values()))
 
     def choose_root(self, product: str) -> str:
-        """Return the project for new data. The first data of a product joins that of another."""
+        """Return the project for new data of a product: its own, else that of another product, else ""."""
         return self.roots.get(product, next(iter(self.roots.values()), ""))
 
     def list_enforced(self) -> dict[str, Document]:
         """Return the configurations that are written to their devices, by the name of the device."""
-        enforced = (item for item in self.configs if get_str(item.tree, "spec", "driftPolicy") == "revert")
-        return {get_str(item.tree, "spec", "deviceRef", "name"): item for item in enforced}
+        specs = ((item, view_as(IOSXEConfig, item.tree).spec) for item in self.configs)
+        return {spec.device_ref.name: item for item, spec in specs if spec.drift_policy == "revert"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +130,10 @@ class DraftRepository:
 
 @contextmanager
 def open_draft(directory: Path) -> Iterator[DraftRepository]:
-    """Yield the repository that contains `directory`. An empty directory is a new repository of its own."""
+    """Yield the repository that contains `directory`, with a temporary draft of its next commit.
+
+    An empty directory is a new repository of its own.
+    """
     directory = directory.resolve()
     checkout = find_repository_root(directory) if any(directory.iterdir()) else directory
     branch, head = _read_head(checkout)
@@ -156,7 +161,7 @@ def _list_names(directory: Path, *arguments: str) -> set[str]:
 
 
 def _adopt_working_tree(checkout: Path, draft: Path) -> Iterator[str]:
-    """Copy the data, the device documents and the trust policy where they differ from the draft."""
+    """Copy uncommitted data, device documents and the trust policy into the draft, and yield their paths."""
     contents = read_contents(checkout)
     names = {
         POLICY_PATH,

@@ -18,7 +18,10 @@ from gitops_ctl.documents.nac.model import ProjectReport
 def check_all_projects(
     files: ProjectFiles, *, documents: Sequence[Document], data_files: Collection[str], needs_resolved_files: bool
 ) -> list[ProjectReport]:
-    """Return the report of each project. `documents` must include every resolved file."""
+    """Validate every project of devices or controllers, and return a report for each.
+
+    `documents` must include every resolved file.
+    """
     files = RecordingFiles(files)
     controllers = check_controller_projects(
         files, documents=documents, data_files=data_files, adapters=ADAPTERS, needs_resolved_files=needs_resolved_files

@@ -1,4 +1,4 @@
-"""Reads and writes the directory that `nac resolve --write` names."""
+"""Finds the checkout of a project on disk, and plans and writes its directory of resolved files."""
 
 import os
 import tempfile
@@ -29,7 +29,7 @@ class OutputFiles(DirectoryFiles):
 
 
 def plan_resolved_files(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
-    """Compare the project at `path`, which has no errors, with the files in `directory`."""
+    """Return the changes that would bring `directory` up to date with the project at `path`, which has no errors."""
     checkout, directory = find_checkout(path), directory.resolve()
     # Paths in the plan are relative to the checkout, like those of the data, even if DIR is outside of it.
     return plan_export(
@@ -63,7 +63,7 @@ def write_plan(plan: ExportPlan, checkout: Path, directory: Path) -> None:
 
 
 def _write_files(directory: Path, contents: dict[str, bytes]) -> None:
-    """Write every file in full before the first one replaces its predecessor."""
+    """Write files into a directory. All are staged first, so that a full disk replaces none of them."""
     if not contents:
         return
     directory.mkdir(parents=True, exist_ok=True)

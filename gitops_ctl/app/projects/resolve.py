@@ -1,4 +1,9 @@
-"""Resolves a project, and plans the update of its resolved files. An update resolves only the devices that it has to."""
+"""Resolves a project, and plans the update of its resolved files.
+
+An update first tries to resolve only some devices: those whose inputs changed since the cached result, and those whose
+file is no longer as it was written. If that cannot give the result of a full resolve, for example because a file would
+be created or removed, it starts again with all devices. Only a result without errors is cached.
+"""
 
 import posixpath
 from collections.abc import Collection, Iterator
@@ -32,7 +37,7 @@ def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection 
 
 @dataclass(frozen=True, slots=True)
 class KnownFile:
-    """The file that a device resolves to: its path, the digest of its bytes, its object and its drift policy."""
+    """The resolved file of one device: its path and digest, and the name, drift policy and kind of its object."""
 
     path: str
     digest: str
@@ -92,9 +97,9 @@ def open_resolve_cache(checkout: Path) -> Iterator[ResolveCache]:
 def plan_update(
     files: ProjectFiles, target: ResolveTarget, cache: ResolveCache, options: ExportOptions = ExportOptions()
 ) -> DirectoryUpdate:
-    """Compare a project with its resolved files. The changes are those of a full resolve, whatever `cache` holds.
+    """Return the changes that bring the resolved files of a project up to date, and update `cache`. Nothing is written.
 
-    Of `options`, only `enforces` may be set.
+    The changes are those of a full resolve, whatever `cache` holds. Of `options`, only `enforces` may be set.
     """
     key = f"{target.root}\0{target.directory}"
     result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options)
@@ -109,7 +114,11 @@ def plan_update(
 def _plan_changed(
     files: ProjectFiles, target: ResolveTarget, known: KnownResult, options: ExportOptions
 ) -> tuple[DirectoryUpdate, KnownResult | None] | None:
-    """Return the update and what to remember, or None if it turns out that all devices are needed."""
+    """Plan the update by resolving only the devices that changed since `known`.
+
+    Return the update and the new cache entry, which is None after an error. Return None if all devices must be
+    resolved.
+    """
     intact = {
         name: file
         for name, file in known.files.items()

@@ -53,7 +53,10 @@ def load_work_tree(root: Path) -> tuple[list[DeviceSpec], list[Diagnostic]]:
 def _read_specs(
     documents: DocumentSet, files: ProjectFiles, *, prefers_resolved: bool
 ) -> tuple[list[DeviceSpec], list[Diagnostic]]:
-    """Return the specs and the errors. With `prefers_resolved`, raw data counts only if there are none."""
+    """Return the desired configuration of each device, and the errors in the files.
+
+    Raw data is resolved and overrides the resolved files. With `prefers_resolved`, it is used only if there are none.
+    """
     specs, problems = read_device_specs(documents), _find_broken_configs(documents, files)
     if specs and prefers_resolved:
         return specs, problems

@@ -25,10 +25,10 @@ from gitops_ctl.trust.checkout import open_checkout
 
 @dataclass(frozen=True, slots=True)
 class StaleDirectory:
-    """A directory of resolved files that do not match their data.
+    """A directory of resolved files that do not match their data. All paths are relative to the top of the checkout.
 
     Attributes:
-        root: the data. All paths are relative to the top of the checkout.
+        root: the project that has the data.
         files: those that `command` would write or remove; all of them if there is an `error`.
         error: why the data cannot be resolved, if it cannot.
     """
@@ -53,13 +53,13 @@ class StaleDirectory:
 
 
 def find_stale_in_checkout(checkout: Path) -> list[StaleDirectory]:
-    """Check the working tree. `checkout` is its top."""
+    """Return the directories of the working tree whose resolved files are stale. `checkout` is its top."""
     with open_resolve_cache(checkout) as cache:
         return find_stale_in_tree(open_work_tree(checkout), cache)
 
 
 def find_stale_in_commit(checkout: Path, revision: str) -> list[StaleDirectory]:
-    """Check one commit of the repository that contains `checkout`."""
+    """Return the directories whose resolved files are stale in one commit of the repository at `checkout`."""
     with open_checkout(checkout) as opened, open_resolve_cache(opened.path) as cache:
         return find_stale_in_tree(open_commit_tree(opened.store, opened.commit(revision)), cache)
 

@@ -1,1 +1,1 @@
-"""`gitops-ctl migrate`."""
+"""`gitops-ctl migrate`: the options and output of the migration from Flux and Argo CD, which `sync.migrate` plans."""

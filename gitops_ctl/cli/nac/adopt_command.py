@@ -1,4 +1,4 @@
-"""`gitops-ctl nac adopt`."""
+"""`gitops-ctl nac adopt`: writes a change that was made by hand on a device into its data."""
 
 from datetime import datetime
 from itertools import takewhile

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac coverage`."""
+"""`gitops-ctl nac coverage`: counts the keys of the data model that the mapping tables cover."""
 
 import re
 from collections import Counter

@@ -66,7 +66,7 @@ def build_direct_endpoint(device: str, access: DirectAccess) -> SshEndpoint:
 
 
 def split_jump_host(text: str) -> tuple[str, str, int]:
-    """Return user, address and port. The error does not quote the text, in case it has a password."""
+    """Split `USER@HOST[:PORT]` into user, address and port. An error omits the text, which may have a password."""
     user, _, server = text.rpartition("@")
     with suppress(ValueError):
         parts = urlsplit(f"//{server}")
@@ -93,7 +93,11 @@ def _read_known_hosts(file: Path, address: str, port: int, original: str) -> dic
 def read_login(
     account: str, private_key: Path | None, variable: str, key_option: str, password: str = ""
 ) -> dict[str, bytes]:
-    """Return the keys of a credential Secret for a login. Without `password` or `variable`, a terminal is asked."""
+    """Return a login as the data of a credential Secret: a password, or a private key with its passphrase.
+
+    The password is `password`, or else the environment variable `variable`. Without both and without a key, the user
+    is prompted.
+    """
     password = password or os.environ.get(variable, "")
     if private_key is not None:
         return {"privateKey": private_key.read_bytes(), "passphrase": os.fsencode(password)}
@@ -127,6 +131,6 @@ async def _fetch_secret(reader: SecretReader, name: str, subject: str) -> Mappin
 
 
 async def read_device(endpoint: SshEndpoint) -> DeviceRead:
-    """Return the running configuration. No lock is taken."""
+    """Read the running configuration of a device over NETCONF, with its driver and profile. No lock is taken."""
     async with NetconfClient().session(endpoint) as session:
         return await read_whole_device(session)

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac diff`."""
+"""`gitops-ctl nac diff`: compares the devices of two revisions, or shows the drift that the workers last found."""
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -58,7 +58,7 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
         objects = run_async(fetch_observations(target, directory))
         diffs = [diff for diff in _select(objects, device, target.namespace, where="the cluster") if not diff.is_empty]
     else:
-        diffs = compare_revisions(directory, old, new, device=device, namespace=target.namespace)
+        diffs = _compare_revisions(directory, old, new, device=device, namespace=target.namespace)
     if any(diff.enforced for diff in diffs):
         from gitops_ctl.cli.nac.observed import preview_enforcing  # noqa: PLC0415
 
@@ -67,26 +67,14 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
     if output in ("json", "yaml", "name"):
         write_diffs(diffs, form=OutputFormat(output), stale=stale)
     else:
-        messages = [item.message if new or item.error else _suggest_commit(item) for item in stale]
+        messages = [_describe_stale(item, is_committed=bool(new)) for item in stale]
         print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold, stale=messages)
     if any(diff.error for diff in diffs) or any(item.error for item in stale):
         return 1
     return EXIT_DIFFERENT if diffs or stale else 0
 
 
-def _suggest_commit(stale: StaleDirectory) -> str:
-    fixes = f"`gitops-ctl commit` resolves and commits the data; `{stale.command}` only resolves it"
-    return f"the resolved files in {stale.directory or '.'} are stale: {fixes}"
-
-
-def _find_stale(directory: Path, revision: str | None) -> list[StaleDirectory]:
-    if revision:
-        return find_stale_in_commit(directory, revision)
-    root = find_repository_root(directory)
-    return find_stale_in_checkout(root) if is_root(root) else []
-
-
-def compare_revisions(
+def _compare_revisions(
     directory: Path, old: str | None = None, new: str | None = None, *, device: str | None = None, namespace: str = ""
 ) -> list[DeviceDiff]:
     """Return the devices that differ between two revisions; by default between HEAD and the working tree."""
@@ -122,3 +110,18 @@ def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where
             hint=hint,
         )
     return matches
+
+
+def _find_stale(directory: Path, revision: str | None) -> list[StaleDirectory]:
+    if revision:
+        return find_stale_in_commit(directory, revision)
+    root = find_repository_root(directory)
+    return find_stale_in_checkout(root) if is_root(root) else []
+
+
+def _describe_stale(stale: StaleDirectory, *, is_committed: bool) -> str:
+    """Return the note on stale resolved files. For valid data in the working tree, it suggests `gitops-ctl commit`."""
+    if is_committed or stale.error:
+        return stale.message
+    fixes = f"`gitops-ctl commit` resolves and commits the data; `{stale.command}` only resolves it"
+    return f"the resolved files in {stale.directory or '.'} are stale: {fixes}"

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac explain`."""
+"""`gitops-ctl nac explain`: shows where in the data a value of a device's configuration comes from."""
 
 import difflib
 import json

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac history`."""
+"""`gitops-ctl nac history`: lists or compares the recorded running configurations of one device."""
 
 from typing import Any
 

@@ -42,7 +42,7 @@ class _OneDevice(DeviceSelection):
 
 
 class DeviceData:
-    """The data files of one device, as they are in the working tree."""
+    """Finds and resolves the data of one device in the working tree, and applies an edit to its files."""
 
     def __init__(self, name: str, *, directory: Path, project: Path | None) -> None:
         self._name, self._checkout = name, find_checkout(project or directory)
@@ -56,7 +56,7 @@ class DeviceData:
         return DataEditor(self._device, target, dict(self._files.contents), self._resolve_edited)
 
     def apply(self, edit: DataEdit, *, dry_run: bool) -> None:
-        """Print the edit and write it. Exit with 1 if something is left out."""
+        """Print the edit and, unless `dry_run`, write its files. Exit with 1 if something is left out."""
         echo(*(f"  {line}" for line in format_data_changes(edit.changes)))
         if edit.left_out:
             echo("", "Left out:", *(f"  {key}: {cause}" for key, cause in edit.left_out.items()))

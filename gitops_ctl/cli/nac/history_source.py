@@ -53,7 +53,7 @@ def history_options(function: _FunctionT) -> _FunctionT:
 
 @dataclass(frozen=True, slots=True)
 class DeviceHistory:
-    """The entries of one device, the newest first. There is at least one."""
+    """The history entries of one device, the newest first. There is at least one."""
 
     repository: HistoryRepository
     device: NamespacedName
@@ -66,7 +66,7 @@ class DeviceHistory:
         return next(iter(self.entries[self.entries.index(entry) + 1 :]), None)
 
     def select(self, when: str, *, now: datetime) -> HistoryEntry:
-        """Return the entry with this id, or the one that was current at this time."""
+        """Return the entry whose id starts with `when`, or else the one that was current at that time or age."""
         named = [entry for entry in self.entries if len(when) >= 7 and entry.id.startswith(when)]
         if len(named) == 1:
             return named[0]
@@ -92,7 +92,7 @@ def parse_time(text: str, now: datetime, *, hint: str = _TIME_HINT) -> datetime:
 
 
 def list_locations(directory: Path, kubeconfig: Path | None = None) -> list[str]:
-    """Return where the checkout's history is set to be; otherwise the histories of the kubeconfig's local system."""
+    """Return where the configuration history is: the Git setting, or else the directories of the local system."""
     if configured := read_git_config(SETTING, directory=directory):
         return [configured]
     return list(map(str, guess_system(directory, kubeconfig).list_histories()))

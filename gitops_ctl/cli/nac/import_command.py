@@ -1,4 +1,4 @@
-"""`gitops-ctl nac import`."""
+"""`gitops-ctl nac import`: reads the configuration of a device or an XML file, and writes it as raw data."""
 
 import os
 import sys
@@ -104,25 +104,6 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     )
 
 
-def _find_origins(device: str, source: dict[str, Any]) -> SecretOrigins:
-    """Return what the checkout says of the device's Secrets, and the cluster too if the device is read through it."""
-    name, target = build_object_name(device), source["target"]
-    origins = SecretOrigins()
-    if not (source["from_xml"] or source["address"]):
-        origins = run_async(_fetch_origins(name, target))
-    return origins.extend((), load_checkout_places(Path(), name))
-
-
-async def _fetch_origins(device: str, target: ClusterTarget) -> SecretOrigins:
-    async with connect(target) as client:
-        try:
-            origins, _ = await fetch_origins(client, target.namespace, device)
-        except (Forbidden, NotFound) as error:
-            echo(f"warning: the keys that come from Secrets are not known: {error.message}", err=True)
-            origins = {}
-    return origins.get(device, SecretOrigins())
-
-
 def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
     places = {
         "--from-xml": source["from_xml"],
@@ -148,6 +129,28 @@ def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
         require_no_rehearsal(Path())
         endpoint = run_async(device_access.fetch_endpoint(device, source["target"]))
     return run_async(device_access.read_device(endpoint))
+
+
+def _find_origins(device: str, source: dict[str, Any]) -> SecretOrigins:
+    """Return which values of the device come from Secrets, so that the import leaves them out.
+
+    The checkout is always asked, and the cluster too if the device is read through it.
+    """
+    name, target = build_object_name(device), source["target"]
+    origins = SecretOrigins()
+    if not (source["from_xml"] or source["address"]):
+        origins = run_async(_fetch_origins(name, target))
+    return origins.extend((), load_checkout_places(Path(), name))
+
+
+async def _fetch_origins(device: str, target: ClusterTarget) -> SecretOrigins:
+    async with connect(target) as client:
+        try:
+            origins, _ = await fetch_origins(client, target.namespace, device)
+        except (Forbidden, NotFound) as error:
+            echo(f"warning: the keys that come from Secrets are not known: {error.message}", err=True)
+            origins = {}
+    return origins.get(device, SecretOrigins())
 
 
 def _write_file(file: Path, text: str) -> None:

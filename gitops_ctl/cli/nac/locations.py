@@ -23,7 +23,10 @@ def _resolve_project(root: Path, source: str) -> ResolvedProject:
 
 
 def locate_value(obj: JsonObject, pointer: str, directory: Path) -> str:
-    """Return `file:line`, in the raw data if it is resolved from there; empty unless the checkout has this spec."""
+    """Return the `file:line` in the checkout of the value at `pointer` in a live configuration.
+
+    The place is in the raw data if the value is resolved from there. It is "" if the checkout has other content.
+    """
     root, name = find_repository_root(directory), get_str(obj, "metadata", "name")
     if not is_root(root):
         return ""

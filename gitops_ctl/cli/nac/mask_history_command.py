@@ -1,4 +1,4 @@
-"""`gitops-ctl nac mask-history`."""
+"""`gitops-ctl nac mask-history`: rewrites the configuration history without the values of Secrets."""
 
 import os
 import tempfile
@@ -86,7 +86,10 @@ def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, *
 
 
 def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> tuple[HistoryRepository, str]:
-    """Return the repository of a worker itself. Of any other, return a copy and where to push it."""
+    """Open a history for rewriting, and return it with the URL to push it to.
+
+    A worker's own repository is edited in place, and has no URL. Any other is fetched into `scratch`.
+    """
     if (repository := HistoryRepository(Path(location))).is_of_worker:
         if (owner := repository.path.stat().st_uid) != os.geteuid():
             message = "the history belongs to another user, who could not write to it afterwards"
@@ -125,7 +128,10 @@ def _plan_rewrites(
 
 
 async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> tuple[bytes, dict[str, SecretOrigins]]:
-    """Return the worker's key, so that the fingerprints equal those of later entries, and the origins by device."""
+    """Return the worker's key for fingerprints, and by device the values that come from Secrets.
+
+    With that key, the rewritten entries get the same fingerprints as later ones.
+    """
     async with connect(target) as client:
         origins, unread = await fetch_origins(client, namespace, device)
         secret = await SecretReader(client, namespace=namespace).read(WORKER_KEY_SECRET)
@@ -139,7 +145,7 @@ async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> 
 def _load_applied_places(
     repository: HistoryRepository, devices: Sequence[NamespacedName], directory: Path
 ) -> dict[NamespacedName, list[SecretPlaces]]:
-    """Return the places in the commits that were applied to each device. The data may no longer have them."""
+    """Return by device the places that Secrets filled in its applied commits. The data may no longer have them."""
     applied: dict[str, set[NamespacedName]] = {}
     for device in devices:
         for commit in filter(None, (entry.origin.commit for entry in repository.list_entries(device))):

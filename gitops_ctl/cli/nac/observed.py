@@ -7,13 +7,15 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.api.view import view_as
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.nac.locations import locate_value
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.observation import add_comparison, read_observation
 from gitops_ctl.kube.client import KubeClient
@@ -26,7 +28,10 @@ _PAGE_SIZE: Final = 25
 
 
 async def fetch_observations(target: ClusterTarget, directory: Path) -> list[DeviceDiff]:
-    """Return one entry per configuration, also for those without a difference. No device is contacted."""
+    """Return the drift that the status of each configuration in the cluster shows, also if there is none.
+
+    No device is contacted.
+    """
     now = SystemClock().wall()
 
     def read(obj: JsonObject) -> DeviceDiff:
@@ -37,7 +42,10 @@ async def fetch_observations(target: ClusterTarget, directory: Path) -> list[Dev
 
 
 async def _collect_configs(client: KubeClient, namespace: str, keep: Callable[[JsonObject], _T]) -> list[_T]:
-    """An installation or a role from before the other kinds has only IOSXEConfig."""
+    """List the configurations of all kinds in a namespace, and return what `keep` makes of each.
+
+    Only IOSXEConfig must be readable. An older installation or role lacks the other kinds, so these are skipped.
+    """
     found: list[_T] = []
     for kind, resource in DEVICE_CONFIGS.items():
         try:
@@ -51,7 +59,10 @@ async def _collect_configs(client: KubeClient, namespace: str, keep: Callable[[J
 
 
 def preview_enforcing(diffs: Sequence[DeviceDiff], target: ClusterTarget) -> list[DeviceDiff]:
-    """Add the last comparison to the diffs that turn on enforcing. Without a cluster, they say that it is not known."""
+    """Add the device's present drift, read from the cluster, to each diff that turns on enforcing.
+
+    If the cluster cannot be read, the diffs are returned unchanged.
+    """
     if not any(diff.enforced for diff in diffs):
         return list(diffs)
     try:
@@ -69,7 +80,8 @@ async def _fetch_enforced(diffs: Sequence[DeviceDiff], target: ClusterTarget) ->
     found: dict[tuple[str, str], JsonObject] = {}
 
     def keep(obj: JsonObject) -> None:
-        if (key := (get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))) in wanted:
+        metadata = view_as(IOSXEConfig, obj).metadata
+        if (key := (metadata.namespace, metadata.name)) in wanted:
             found[key] = obj
 
     async with connect(target) as client:

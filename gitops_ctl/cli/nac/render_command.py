@@ -1,4 +1,4 @@
-"""`gitops-ctl nac render`."""
+"""`gitops-ctl nac render`: prints the configuration of one device as NETCONF XML."""
 
 import re
 import sys

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac resolve`."""
+"""`gitops-ctl nac resolve`: validates raw data, and prints or writes what it resolves to."""
 
 import re
 import sys
@@ -100,7 +100,7 @@ def command(path: Path, product: str | None, **options: Any) -> None:
     PATH is a Terraform root, a data directory, a directory that holds data/, or one file. Without --write, --device and
     --show, the data is validated and its devices or sections are listed.
     """
-    request = _Request(path, product or _detect_product(path, options), **options)
+    request = _ResolveRequest(path, product or _detect_product(path, options), **options)
     foreign = _CONTROLLER_OPTIONS if request.is_for_devices else ("device", *_DEVICE_SETTINGS)
     if given := [name for name in foreign if options[name]]:
         raise click.UsageError(f"--{given[0].replace('_', '-')} does not apply to {request.product} data")
@@ -109,11 +109,14 @@ def command(path: Path, product: str | None, **options: Any) -> None:
     settings = ("namespace", *_DEVICE_SETTINGS, "controller", "name", "exit_code")
     if request.directory is None and (given := [name for name in settings if options[name]]):
         raise click.UsageError(f"--{given[0].replace('_', '-')} needs --write")
-    (_resolve_devices if request.is_for_devices else _resolve_controller)(request)
+    if request.is_for_devices:
+        _resolve_devices(request)
+    else:
+        _resolve_controller(request)
 
 
 @dataclass(frozen=True, slots=True)
-class _Request:
+class _ResolveRequest:
     """The arguments of the command."""
 
     path: Path
@@ -147,7 +150,7 @@ def _detect_product(path: Path, options: Mapping[str, object]) -> str:
     return products[0]
 
 
-def _resolve_devices(request: _Request) -> None:
+def _resolve_devices(request: _ResolveRequest) -> None:
     path, output, directory = request.path, request.output, request.directory
     project = load_project(path, validate=request.device is None)
     if request.device is not None:
@@ -162,7 +165,7 @@ def _resolve_devices(request: _Request) -> None:
             request.namespace, request.drift_policy or "", request.secret_name, request.checks or "", group=group
         )
         keys = {secret.key for device in project.devices for secret in device.secrets}
-        _write(plan_resolved_files(project, path, directory, options), request, directory, keys)
+        _write_and_report(plan_resolved_files(project, path, directory, options), request, directory, keys)
 
 
 def _select_group(project: ResolvedProject, names: str) -> JsonObject:
@@ -172,7 +175,7 @@ def _select_group(project: ResolvedProject, names: str) -> JsonObject:
     return group
 
 
-def _resolve_controller(request: _Request) -> None:
+def _resolve_controller(request: _ResolveRequest) -> None:
     from gitops_ctl.cli.nac import resolve_controller  # noqa: PLC0415 - device projects need no adapter
 
     project = resolve_controller.load_project(request.path, request.product)
@@ -181,7 +184,7 @@ def _resolve_controller(request: _Request) -> None:
         return
     names = {"namespace": request.namespace, "controller": request.controller, "name": request.name}
     plan = resolve_controller.plan_export(project, request.path, request.directory.resolve(), **names)
-    _write(plan, request, request.directory, {secret.key for secret in project.document.secrets})
+    _write_and_report(plan, request, request.directory, {secret.key for secret in project.document.secrets})
 
 
 def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
@@ -217,8 +220,8 @@ def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
     return CommandResult("NacDevices", {"devices": devices, "skipped": project.skipped}, table)
 
 
-def _write(plan: ExportPlan, request: _Request, directory: Path, secrets: set[str]) -> None:
-    """Carry out a plan and report it. `secrets` are the keys of a Secret, or for a controller its aliases."""
+def _write_and_report(plan: ExportPlan, request: _ResolveRequest, directory: Path, secrets: set[str]) -> None:
+    """Write the files of a plan, and print what changed. `secrets` are Secret keys, or a controller's aliases."""
     checkout = find_checkout(request.path)
     report_problems(plan.problems, checkout)
     write_plan(plan, checkout, directory.resolve())

@@ -68,7 +68,7 @@ def _list_origins(document: ResolvedDocument, checkout: Path) -> CommandResult:
 
 
 def plan_export(project: ControllerProject, path: Path, directory: Path, **settings: str) -> ExportPlan:
-    """Plan the NetworkControllerConfig of a project in `directory`."""
+    """Return the file changes that would write a project's NetworkControllerConfig into `directory`."""
     if project.model is None:
         message = f"no adapter manages {project.document.product}, so there is no NetworkControllerConfig to write"
         raise Refused(message, code=ErrorCode.USAGE, hint="`--show document` prints the resolved data")

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac restore`."""
+"""`gitops-ctl nac restore`: edits the data of a device back to a state from its history."""
 
 from pathlib import Path
 from typing import Any

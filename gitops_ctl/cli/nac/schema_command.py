@@ -1,4 +1,4 @@
-"""`gitops-ctl nac schema`."""
+"""`gitops-ctl nac schema`: prints the JSON Schema of raw data files."""
 
 import json
 import sys

@@ -1,4 +1,12 @@
-"""Gives each listed device a verified host key and a login. No password goes to a server whose key is not trusted."""
+"""The login options and prompts of `onboard`, `selftest` and `device replace`.
+
+`prepare_access` works in this order, so that no password goes to a server whose key is not trusted:
+
+1. With a jump host, it confirms that host's key and logs in to it once.
+2. It fetches the host key of each device, without a login.
+3. It refuses a key that differs from a pinned one, and asks about unknown keys.
+4. It asks for the user name and the password.
+"""
 
 import sys
 from collections.abc import Callable, Mapping, Sequence
@@ -14,7 +22,6 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, Unavailable
 from gitops_ctl.core.host_key import HostKey
-from gitops_ctl.core.json_value import get_bool, get_str
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint, parse_login
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
@@ -22,7 +29,7 @@ from gitops_ctl.devices.access.netconf.ssh import SshConnection
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.onboarding.cluster_objects import name_jump_secret
 from gitops_ctl.devices.onboarding.host_keys import STORED_LOGIN, KnownHosts, PinnedKeys, scan_host_keys
-from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice, StoredSecrets
+from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice, StoredSecrets, get_login_secret
 
 _PARALLEL: Final = 32
 _PARALLEL_THROUGH_JUMP_HOST: Final = 8
@@ -46,13 +53,31 @@ _OPTIONS: Final = (
 )
 
 
+def login_options(function: _FunctionT) -> _FunctionT:
+    """Add the options of `AccessOptions`. The command adds `--yes` itself, as `confirmed`."""
+    for option in reversed(_OPTIONS):
+        function = option(function)
+    return function
+
+
+def read_access_options(options: Mapping[str, Any]) -> AccessOptions:
+    """Build the AccessOptions from a command's parsed options; raises UsageError for a combination that cannot work."""
+    if options["jump_private_key"] and not options["jump_host"]:
+        raise click.UsageError("--jump-private-key needs --jump-host")
+    if options["password_file"] == "-" and not options["confirmed"]:  # noqa: S105
+        raise click.UsageError("a password on stdin needs --yes, since nothing can be asked")
+    return AccessOptions(
+        **{field.name: options[field.name] for field in fields(AccessOptions) if field.name in options}
+    )
+
+
 def get_parallel_sessions(options: AccessOptions) -> int:
     """Return how many devices are contacted at a time."""
     return _PARALLEL_THROUGH_JUMP_HOST if options.jump_host else _PARALLEL
 
 
 def prepare_access(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> None:
-    """Set the endpoint of each device that answers, and the error of the others.
+    """Verify host keys and ask for the login. Set `endpoint` on each device that answers, and `error` on the others.
 
     Raises:
         GitopsError: a host key has changed or is not confirmed, or the jump host cannot be used.
@@ -90,24 +115,28 @@ def _describe_server(
     known: KnownHosts,
     stored: StoredSecrets,
 ) -> tuple[SshEndpoint, PinnedKeys]:
-    """A device that the repository has is reached as its CiscoDevice says."""
-    declared, host = device.declared, device.listed.host
-    if declared:
-        if (wanted := get_str(declared, "jumpHost", "address")) and (jump_host is None or jump_host.address != wanted):
+    """Return the SSH endpoint of a device, still without a login, and the host keys that are pinned for it.
+
+    A device that the repository has is reached as its CiscoDevice says.
+    """
+    spec, host = device.spec, device.listed.host
+    if device.declared:
+        wanted = spec.jump_host.address if spec.jump_host else ""
+        if wanted and (jump_host is None or jump_host.address != wanted):
             hint = f"pass --jump-host USER@{wanted}"
             raise Refused(f"it is behind the jump host {wanted}", code=ErrorCode.USAGE, subject=device.name, hint=hint)
-        jump_host = jump_host if get_jump_secret(declared) else None
+        jump_host = jump_host if get_jump_secret(device.declared) else None
     elif (listed := device.listed.jump_host) and jump_host is None:
         # From here, its address may be that of another device.
         hint = f"pass --jump-host {listed if '@' in listed else f'USER@{listed}'}"
         message = "it was not contacted, because the inventory reaches it through a jump host"
         raise Refused(message, code=ErrorCode.USAGE, subject=device.name, hint=hint)
-    secret = stored.get(get_str(declared, "credentialSecretRef", "name"), {})
+    secret = stored.get(get_login_secret(spec), {})
     pinned = known.find(host, device.port, stored=_get_known_hosts(secret))
     if options.is_replacement and options.known_hosts is None:
         pinned = replace(pinned, is_binding=False)
-    may_opt_in = not declared or options.is_replacement
-    allow_sha1 = get_bool(declared, "allowSshSha1") or (may_opt_in and options.allow_ssh_sha1)
+    may_opt_in = not device.declared or options.is_replacement
+    allow_sha1 = spec.allow_ssh_sha1 or (may_opt_in and options.allow_ssh_sha1)
     return SshEndpoint(device.name, host, device.port, pinned.keys, _NO_LOGIN, allow_sha1, jump_host), pinned
 
 
@@ -116,7 +145,10 @@ def _get_known_hosts(secret: Mapping[str, bytes]) -> str:
 
 
 def _open_jump_host(options: AccessOptions, known: KnownHosts, stored: StoredSecrets) -> SshEndpoint:
-    """Log in once, so that a wrong password is not repeated for every device."""
+    """Verify the jump host's key, ask for its login, and return its endpoint.
+
+    The login is tried once here, so that a wrong password is not repeated for every device.
+    """
     user, address, port = split_jump_host(options.jump_host)
     pinned = known.find(address, port, stored=_get_known_hosts(stored.get(name_jump_secret(address), {})))
     server = SshEndpoint(JUMP_HOST, address, port, pinned.keys, _NO_LOGIN)
@@ -142,41 +174,6 @@ def _open_jump_host(options: AccessOptions, known: KnownHosts, stored: StoredSec
     finally:
         connection.abort()
     return server
-
-
-def _find_username(device: OnboardedDevice, options: AccessOptions, stored: StoredSecrets) -> str:
-    secret = stored.get(get_str(device.declared, "credentialSecretRef", "name"), {})
-    earlier = secret.get("username", b"").decode(errors="replace").strip()
-    return get_str(device.declared, "username") or device.listed.username or options.username or earlier
-
-
-def _ask_login(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> Login:
-    """Return the password or key, and the user name for devices that have none of their own."""
-    names = [_find_username(device, options, stored) for device in devices]
-    username = names[0]
-    earlier = stored.get(get_str(devices[0].declared, "credentialSecretRef", "name"))
-    if options.uses_stored_login and earlier:
-        return parse_login(earlier, name=devices[0].name, username=username)
-    if not all(names):
-        if options.confirmed or not sys.stdin.isatty():
-            raise click.UsageError("the user name on the devices is missing: pass --username")
-        username = click.prompt("User name on the devices", err=True).strip()
-    accounts = " and ".join(sorted({name or username for name in names}))
-    password = _read_password_file(options.password_file) if options.password_file else ""
-    data = read_login(accounts, options.private_key, PASSWORD_VARIABLE, "--password-file", password)
-    return parse_login(data, name=str(options.private_key or accounts), username=username)
-
-
-def _read_password_file(name: str) -> str:
-    data = sys.stdin.buffer.readline() if name == "-" else Path(name).read_bytes()
-    try:
-        password = data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig").rstrip("\r\n")
-    except UnicodeDecodeError:
-        password = ""
-    if not password or "\n" in password:
-        message, hint = "the password file does not hold one line of text", "save the password alone, as UTF-8"
-        raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
-    return password
 
 
 def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]], options: AccessOptions) -> None:
@@ -215,19 +212,36 @@ def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]]
     confirm("Trust these host keys?", hint="in a script, pin the keys with --known-hosts and pass --yes", err=True)
 
 
-def login_options(function: _FunctionT) -> _FunctionT:
-    """Add the options of `AccessOptions`. The command adds `--yes` itself, as `confirmed`."""
-    for option in reversed(_OPTIONS):
-        function = option(function)
-    return function
+def _find_username(device: OnboardedDevice, options: AccessOptions, stored: StoredSecrets) -> str:
+    secret = stored.get(get_login_secret(device.spec), {})
+    earlier = secret.get("username", b"").decode(errors="replace").strip()
+    return device.spec.username or device.listed.username or options.username or earlier
 
 
-def read_access_options(options: Mapping[str, Any]) -> AccessOptions:
-    """Return the values of these options; raises UsageError."""
-    if options["jump_private_key"] and not options["jump_host"]:
-        raise click.UsageError("--jump-private-key needs --jump-host")
-    if options["password_file"] == "-" and not options["confirmed"]:  # noqa: S105
-        raise click.UsageError("a password on stdin needs --yes, since nothing can be asked")
-    return AccessOptions(
-        **{field.name: options[field.name] for field in fields(AccessOptions) if field.name in options}
-    )
+def _ask_login(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> Login:
+    """Return the password or key, and the user name for devices that have none of their own."""
+    names = [_find_username(device, options, stored) for device in devices]
+    username = names[0]
+    earlier = stored.get(get_login_secret(devices[0].spec))
+    if options.uses_stored_login and earlier:
+        return parse_login(earlier, name=devices[0].name, username=username)
+    if not all(names):
+        if options.confirmed or not sys.stdin.isatty():
+            raise click.UsageError("the user name on the devices is missing: pass --username")
+        username = click.prompt("User name on the devices", err=True).strip()
+    accounts = " and ".join(sorted({name or username for name in names}))
+    password = _read_password_file(options.password_file) if options.password_file else ""
+    data = read_login(accounts, options.private_key, PASSWORD_VARIABLE, "--password-file", password)
+    return parse_login(data, name=str(options.private_key or accounts), username=username)
+
+
+def _read_password_file(name: str) -> str:
+    data = sys.stdin.buffer.readline() if name == "-" else Path(name).read_bytes()
+    try:
+        password = data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig").rstrip("\r\n")
+    except UnicodeDecodeError:
+        password = ""
+    if not password or "\n" in password:
+        message, hint = "the password file does not hold one line of text", "save the password alone, as UTF-8"
+        raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
+    return password

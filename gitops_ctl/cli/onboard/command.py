@@ -1,4 +1,4 @@
-"""`gitops-ctl onboard`."""
+"""`gitops-ctl onboard`: its options, and the request that they make. `onboarding` runs it."""
 
 import os
 from collections.abc import Callable

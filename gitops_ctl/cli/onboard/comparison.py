@@ -1,13 +1,21 @@
-"""Waits until the device worker has compared each device with the commit."""
+"""Waits until the device worker has compared each device with the commit.
+
+First the GitSource is asked to fetch, and the Sync must apply the commit. Then the configurations are polled. One in
+report mode may still show the result of an earlier run. It gets a request for a new comparison, and its status counts
+only once it repeats the token of that request.
+"""
 
 from collections.abc import Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.fields import find_condition
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.progress import ProgressDisplay
@@ -16,11 +24,19 @@ from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 from gitops_ctl.devices.onboarding.model import Comparison, OnboardedDevice
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.reconcile_requests import make_request_token
-from gitops_ctl.kube.resources import DEVICE_CONFIGS
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC
 
 _POLL_S: Final = 0.25
 _SETTLE_S: Final = 20.0
 """How long a stalled source or Sync is awaited. New permissions take a moment to apply."""
+
+
+class _ListedConfig(NamedTuple):
+    """What is kept of a listed configuration. `is_old_report`: it only reports drift, and has an earlier result."""
+
+    device: str
+    name: str
+    is_old_report: bool
 
 
 async def wait_for_comparisons(
@@ -32,7 +48,10 @@ async def wait_for_comparisons(
     limit_s: float,
     progress: ProgressDisplay,
 ) -> None:
-    """Set the comparison of each device. After `limit_s` without progress, the rest get the reason why they wait."""
+    """Wait for the worker to compare each device with the commit `head`, and store the result in its `comparison`.
+
+    After `limit_s` without progress, each remaining device gets the reason why it has no result.
+    """
     clock = client.clock
     token = make_request_token(clock)
     request: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
@@ -55,15 +74,16 @@ async def wait_for_comparisons(
 
 
 async def _wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limit_s: float) -> str:
-    """Return why the Sync has not applied `head`; nothing once it has."""
+    """Wait until the Sync has applied `head`, and return "". If it does not in time, return the reason."""
     clock = client.clock
     end_s = deadline_s = clock.boot_s() + limit_s
     while True:
         source = await client.get(GIT_SOURCE.path(tenant.namespace, tenant.source))
         sync = await client.get(SYNC.path(tenant.namespace, tenant.sync))
-        if get_str(sync, "status", "lastAppliedRevision").endswith(head):
+        if (view_as(Sync, sync).status.last_applied_revision or "").endswith(head):
             return ""
-        behind = sync if get_str(source, "status", "accepted", "revision").endswith(head) else source
+        accepted = view_as(GitSource, source).status.accepted
+        behind = sync if accepted and accepted.revision.endswith(head) else source
         is_stalled = is_true(get_object(behind, "status"), "Stalled")
         end_s = min(end_s, clock.boot_s() + _SETTLE_S) if is_stalled else deadline_s
         if clock.boot_s() >= end_s:
@@ -75,15 +95,16 @@ async def _wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, lim
 async def _request_comparisons(
     client: KubeClient, namespace: str, devices: Sequence[OnboardedDevice], request: JsonObject
 ) -> dict[str, tuple[OnboardedDevice, bool]]:
-    """Return the devices by the path of their configuration, and whether a new comparison was requested.
+    """Ask for a new comparison of each device in report mode that has an earlier result.
 
-    An enforced device gets no request, since that would also retry a failed write.
+    Return the devices to wait for by the path of their configuration, each with True if it got the request. An enforced
+    device gets none, since that would also retry a failed write.
     """
     drivers = {device.facts.driver if device.facts else DEFAULT_DRIVER for device in devices}
     configs: dict[str, tuple[str, bool]] = {}
     for resource in (DEVICE_CONFIGS[kind] for kind, driver in DRIVER_BY_CONFIG_KIND.items() if driver in drivers):
         listed = await client.collect(resource.path(namespace), keep=_summarize, page_size=25)
-        configs |= {device: (resource.path(namespace, name), is_old) for device, (name, is_old) in listed.items}
+        configs |= {item.device: (resource.path(namespace, item.name), item.is_old_report) for item in listed.items}
     waiting = {}
     for device in devices:
         if device.listed.object_name not in configs:
@@ -96,15 +117,19 @@ async def _request_comparisons(
     return waiting
 
 
-def _summarize(obj: JsonObject) -> tuple[str, tuple[str, bool]]:
-    is_old_report = get_str(obj, "spec", "driftPolicy") == "report" and bool(get_str(obj, "status", "phase"))
-    return get_str(obj, "spec", "deviceRef", "name"), (get_str(obj, "metadata", "name"), is_old_report)
+def _summarize(obj: JsonObject) -> _ListedConfig:
+    config = view_as(IOSXEConfig, obj)
+    is_old_report = config.spec.drift_policy == "report" and bool(config.status.phase)
+    return _ListedConfig(config.spec.device_ref.name, config.metadata.name, is_old_report)
 
 
 def _read_comparison(config: IOSXEConfig, token: str) -> tuple[Comparison, bool]:
-    """Return the result so far, and whether it is worth waiting no longer."""
+    """Return the comparison that a configuration's status shows, and True if it is final.
+
+    With a `token`, the status counts only if it answers that request.
+    """
     status, generation = config.status, config.metadata.generation
-    ready = next((condition for condition in status.conditions if condition.type == "Ready"), None)
+    ready = find_condition(status.conditions, "Ready")
     if config.spec.drift_policy == "pause":
         return Comparison(problem="driftPolicy is pause, so the device is not read"), True
     if (

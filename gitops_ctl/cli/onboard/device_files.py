@@ -5,6 +5,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import asdict
 from pathlib import Path
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.app.projects.on_disk import write_resolved_files
@@ -14,7 +16,7 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import validate_project
@@ -37,7 +39,10 @@ from gitops_ctl.trust.committing import write_files
 
 
 def list_data_devices(repository: DraftRepository) -> dict[str, str]:
-    """Return the driver of each device in the draft's data, if it is managed. An error in the data ends the command."""
+    """Return the driver of each device in the draft's data, or "" for one that is not managed.
+
+    An error in the data ends the command.
+    """
     drivers: dict[str, str] = {}
     for root in repository.contents.list_roots():
         project = resolve_files(DirectoryFiles(repository.draft), root)
@@ -48,9 +53,9 @@ def list_data_devices(repository: DraftRepository) -> dict[str, str]:
 
 
 def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevice]) -> list[str]:
-    """Set `driftPolicy: report` for each device that gets a CiscoDevice again, and return their names.
+    """Set `driftPolicy: report` for each enforced device that has no CiscoDevice yet, and return their names.
 
-    Its committed configuration was enforced on whatever had the name before, and onboarding changes no device.
+    Its configuration was enforced on whatever device had the name before, and onboarding changes no device.
     """
     enforced = repository.contents.list_enforced()
     names = [device.listed.object_name for device in devices if not device.declared]
@@ -72,7 +77,9 @@ def write_device_files(
     sync: JsonObject,
     groups: Sequence[str] = (),
 ) -> None:
-    """Add what is missing for the devices that were read. The imported ones join `groups`, whatever differs.
+    """Write the missing data, CiscoDevices and Sync for the devices that were read, and then their resolved files.
+
+    Imported devices join `groups`, even if their values differ from those of a group.
 
     Raises:
         Refused: USAGE, the commit would change a device that is enforced.
@@ -102,7 +109,7 @@ def write_device_files(
 
 
 def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> None:
-    """Keep `check` from taking an Ansible inventory in the checkout, and its variables, for Kubernetes objects."""
+    """Add the checkout's Ansible inventories to the ignore file, so that `check` does not read them as objects."""
     ignore_file = repository.draft / IGNORE_FILE
     before = ignore_file.read_text(encoding="utf-8").splitlines() if ignore_file.is_file() else []
     lines = dict.fromkeys(before)
@@ -141,7 +148,7 @@ def _write_data(
 
 
 def _join_groups(repository: DraftRepository, root: str, misfits: Sequence[GroupMisfit]) -> None:
-    """Give devices the values of a group that differ from their own, and show the differences."""
+    """Put devices into groups whose values differ from their own, and show what that changes on each device."""
     edits: FileEdits = {}
     editor = ProjectEditor(DirectoryFiles(repository.draft), root, edits)
     for group, name in ((misfit.group, build_object_name(name)) for misfit in misfits for name in misfit.devices):
@@ -168,7 +175,7 @@ def _write_new(repository: DraftRepository, name: str, document: JsonObject) -> 
 def _is_enforced(repository: DraftRepository, config: Document) -> bool:
     """Return True if a configuration is still enforced in the draft."""
     current = find_document(repository.draft / config.file, kind=config.id.kind, name=config.id.name)
-    return get_str(current.obj, "spec", "driftPolicy") == "revert"
+    return view_as(IOSXEConfig, current.obj).spec.drift_policy == "revert"
 
 
 def _require_no_write(repository: DraftRepository, plan: ExportPlan, *, added: Collection[str]) -> None:

@@ -1,9 +1,11 @@
-"""Has a system follow the repository: the GitSource, the Sync, its permissions and the Secrets."""
+"""Makes a cluster follow the repository, by applying the GitSource, the Sync, its permissions and the Secrets."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import GROUP, POLICY_PATH
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.grant import plan_grant
 from gitops_ctl.app.bootstrap.install import (
     TENANT_MANAGER,
@@ -16,7 +18,7 @@ from gitops_ctl.app.bootstrap.permissions import build_permissions, list_resourc
 from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.app.bootstrap.update import ExistingObjects, build_desired_objects
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG
@@ -43,9 +45,10 @@ async def follow_repository(
     *,
     kinds: Iterable[str] = (),
 ) -> None:
-    """Create what is missing. A trust root that is pinned stays, so every later commit is verified.
+    """Apply the GitSource, the Sync, its permissions and `secrets`, where they are missing or differ.
 
-    The Sync may apply CiscoDevices, IOSXEConfigs and the configurations of `kinds`.
+    A new GitSource trusts HEAD. An existing one keeps its trust root, so every later commit is verified. The Sync may
+    apply CiscoDevices, IOSXEConfigs and the configurations of `kinds`.
     """
     existing, head = live.existing, checkout.commit("HEAD")
     resources: Resources = {
@@ -53,15 +56,17 @@ async def follow_repository(
         for kind in (DEVICE, IOSXE_CONFIG, *(DEVICE_CONFIGS[name] for name in kinds))
     }
     if existing.source:
-        root = [get_str(existing.source, "spec", "trust", "root", name) for name in ("commit", "policyDigest")]
+        trust = view_as(GitSource, existing.source).spec.trust
+        root, policy_digest = (trust.root.commit, trust.root.policy_digest) if trust else ("", "")
     else:
-        root = [head, checkout.read_policy_digest(head, POLICY_PATH)]
+        root, policy_digest = head, checkout.read_policy_digest(head, POLICY_PATH)
         tree = checkout.store.links(head).tree
         resources = {**list_resources(checkout.store, tree, path=tenant.path, target_namespace=""), **resources}
-    tenant = replace(tenant, root=root[0], policy_digest=root[1])
+    tenant = replace(tenant, root=root, policy_digest=policy_digest)
     objects = list(build_desired_objects(tenant, existing, given=frozenset() if existing.sync else {"path"}))
     rbac = build_permissions(tenant, resources)
     grant = await plan_grant(client, rbac, declared=resources.keys(), created=tenant.namespace)
+    # The GitSource and the Sync come last, so that they start with their permissions and the logins.
     last = [obj for obj in objects if ObjectId.from_object(obj).group == GROUP]
     mapper = RestMapper(client)
     await _apply(client, mapper, (*(obj for obj in objects if obj not in last), *grant.objects))

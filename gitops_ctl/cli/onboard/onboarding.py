@@ -1,4 +1,9 @@
-"""The steps of one run, in an order in which every refusal comes before the first change."""
+"""The steps of `gitops-ctl onboard`. Start at `Onboarding.run`.
+
+All files are first written into a temporary draft of the repository. The checkout and the cluster's objects change only
+after the devices are read and the user has confirmed the plan. Each later step skips what is done already, so running
+the command again completes an interrupted run.
+"""
 
 import os
 import shlex
@@ -10,7 +15,9 @@ from typing import Final
 
 import click
 
+from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.install import Tenant, build_sync
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster, record_checkout_cluster
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
@@ -30,7 +37,7 @@ from gitops_ctl.cli.onboard.publishing import CommitPlan, push_branch
 from gitops_ctl.cli.onboard.system import choose_system, require_usable
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.url import parse_url
@@ -70,7 +77,7 @@ class OnboardRequest:
 
 
 class Onboarding:
-    """One run. Creating it checks the options and the repository, and contacts nothing."""
+    """One run of `onboard`. Creating it checks the options and the repository, and contacts nothing."""
 
     def __init__(self, repository: DraftRepository, request: OnboardRequest) -> None:
         self._repository, self._request = repository, request
@@ -88,32 +95,6 @@ class Onboarding:
         self._released: list[str] = []
         self._in_data = list_data_devices(repository)
         self.devices = self._list_devices()
-
-    def run(self) -> str:
-        """Carry out all steps, and return the commit that the devices are compared with; nothing if none was read."""
-        if not self._request.access.confirmed and not sys.stdin.isatty():
-            raise click.UsageError("there is no terminal to ask in: pass --yes, and pin host keys with --known-hosts")
-        # The stored host keys are needed first. A system that has never run is not started for a login that fails.
-        if self._system.has_stored_state():
-            run_async(self._inspect_system())
-        if not (read := self.read_devices()):
-            return ""
-        self._commits.permit(self._list_kinds())
-        files = self.draft_files(read)
-        secrets = self._plan_secrets(read)
-        self._confirm(files, secrets)
-        run_async(self._system.start(self.layout.namespace))
-        head = self.commit(files, read)
-        record_checkout_cluster(self._repository.checkout, self._system.build_record(self.layout.namespace))
-        if self._needs_push():
-            push_branch(self._repository, self._tenant.url)
-        run_async(self._compare(read, secrets, head))
-        self._warn_if_redirected()
-        return head
-
-    def _list_kinds(self) -> list[str]:
-        drivers = {*self._in_data.values(), *(device.facts.driver for device in self.devices if device.facts)}
-        return [kind for kind, driver in DRIVER_BY_CONFIG_KIND.items() if driver and driver in drivers]
 
     def _build_tenant(self) -> Tenant:
         layout, request = self.layout, self._request
@@ -159,10 +140,40 @@ class Onboarding:
         note = f"Skipped, because the data no longer has it: {format_list(gone)}. `{command}` removes the rest."
         return replace(listed, notes=(note,)) if gone else listed
 
+    def run(self) -> str:
+        """Carry out all steps. Return the commit that the devices are compared with, or "" if none was read."""
+        if not self._request.access.confirmed and not sys.stdin.isatty():
+            raise click.UsageError("there is no terminal to ask in: pass --yes, and pin host keys with --known-hosts")
+        # 1. Read the stored host keys. A system that has never run is not started yet, since the login may fail.
+        if self._system.has_stored_state():
+            run_async(self._inspect_system())
+        # 2. Read the devices.
+        if not (read := self.read_devices()):
+            return ""
+        # 3. Plan the commit and the Secrets, and ask. So far, only the draft has been written to.
+        self._commits.permit(self._list_kinds())
+        files = self.draft_files(read)
+        secrets = self._plan_secrets(read)
+        if steps := list(self._describe_steps(files, secrets)):
+            echo("", "This will:", *(f"  - {step}" for step in steps), "", err=True)
+            if not self._request.access.confirmed:
+                confirm("Go on?", hint="in a script, pass --yes", err=True)
+        # 4. Start the system, and commit.
+        run_async(self._system.start(self.layout.namespace))
+        head = self.commit(files, read)
+        record_checkout_cluster(self._repository.checkout, self._system.build_record(self.layout.namespace))
+        if self._needs_push():
+            push_branch(self._repository, self._tenant.url)
+        # 5. Have the system follow the repository, and wait for its comparisons.
+        run_async(self._compare(read, secrets, head))
+        if (named := os.environ.get("KUBECONFIG")) and Path(named).absolute() != self._system.kubeconfig:
+            echo("warning: KUBECONFIG names another cluster; unset it for the commands in this directory", err=True)
+        return head
+
     async def _inspect_system(self) -> None:
         await self._system.start_if_stopped(self.layout.namespace)
         self._live = await self._system.fetch_state(self._tenant)
-        followed = get_str(self._live.existing.source, "spec", "url")
+        followed = view_as(GitSource, self._live.existing.source).spec.url
         # The local system can follow another checkout, to which nothing may be pushed.
         is_ours = followed in self._repository.list_remotes() or (self._system.local is None and self._is_recorded())
         if not self._request.url and followed and is_ours:
@@ -186,8 +197,12 @@ class Onboarding:
         require_distinct_chassis(self.devices, self._repository.contents.devices)
         return [device for device in self.devices if device.facts is not None]
 
+    def _list_kinds(self) -> list[str]:
+        drivers = {*self._in_data.values(), *(device.facts.driver for device in self.devices if device.facts)}
+        return [kind for kind, driver in DRIVER_BY_CONFIG_KIND.items() if driver and driver in drivers]
+
     def draft_files(self, devices: Sequence[OnboardedDevice]) -> dict[str, bytes]:
-        """Return the files to commit, apart from a new trust policy."""
+        """Write the devices' files into the draft, and return those to commit, apart from a new trust policy."""
         self._released = stop_enforcing(self._repository, devices)
         write_device_files(
             self._repository, self.layout, devices, sync=build_sync(self._tenant), groups=self._request.groups
@@ -200,12 +215,6 @@ class Onboarding:
         configs = self._repository.list_secret_users(self.layout.configs)
         values = plan_value_secrets(configs, live, os.environ, namespace=namespace)
         return [*plan_login_secrets(devices, live, namespace=namespace), *values]
-
-    def _confirm(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> None:
-        if steps := list(self._describe_steps(files, secrets)):
-            echo("", "This will:", *(f"  - {step}" for step in steps), "", err=True)
-            if not self._request.access.confirmed:
-                confirm("Go on?", hint="in a script, pass --yes", err=True)
 
     def _describe_steps(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> Iterator[str]:
         repository, live = self._repository, self._live
@@ -251,7 +260,3 @@ class Onboarding:
                 await follow_repository(client, checkout, self._tenant, self._live, secrets, kinds=self._list_kinds())
                 limit_s = self._request.timeout_s
                 await wait_for_comparisons(client, self._tenant, devices, head=head, limit_s=limit_s, progress=progress)
-
-    def _warn_if_redirected(self) -> None:
-        if (named := os.environ.get("KUBECONFIG")) and Path(named).absolute() != self._system.kubeconfig:
-            echo("warning: KUBECONFIG names another cluster; unset it for the commands in this directory", err=True)

@@ -35,10 +35,13 @@ from gitops_ctl.trust.review_branches import requires_review
 
 
 class CommitPlan:
-    """What signing and the trust policy need. Creating it changes nothing; `commit` carries it out."""
+    """Plans and makes the signed commits of `onboard`, with the signing key and the trust rules that they need.
+
+    Nothing changes before `commit` is called.
+    """
 
     def __init__(self, repository: DraftRepository, *, inventory: str, configs: str, key: Path | None) -> None:
-        """Raises Refused if nobody here could sign a commit that the policy accepts."""
+        """Read the trust policy and plan its changes. Raise Refused if no key is available to sign a commit."""
         self._repository, self._key = repository, key
         file, checkout = repository.draft / POLICY_PATH, repository.checkout
         self._policy = file.read_bytes() if file.exists() else b""
@@ -53,7 +56,7 @@ class CommitPlan:
             raise Refused(message, code=ErrorCode.USAGE, subject=POLICY_PATH, hint=hint)
 
     def permit(self, kinds: Iterable[str]) -> None:
-        """Plan the rules for IOSXEConfig and for these kinds of configuration."""
+        """Plan the changes to an existing trust policy that permit IOSXEConfigs and these further kinds."""
         self._extended: list[tuple[PolicyRule, GroupKind]] = []
         self._rules: list[JsonObject] = []
         if self._policy:
@@ -142,7 +145,10 @@ def _commit_or_propose(directory: Path, files: Mapping[str, bytes], message: str
 
 
 def _list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> Iterator[tuple[PolicyRule, GroupKind]]:
-    """Yield the rules for switches that a further kind lacks. Extending them keeps their order and their conditions."""
+    """Yield each rule for IOSXEConfig with a kind to add to it, unless that kind has a rule for one of its verbs.
+
+    Extending a rule keeps its position and its conditions.
+    """
     for kind in kinds:
         decided = {verb for rule in policy.rules if kind in (rule.kinds or ()) for verb in rule.verbs}
         for rule in policy.rules:
@@ -153,9 +159,9 @@ def _list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> It
 def _list_missing_rules(
     policy: TrustPolicy, more_kinds: Sequence[GroupKind], directories: Mapping[str, str]
 ) -> Iterator[JsonObject]:
-    """Yield rules for the verbs that nobody has.
+    """Yield new trust rules for the verbs on devices and configurations that no rule covers yet.
 
-    A further kind gets the conditions of the switches. Other verbs go to those who may change the policy in any case.
+    A further kind gets a copy of the rule for IOSXEConfig. Other verbs go to the roles that may change the policy.
     """
 
     def find_rule(verb: object, kind: GroupKind) -> PolicyRule | None:

@@ -8,13 +8,17 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.install import (
     Tenant,
     fetch_installed_image,
 )
 from gitops_ctl.app.bootstrap.update import fetch_existing
 from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster
-from gitops_ctl.app.onboarding.layout import RepositoryLayout, is_within
+from gitops_ctl.app.checkout.scope import is_within
+from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
 from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.core.clock import SystemClock
@@ -34,7 +38,7 @@ _WORKERS_ROLE = "gitops-ctl-device-workers"
 
 @dataclass(frozen=True, slots=True)
 class TargetSystem:
-    """A kubeconfig and its context. `local` is the state directory if that is the local system."""
+    """The cluster that `onboard` sets up: a kubeconfig and its context. `local` is set only for the local system."""
 
     kubeconfig: Path
     context: str
@@ -45,12 +49,12 @@ class TargetSystem:
         return ClusterTarget(self.kubeconfig, self.context or None, "")
 
     def get_running_state(self) -> SystemState | None:
-        """Return the local system if it is running."""
+        """Return the state of the local system, or None if it is stopped or the target is another cluster."""
         state = self.local.state() if self.local else None
         return state if state and state.supervisor else None
 
     def has_stored_state(self) -> bool:
-        """Return False for a local system that has never run."""
+        """Return True if the system may hold objects already: any system but a local one that never ran."""
         return self.local is None or self.local.etcd.exists() or self.get_running_state() is not None
 
     def build_record(self, namespace: str) -> CheckoutCluster:
@@ -64,12 +68,15 @@ class TargetSystem:
             yield "restart the local system with its device worker"
 
     async def start_if_stopped(self, namespace: str) -> None:
-        """Start a local system that has run before. One that is running is not restarted without asking."""
+        """Start the local system if it is stopped. A running one is left alone, even without a device worker."""
         if self.get_running_state() is None:
             await self.start(namespace)
 
     async def start(self, namespace: str) -> None:
-        """Have the local system run with the device worker. Its data and its other parts are kept."""
+        """Start the local system with the device worker, or restart it to add the worker. For a cluster, do nothing.
+
+        Its data and its other parts are kept.
+        """
         if self.local is None:
             return
         earlier = SystemOptions.load(self.local)
@@ -84,7 +91,7 @@ class TargetSystem:
         options.save(self.local)
 
     async def fetch_state(self, tenant: Tenant) -> LiveState:
-        """Read a running system."""
+        """Read the GitSource, the Sync and the Secrets from the running system, and whether gitops-ctl is installed."""
         config = await load_cluster_config(self.target)
         async with connect(config) as client:
             try:
@@ -117,16 +124,16 @@ def choose_system(checkout: Path, *, kubeconfig: Path | None, context: str | Non
 def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout: RepositoryLayout, image: str) -> None:
     """Refuse a system that follows something else under these names, or that cannot run device workers."""
     source, sync = live.existing.source, live.existing.sync
-    followed = get_str(source, "spec", "url"), get_str(source, "spec", "ref", "branch")
-    if source and followed != (tenant.url, tenant.branch):
+    followed = view_as(GitSource, source).spec
+    if source and (followed.url, followed.ref.branch or "") != (tenant.url, tenant.branch):
         hint = "run the command in that checkout and branch; to start anew, " + (
             f"delete all that it stores with `{system.local.format_command('down --purge')}`"
             if system.local
             else "choose another --namespace"
         )
-        message = f"the system already follows the branch {followed[1]} of {followed[0]}"
+        message = f"the system already follows the branch {followed.ref.branch or ''} of {followed.url}"
         raise Refused(message, code=ErrorCode.USAGE, subject=f"GitSource/{tenant.namespace}/{tenant.source}", hint=hint)
-    path = get_str(sync, "spec", "path")
+    path = view_as(Sync, sync).spec.path
     if sync and (not is_within(layout.configs, path) or (path != layout.path and not layout.has_sync)):
         subject, hint = f"Sync/{tenant.namespace}/{tenant.sync}", f"pass --path {path or '.'}"
         raise Refused(

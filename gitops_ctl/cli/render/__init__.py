@@ -1,1 +1,1 @@
-"""`gitops-ctl render`, and the rendering that other commands share."""
+"""`gitops-ctl render`, and the renderer with the user's programs and logins, which other commands share."""

@@ -28,7 +28,9 @@ from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 
 class CheckoutAudit:
-    """The tip of a range, as if the manager had accepted it. Not to be used in an event loop.
+    """Audits who changed the inputs of Syncs, as if the manager had accepted the tip of a range of commits.
+
+    Not to be used in an event loop.
 
     Raises:
         GitopsError: the checkout lacks the history since the root.

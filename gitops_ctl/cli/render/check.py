@@ -30,7 +30,10 @@ def check_renders(
     scope: CheckScope,
     against: str | None = None,
 ) -> RenderReport:
-    """Render and validate the Syncs in these files. A diagnostic is shown if its Sync or one of its inputs is."""
+    """Render the Syncs in `sync_files`, validate their objects, and predict which of them would be held.
+
+    A diagnostic is reported if the file of its Sync, or one of the Sync's inputs, is in scope.
+    """
     documents = [item for file in sync_files for item in load((request.root / file).read_bytes(), file=file).documents]
     declared, renderer = list(list_declared_syncs(documents)), open_checkout_renderer(request.root)
     syncs = [item for item in declared if item.sync.spec.render is not None]
@@ -68,13 +71,19 @@ def _predict_holds(
 
 
 def _list_invalid_paths(documents: Sequence[Document], valid: Sequence[DeclaredSync]) -> set[str]:
-    """The inputs of an invalid Sync are not plain documents either. Errors about them would bury the one that counts."""
+    """Return the directories of the Syncs that render but are invalid.
+
+    Their files are not checked as plain documents, because those errors would bury the one in the Sync.
+    """
     invalid = set(documents).difference(item.document for item in valid)
     return {path.directory for path in find_sync_paths(invalid) if path.renders and path.directory}
 
 
 def _is_shown(problem: Diagnostic, output: SyncOutput, scope: CheckScope) -> bool:
-    """The inputs of a failed render are not known, so any file may be the cause."""
+    """Return True if a problem is in scope, by its own file or by an input of the render.
+
+    The inputs of a failed render are not known, so its errors are always shown.
+    """
     if output.rendered is None:
         return problem.is_error or scope.shows(problem.file)
     return any(map(scope.shows, (problem.file, *output.rendered.inputs.files)))

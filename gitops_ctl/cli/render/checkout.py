@@ -23,13 +23,13 @@ def open_checkout_renderer(root: Path, remotes: RemoteStore | None = None) -> Ch
 
 
 def open_user_remotes() -> RemoteStore:
-    """Return the user's store of remote inputs."""
+    """Return the user's cache of remote charts and repositories. It downloads with the logins in ~/.netrc."""
     directory = get_programs_cache().with_name("remotes")
     return RemoteStore(directory, AddressRules.from_cidrs(_ANY_NETWORK), _find_netrc_login)
 
 
 def _find_netrc_login(_secret: SecretRef | None, host: str) -> RepositoryLogin:
-    """Only an entry for exactly this host counts, never the `default` entry."""
+    """Return the login for a host from ~/.netrc, or an empty one. The `default` entry never counts."""
     with suppress(OSError, netrc.NetrcParseError):
         if entry := netrc.netrc().hosts.get(host.partition(":")[0]):
             return RepositoryLogin(host, entry[0], entry[2] or "")

@@ -36,9 +36,10 @@ _ANY_KIND: Final = GroupKind("", "")
 def predict_holds(
     root: Path, outputs: Sequence[SyncOutput], *, renderer: CheckoutRenderer, against: str | None
 ) -> list[tuple[SyncOutput, Diagnostic]]:
-    """Return the holds. Those that the commits above `against` cause are errors, and all others warnings.
+    """Return a diagnostic for each object that the manager would hold, with the output of its Sync.
 
-    A Sync that only decrypts has an output without a render. Nothing is predicted without the history.
+    A hold that the commits above `against` cause is an error, and any other a warning. A Sync that only decrypts has
+    an output without a render. Without the Git history, nothing is predicted.
     """
     with suppress(GitopsError), open_checkout(root) as checkout:
         if checkout.path.resolve() == root:
@@ -48,7 +49,7 @@ def predict_holds(
 
 
 class _Prediction:
-    """The state of one call to `predict_holds`."""
+    """Compares the objects of Syncs with an earlier commit, to find the changes whose author lacks authority."""
 
     def __init__(self, checkout: Checkout, renderer: CheckoutRenderer, against: str | None) -> None:
         self._store, self._renderer, self._cache = checkout.store, renderer, DocumentCache()
@@ -124,7 +125,7 @@ class _Prediction:
 
 
 def _is_written(document: Document, output: DocumentSet, applied: Mapping[ObjectId, Document]) -> bool:
-    """Return True if an object has changed. A hook runs again when any object has."""
+    """Return True if the Sync would write an object: it has changed, or it is a hook and any object has."""
     compared = output.documents if parse_hook(document.tree) else [document]
     return any(item.id not in applied or applied[item.id].digest != item.digest for item in compared)
 

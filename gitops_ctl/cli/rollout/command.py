@@ -55,7 +55,7 @@ def rollout_options(function: Callable[..., int]) -> Callable[..., int]:
 
 
 class _ReasonType(click.ParamType[str]):
-    """A single line that fits the API field."""
+    """The type of `--reason`: a single line that fits the API field."""
 
     name = "TEXT"
 

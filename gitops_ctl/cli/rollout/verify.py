@@ -171,7 +171,7 @@ async def _read_other_devices(client: "KubeClient", rollout: JsonObject, unread:
 
 
 def _belongs_to_rollout(obj: JsonObject, uid: str) -> bool:
-    """Return False for another rollout's upgrade with the same name."""
+    """Return True unless the object is an upgrade of another rollout than the one with this UID."""
     return (
         get_str(obj, "kind") != UPGRADE_KIND or get_object(obj, "metadata", "annotations").get(CAMPAIGN_UID, uid) == uid
     )

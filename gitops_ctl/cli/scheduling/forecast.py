@@ -73,7 +73,7 @@ def _source_text(source: SourceChange) -> str:
 
 
 def _label_moves(forecast: Forecast) -> Mapping[str, list[str]]:
-    """Return each Node's label changes. An added or removed level is omitted if the Node has a profile row."""
+    """Return each Node's label changes as text. A Node whose profile changes lists no added or removed labels."""
     reshaped = {node for node, _, _ in forecast.preview.profiles}
     moves: dict[str, list[str]] = {}
     for item in forecast.relabelled:

@@ -1,14 +1,19 @@
-"""Builds the Secrets that hold the logins and host keys. They go to the cluster only, never into Git."""
+"""Builds the CiscoDevice of a device, and the Secrets with its login, host keys and `!env` values.
+
+The Secrets go to the cluster only, never into Git.
+"""
 
 import os
 from base64 import b64decode, b64encode
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
+from gitops_ctl.api.cisco.device import DeviceSpec
+from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, CISCO_API_VERSION
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.host_key import format_known_hosts_line
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.devices.access.credentials import (
     NETCONF_PORT,
     NEXT_PASSWORD_KEY,
@@ -19,7 +24,7 @@ from gitops_ctl.devices.access.credentials import (
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.model.names import MANAGED
 from gitops_ctl.devices.onboarding.identity import choose_login_name
-from gitops_ctl.devices.onboarding.model import OnboardedDevice
+from gitops_ctl.devices.onboarding.model import OnboardedDevice, get_login_secret
 from gitops_ctl.documents.nac.device import build_object_name
 
 _OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
@@ -38,12 +43,15 @@ def is_own_secret(secret: JsonObject) -> bool:
 def plan_login_secrets(
     devices: Sequence[OnboardedDevice], live: Mapping[str, JsonObject], *, namespace: str
 ) -> list[JsonObject]:
-    """Return the Secrets that are missing or differ. One that someone else created is left alone."""
+    """Return the Secrets for the logins of devices and jump hosts that are missing or differ from those in `live`.
+
+    A Secret that `onboard` did not create is left alone.
+    """
     servers: dict[str, dict[SshEndpoint, None]] = {}
     for device in devices:
         assert device.endpoint is not None
         spec = device.declared or get_object(build_cisco_device(device, namespace), "spec")
-        servers.setdefault(get_str(spec, "credentialSecretRef", "name"), {})[device.endpoint] = None
+        servers.setdefault(get_login_secret(view_as(DeviceSpec, spec)), {})[device.endpoint] = None
         if device.endpoint.jump_host is not None:
             servers.setdefault(get_jump_secret(spec), {})[device.endpoint.jump_host] = None
     secrets = []
@@ -57,7 +65,10 @@ def plan_login_secrets(
 
 
 def _build_login_data(endpoints: Sequence[SshEndpoint], known_hosts: bytes) -> dict[str, bytes]:
-    """The keys of other servers that share the Secret are kept."""
+    """Return the data of a login Secret: the first endpoint's login, and the host keys of all endpoints.
+
+    The lines of other servers in `known_hosts` are kept.
+    """
     lines = {line.partition(" ")[0]: line for line in known_hosts.decode(errors="replace").splitlines()}
     for endpoint in endpoints:
         line = format_known_hosts_line(endpoint.host_keys[0], host=endpoint.address, port=endpoint.port)
@@ -79,18 +90,17 @@ def _build_login_data(endpoints: Sequence[SshEndpoint], known_hosts: bytes) -> d
 def plan_value_secrets(
     configs: Sequence[JsonObject], live: Mapping[str, JsonObject], environment: Mapping[str, str], *, namespace: str
 ) -> Iterator[JsonObject]:
-    """Yield Secrets with the `!env` values that are set here, as for Terraform, and that the cluster lacks.
+    """Yield Secrets with the `!env` values that the cluster lacks and that are set in `environment`.
 
     Values for an enforced device are left to the user, since a new one is written to it.
     """
     wanted: dict[str, set[str]] = {}
     enforced: set[tuple[str, str]] = set()
-    for config in configs:
-        for reference in get_objects(config, "spec", "secretRefs"):
-            name, key = get_str(reference, "name"), get_str(reference, "key")
-            wanted.setdefault(name, set()).add(key)
-            if get_str(config, "spec", "driftPolicy") == "revert":
-                enforced.add((name, key))
+    for spec in (view_as(IOSXEConfig, config).spec for config in configs):
+        for reference in spec.secret_refs:
+            wanted.setdefault(reference.name, set()).add(reference.key)
+            if spec.drift_policy == "revert":
+                enforced.add((reference.name, reference.key))
     for name, keys in sorted(wanted.items()):
         existing = live.get(name, {"type": CONFIG_SECRET_TYPE})
         before = decode_secret(existing)

@@ -14,7 +14,10 @@ from gitops_ctl.devices.yang.tables.importer import ImportResult
 
 @pause_gc()
 def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> tuple[ImportResult, ImportCoverage]:
-    """Import a configuration that this program has serialized."""
+    """Convert a running configuration into data, and measure how much of it is covered.
+
+    The XML is parsed without limits, so it must be what this program has serialized.
+    """
     importer = load_importer(driver)
     running = etree.fromstring(xml, etree.XMLParser(resolve_entities=False, huge_tree=True))
     imported = import_resolvable(importer.parse(running, profile), profile)
@@ -22,5 +25,5 @@ def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> tu
 
 
 def ignore_interrupts() -> None:
-    """Leave Ctrl-C to the parent, which ends its workers."""
+    """Ignore SIGINT in a worker process. On Ctrl-C, the parent ends its workers."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)

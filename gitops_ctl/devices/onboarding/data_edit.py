@@ -22,7 +22,7 @@ from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.device_inputs import list_device_inputs
 from gitops_ctl.documents.nac.files import EditedFiles, ProjectFiles
-from gitops_ctl.documents.nac.inventory import Inventory
+from gitops_ctl.documents.nac.inventory import DataInventory
 from gitops_ctl.documents.nac.model import KEPT_SECRET, Node, ResolvedDevice, ResolvedProject, is_secret_type_key
 from gitops_ctl.documents.nac.project_inventory import load_inventory
 from gitops_ctl.documents.nac.resolve import DeviceSelection, resolve_project
@@ -61,9 +61,10 @@ class _NamedDevices(DeviceSelection):
 
 
 class ProjectEditor:
-    """Adds its edits of one project to `edits`. A device is named by its object name.
+    """Edits the devices of one project in memory, and collects the new file contents in `edits`.
 
-    Each method raises Refused if the data is invalid, or cannot be edited in place.
+    A device is named by its object name. Each method raises Refused if the data is invalid, or cannot be edited in
+    place.
     """
 
     def __init__(self, files: ProjectFiles, root: str, edits: FileEdits) -> None:
@@ -113,20 +114,20 @@ class ProjectEditor:
             self._splice(entry, ("name",), "replace", new)
 
     def move_own_files(self, name: str, new: str) -> None:
-        """Give the files that are named after a device its new name. This comes last: they are not read again."""
+        """Rename the files that are named after a renamed device. Call it last: the new files are not read."""
         for file in {entry.file for entry in self._list_device_entries(new)}:
             if (path := rename_file(file, name, new)) != file and not self._files.is_file(path):
                 self._edits[path], self._edits[file] = self._read(file), None
 
     def set_profile(self, name: str, profile: Mapping[str, str]) -> None:
-        """Declare the release and the platform of a device, where they differ."""
+        """Write the release and the platform into a device's `yang_profile`, unless it declares them already."""
         declared = self.resolve_device(name).declared_profile
         for key, value in profile.items():
             if value and value != declared.get(key):
                 self._set(name, ("yang_profile", key), value)
 
     def set_value(self, device: ResolvedDevice, pointer: str, value: object) -> None:
-        """Give a value of the resolved configuration another one, for this device alone."""
+        """Set the value at a pointer into the resolved configuration. Only the device's own entry is edited."""
         tree, steps, current = build_device_tree(device), list[_Step](), device.tree
         for step in parse_pointer(pointer):
             is_item, current = type(current.value) is list, current.find_child(step) or current
@@ -157,14 +158,14 @@ class ProjectEditor:
         return [group.name for group in self._load_inventory(device).groups_by_device[device.name]]
 
     def leave_group(self, name: str, group: str) -> None:
-        """Take a device out of a group, whichever of the two names the other."""
+        """Take a device out of a group, both in the group's `devices` and in the device's `device_groups`."""
         self._rename_in_groups(name, "", only=group)
         for entry in self._list_device_entries(name):
             kept = [other for other in get_list(entry.value, "device_groups") if str(other) != group]
             self._set_list(entry, "device_groups", kept)
 
     def join_group(self, device: ResolvedDevice, group: str) -> int:
-        """Put a device into a group, and remove its own copies of what the group sets. Return their number."""
+        """Put a device into a group, remove its own values for what the group sets, and return their number."""
         name = device.object_name
         if group not in self.list_groups(device):
             entry = max(self._list_device_entries(name), key=lambda item: "device_groups" in item.value)
@@ -191,7 +192,7 @@ class ProjectEditor:
         files = EditedFiles(self._files, {**self._edits, **(overrides or {})})
         return resolve_project(files, self._root, load_model=load_product_model, selection=_NamedDevices(names))
 
-    def _load_inventory(self, device: ResolvedDevice) -> Inventory:
+    def _load_inventory(self, device: ResolvedDevice) -> DataInventory:
         files = EditedFiles(self._files, self._edits)
         return load_inventory(files, list_device_inputs(files, self._root)[device.product], device.product)
 
@@ -329,7 +330,7 @@ def rename_file(path: str, name: str, new: str) -> str:
 
 
 def _follow_steps(value: Any, steps: Sequence[_Step]) -> list[str | int]:
-    """Return the keys and positions of the first steps that a value has."""
+    """Follow `steps` into a value for as long as they exist there, and return the keys and list positions passed."""
     path: list[str | int] = []
     for step in steps:
         found: list[Any] = []

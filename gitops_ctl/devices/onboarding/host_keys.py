@@ -1,4 +1,4 @@
-"""Fetches the host keys of SSH servers without logging in, and decides which are trusted."""
+"""Finds the pinned host keys of SSH servers, and fetches the keys that they present, without logging in."""
 
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -20,7 +20,10 @@ _PATTERN_MARKS: Final = ("|1|", "*", "?")
 
 @dataclass(frozen=True, slots=True)
 class PinnedKeys:
-    """The keys that are known for a server, and from where. Unless `is_binding`, another key is only unknown."""
+    """The host keys that are known for a server, and where they come from.
+
+    If `is_binding`, a server with another key is refused. Otherwise the user is asked about that key.
+    """
 
     keys: tuple[HostKey, ...] = ()
     source: str = ""
@@ -28,7 +31,10 @@ class PinnedKeys:
 
 
 class KnownHosts:
-    """The keys of --known-hosts alone; without it, those of an earlier run and then those of ~/.ssh/known_hosts."""
+    """Looks up pinned host keys.
+
+    With --known-hosts, only that file counts. Otherwise the keys of an earlier run come first, then ~/.ssh/known_hosts.
+    """
 
     def __init__(self, file: Path | None) -> None:
         self._is_explicit = file is not None
@@ -36,7 +42,7 @@ class KnownHosts:
         self._lines = self._file.read_text("utf-8-sig", "replace").splitlines() if self._file.is_file() else []
 
     def find(self, host: str, port: int, *, stored: str = "") -> PinnedKeys:
-        """`stored` is the known_hosts text of the server's Secret, if it has one."""
+        """Return the keys that are pinned for a server. `stored` is the known_hosts text of its Secret, if any."""
         if not self._is_explicit and (keys := find_pinned_keys(stored, host=host, port=port, required=False)):
             return PinnedKeys(keys, STORED_LOGIN)
         # Other lines are blanked: parsing all of them for every device would take quadratic time.

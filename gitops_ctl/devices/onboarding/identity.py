@@ -4,12 +4,14 @@ import shlex
 from collections.abc import Collection, Mapping, Sequence
 from itertools import count
 
+from gitops_ctl.api.cisco.device import CiscoDevice, DeviceSpec
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.devices.access.credentials import NETCONF_PORT
 from gitops_ctl.devices.onboarding.lists.model import DeviceList, ListedDevice
-from gitops_ctl.devices.onboarding.model import OnboardedDevice
+from gitops_ctl.devices.onboarding.model import OnboardedDevice, get_login_secret
 from gitops_ctl.documents.loader import Document
 
 MAX_NAME_LENGTH = 63
@@ -27,7 +29,8 @@ def list_declared_devices(declared: Mapping[str, Document]) -> DeviceList:
 
 def get_address(spec: JsonObject) -> tuple[str, int]:
     """Return the host and the NETCONF port of a CiscoDevice."""
-    return get_str(spec, "address"), get_int(spec, "netconfPort") or NETCONF_PORT
+    view = view_as(DeviceSpec, spec)
+    return view.address, view.netconf_port or NETCONF_PORT
 
 
 def choose_login_name(device: str, taken: Collection[str]) -> str:
@@ -37,7 +40,7 @@ def choose_login_name(device: str, taken: Collection[str]) -> str:
 
 
 def match_devices(listed: Sequence[ListedDevice], declared: Mapping[str, Document]) -> list[OnboardedDevice]:
-    """Give each listed device its CiscoDevice, if there is one.
+    """Return an OnboardedDevice for each listed device, with the spec of its CiscoDevice if the repository has one.
 
     Raises:
         Refused: the repository has the name at another address, or the address under another name.
@@ -63,7 +66,7 @@ def match_devices(listed: Sequence[ListedDevice], declared: Mapping[str, Documen
             message = f"the name {device.name} has more than {MAX_NAME_LENGTH} characters"
             raise Refused(message, code=ErrorCode.USAGE, subject=device.place, hint="choose a shorter name")
     specs = {name: get_object(document.tree, "spec") for name, document in declared.items()}
-    logins = {get_str(spec, "credentialSecretRef", "name") for spec in specs.values()}
+    logins = {get_login_secret(view_as(DeviceSpec, spec)) for spec in specs.values()}
     return [
         OnboardedDevice(
             device, specs.get(device.object_name, EMPTY), login_name=choose_login_name(device.object_name, logins)
@@ -75,7 +78,7 @@ def match_devices(listed: Sequence[ListedDevice], declared: Mapping[str, Documen
 def require_distinct_chassis(devices: Sequence[OnboardedDevice], declared: Mapping[str, Document]) -> None:
     """Refuse two names for one serial number, and another serial number than the repository has for a name."""
     owners = {
-        get_str(document.tree, "spec", "physicalIdentity").lower(): (name, f"{name} ({document.file})")
+        (view_as(CiscoDevice, document.tree).spec.physical_identity or "").lower(): (name, f"{name} ({document.file})")
         for name, document in declared.items()
     }
     for device in devices:
@@ -90,7 +93,7 @@ def require_distinct_chassis(devices: Sequence[OnboardedDevice], declared: Mappi
                 subject=device.listed.place,
                 hint="list each device or stack once, with its management address",
             )
-        if (expected := get_str(device.declared, "physicalIdentity")) and expected.lower() != serial.lower():
+        if (expected := device.spec.physical_identity) and expected.lower() != serial.lower():
             raise Refused(
                 f"{shown} has the serial number {serial}, but was onboarded with {expected}; nothing was written",
                 code=ErrorCode.DEVICE_CHASSIS_DIFFERS,

@@ -3,10 +3,13 @@
 import re
 from collections.abc import Iterator, Sequence
 
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.onboarding.data_edit import ProjectEditor
+from gitops_ctl.devices.onboarding.model import get_login_secret
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import find_source
@@ -14,15 +17,18 @@ from gitops_ctl.documents.nac.files import ProjectFiles
 
 
 def is_onboarded(device: Document) -> bool:
-    """Return True for a CiscoDevice that `onboard` wrote. One that a person wrote may serve only for upgrades."""
-    return re.search(r"-login(-\d+)?$", get_str(device.tree, "spec", "credentialSecretRef", "name")) is not None
+    """Return True if `onboard` wrote a CiscoDevice, judged by the name of its Secret.
+
+    One that a person wrote may serve only for upgrades, and then needs no data.
+    """
+    return re.search(r"-login(-\d+)?$", get_login_secret(view_as(CiscoDevice, device.tree).spec)) is not None
 
 
 def find_half_removed(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[Diagnostic]:
     """Yield a warning for each onboarded device without data, and for each device with data but no address."""
     devices = {item.id.name: item for item in documents if item.id.kind == "CiscoDevice"}
     configs = [item for item in documents if item.id.kind in DRIVER_BY_CONFIG_KIND]
-    by_device = {get_str(item.tree, "spec", "deviceRef", "name"): item for item in configs}
+    by_device = {view_as(IOSXEConfig, item.tree).spec.device_ref.name: item for item in configs}
     roots = {root for item in configs if (root := find_source(item.file, item.tree)) is not None}
     onboarded = {name for name, device in devices.items() if is_onboarded(device)}
     if not roots or not onboarded:

@@ -14,9 +14,11 @@ _MAX_REJECTIONS: Final = 2
 
 
 class LoginGate:
-    """Opens one session at a time at first, and one more with each admitted login, up to `parallel`.
+    """Opens NETCONF sessions so that a wrong password is tried only a few times.
 
-    One device may know a password that the others reject. After two rejections, an account is no longer tried.
+    At first one session is open at a time. Each successful login allows one more, up to `parallel`. The limit grows
+    slowly because one device may accept a password that the others reject. After two rejections, an account is no
+    longer tried.
     """
 
     def __init__(self, parallel: int) -> None:
@@ -28,7 +30,11 @@ class LoginGate:
 
     @asynccontextmanager
     async def open_session(self, endpoint: SshEndpoint) -> AsyncIterator[NetconfSession]:
-        """Like `NetconfClient.session`. A device that is not tried raises DEVICE_CREDENTIAL_REFUSED too."""
+        """Wait for a free slot and yield a NETCONF session.
+
+        Raises:
+            BlockedError: DEVICE_CREDENTIAL_REFUSED, the login is rejected, or the account is no longer tried.
+        """
         username = endpoint.login.username
         async with self._slots:
             if self._rejections[username] >= _MAX_REJECTIONS:

@@ -4,6 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from gitops_ctl.api.cisco.device import DeviceSpec
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.devices.access.credentials import SshEndpoint
@@ -96,6 +98,11 @@ class OnboardedDevice:
         return self.listed.name
 
     @property
+    def spec(self) -> DeviceSpec:
+        """A typed view of `declared`. Its fields are empty if the repository has no CiscoDevice."""
+        return view_as(DeviceSpec, self.declared)
+
+    @property
     def port(self) -> int:
         assert self.listed.port is not None, "combine_lists fills it in"
         return self.listed.port
@@ -105,3 +112,8 @@ class OnboardedDevice:
         """Host and port, for messages."""
         host = self.listed.host
         return f"[{host}]:{self.port}" if ":" in host else f"{host}:{self.port}"
+
+
+def get_login_secret(spec: DeviceSpec) -> str:
+    """Return the name of the Secret with a device's login, or "" if its CiscoDevice names none."""
+    return spec.credential_secret_ref.name if spec.credential_secret_ref else ""

@@ -13,7 +13,7 @@ AUTHORIZATION_COMMAND: Final = "aaa authorization exec default"
 
 
 def list_missing_commands(device: OnboardedDevice) -> list[str]:
-    """Return the commands that the switch needs, as far as its answer shows."""
+    """Return the configuration commands that a switch still needs, judged by what was read from it or by its error."""
     if device.facts is not None:
         if device.facts.driver != DEFAULT_DRIVER:
             return []
@@ -35,7 +35,10 @@ def _list_causes(error: BaseException | None) -> Iterator[BaseException]:
 
 
 def _list_missing_aaa(facts: DeviceFacts) -> Iterator[str]:
-    """The methods are those of the login, so that the command locks nobody out."""
+    """Yield the command for exec authorization if the switch has `aaa new-model` without it.
+
+    It names the methods of the default login, so that it locks nobody out.
+    """
     aaa = get_object(facts.imported.configuration, "aaa")
     is_unread = any(path.startswith("/aaa/authorization") for path in facts.imported.unmapped)
     if not aaa.get("new_model") or is_unread or _find_default(aaa, "authorization", "execs"):

@@ -25,7 +25,10 @@ _XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `sh
 def convert_read(
     read: DeviceRead, profile: DeviceProfile, origins: SecretOrigins, *, env_secrets: bool
 ) -> tuple[ImportResult, ImportCoverage]:
-    """Convert a read into data. Keys with the value of a Secret are left out, and their names do not show it."""
+    """Convert a running configuration into data, and measure how much of it is covered.
+
+    Keys that hold the value of a Secret are left out, and the value is masked in the report of what is left out.
+    """
     importer = load_importer(read.driver)
     mask = origins.build_mask(b"", read.running, read.driver, profile) if origins.places else None
     imported = import_resolvable(importer.parse(read.running, profile), profile, env_secrets=env_secrets, mask=mask)

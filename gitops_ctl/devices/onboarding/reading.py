@@ -1,4 +1,8 @@
-"""Reads the devices in parallel: one session each, with no lock."""
+"""Reads the devices in parallel: one session each, with no lock.
+
+Each account is first tried on one device at a time, until one accepts it. A rejection there ends the run, so that a
+mistyped password does not lock the account. Then all other devices are read, at the pace of the `LoginGate`.
+"""
 
 import asyncio
 import multiprocessing
@@ -12,7 +16,6 @@ from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
-from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
 from gitops_ctl.devices.config.history.model import clean_text
@@ -31,10 +34,10 @@ _MAX_PROCESSES: Final = 8
 
 
 async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, progress: ProgressDisplay) -> None:
-    """Set the facts or the error of each device that has an endpoint.
+    """Read each device that has an endpoint, and set its `facts` or its `error`.
 
     Raises:
-        BlockedError: DEVICE_CREDENTIAL_REFUSED, the first device that judged a login rejected it.
+        BlockedError: DEVICE_CREDENTIAL_REFUSED, a device rejected an account before any other had accepted it.
     """
     waiting = [device for device in devices if device.endpoint is not None]
     with _open_converter(len(waiting)) as converter:
@@ -43,7 +46,10 @@ async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, pro
 
 @contextmanager
 def _open_converter(devices: int) -> Iterator[Executor]:
-    """Converting takes more CPU than reading. On the event loop it would let sessions time out."""
+    """Yield an executor that converts configurations into data: processes for many devices, or else one thread.
+
+    Converting takes more CPU than reading. On the event loop it would let sessions time out.
+    """
     count = min(os.cpu_count() or 1, _MAX_PROCESSES, devices // _DEVICES_PER_PROCESS)
     # Not forked, because the sessions have threads.
     context = multiprocessing.get_context("spawn")
@@ -95,9 +101,8 @@ async def _read_device(gate: LoginGate, converter: Executor, device: OnboardedDe
     async with gate.open_session(device.endpoint) as session:
         driver, running, profile = await read_whole_device(session)
         if supports(driver, STATE.name):
-            declared = get_str(device.declared, "physicalIdentity")
             state = load_capability(driver, STATE)
-            serial = (await state.read_chassis_serial(session, declared)).value
+            serial = (await state.read_chassis_serial(session, device.spec.physical_identity or "")).value
             model = clean_text((await state.read_chassis_model(session, serial)).value)
     if running is None:
         hint = f"check that it runs {profile.product}, and that the account has privilege 15 or the group root-lr"
@@ -117,7 +122,7 @@ async def _read_device(gate: LoginGate, converter: Executor, device: OnboardedDe
 
 
 def _require_driver(device: OnboardedDevice, driver: str, system: str) -> None:
-    for place, expected in (("CiscoDevice", get_str(device.declared, "driver").upper()), ("data", device.data_driver)):
+    for place, expected in (("CiscoDevice", device.spec.driver.upper()), ("data", device.data_driver)):
         if expected not in ("", driver):
             message = f"it runs {system}, but its {place} is for the driver {expected}"
             raise Refused(

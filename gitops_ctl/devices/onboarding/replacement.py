@@ -39,7 +39,10 @@ class KeptSecret:
     declared_type: str = ""
 
     def choose_type(self, value: str) -> str:
-        """Return the encryption type for a value: that of a hash, or else clear text, which the device encrypts."""
+        """Return the encryption type to declare for a new value: that of its hash, or else clear text.
+
+        A declared type that is no number stays. A value counts as a hash only if the declared type is that of a hash.
+        """
         if not self.declared_type.isdecimal():
             return self.declared_type
         is_hashed = self.declared_type in _HASH_TYPES.values()
@@ -47,7 +50,7 @@ class KeptSecret:
 
 
 def list_kept_secrets(device: ResolvedDevice, chassis: DataNode, profile: DeviceProfile) -> list[KeptSecret]:
-    """Return each `(on device)` of a device's data. `chassis` is the import of the new chassis."""
+    """Return the secrets that a device's data marks as `(on device)`. `chassis` is the import of the new chassis."""
     tree = build_device_tree(device)
     desired = render_configuration(device.configuration, profile, secret_pointers=device.secret_pointers)
     taken = {secret.key for secret in device.secrets}
@@ -82,7 +85,10 @@ def sets_password(device: ResolvedDevice, username: str) -> bool:
 
 
 def list_address_changes(declared: DataNode, chassis: DataNode, address: str) -> Iterator[tuple[DataNode, str]]:
-    """Yield each value of the data that would take away the address at which a chassis answers, with the right one."""
+    """Yield each value of the data that would change the interface address at which the new chassis is reached.
+
+    Each comes with the value that the chassis has there.
+    """
     for parent in chassis.walk():
         held = parent.members.get(DataStep("address"))
         if held is None or held.items != (address,) or parent.key[0].text != "interfaces":

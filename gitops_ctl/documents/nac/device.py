@@ -15,7 +15,7 @@ from gitops_ctl.documents.nac.files import ProjectFiles, join_path, read_text
 from gitops_ctl.documents.nac.hcl.functions.catalog import PROVIDER_FUNCTIONS, build_functions
 from gitops_ctl.documents.nac.hcl.values import Budget
 from gitops_ctl.documents.nac.interfaces import InterfaceExpander
-from gitops_ctl.documents.nac.inventory import CLI_KEYS, Inventory, Section, find_named, read_section
+from gitops_ctl.documents.nac.inventory import CLI_KEYS, DataInventory, Section, find_named, read_section
 from gitops_ctl.documents.nac.merge import Merger
 from gitops_ctl.documents.nac.model import (
     SECRET_PLACEHOLDER,
@@ -49,11 +49,11 @@ def build_object_name(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class ProductModel:
-    """A module, with what only the mapping tables know.
+    """What resolving needs of a product: the rules of its Terraform module, and the types of its mapping tables.
 
     Attributes:
-        find_type: keeps defaults for the items of a list away from devices without that list, and recognizes
-            configuration that is indented too little.
+        find_type: returns the type at a path of the configuration. It keeps defaults for the items of a list away from
+            devices without that list, and recognizes configuration that is indented too little.
         values: has the types of the values.
     """
 
@@ -64,7 +64,7 @@ class ProductModel:
 
 @dataclass(frozen=True, slots=True)
 class _Contributor:
-    """Global, a group or the device, with the variables that its templates see."""
+    """One source of a device's configuration, with the variables of its templates: `global`, a group or the device."""
 
     section: Section
     layer: str
@@ -76,7 +76,7 @@ class DeviceResolver:
 
     def __init__(
         self,
-        inventory: Inventory,
+        inventory: DataInventory,
         inputs: ProjectInputs,
         files: ProjectFiles,
         model: ProductModel,
@@ -100,7 +100,7 @@ class DeviceResolver:
         return self._renderer.has_read(self._inventory.product)
 
     def read_global(self) -> None:
-        """Read `GLOBAL` as a template does."""
+        """Read `GLOBAL` and drop the result, so that the read of a template in a child process is noticed here too."""
         self._inventory.product.to_plain()
 
     def resolve(self, device: Section, budget: Budget) -> ResolvedDevice:
@@ -228,7 +228,11 @@ class DeviceResolver:
         return tree
 
     def _apply_module_defaults(self, tree: Node, device: Section) -> Node:
-        """Apply the module's own defaults. One that shuts a port down needs a version that is known to have it."""
+        """Apply the defaults of the Terraform module's version.
+
+        If the project leaves the version open, report each default of the newest one that would switch something on,
+        such as `shutdown`.
+        """
         newest, inputs = self._module.select_rules("").defaults, self._inputs
         is_open = not inputs.version or (inputs.allows_newer and newest != self._rules.defaults)
         defaults = newest if is_open else self._rules.defaults

@@ -36,7 +36,10 @@ def find_device_inputs(files: ProjectFiles, root: str) -> dict[str, ProjectInput
 
 
 def _has_product(files: ProjectFiles, inputs: ProjectInputs, product: str) -> bool:
-    """A file that cannot be read may have it. Resolving then reports the file, and removes no device."""
+    """Return True if the data has the product as a top-level key, or if a data file cannot be read.
+
+    Resolving then reports that file, and removes no device.
+    """
     if inputs.model is not None and inputs.model.find_child(product) is not None:
         return True
     key = re.compile(rf"""{product}["']?\s*:""")

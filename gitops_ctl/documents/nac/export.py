@@ -165,7 +165,10 @@ def _build_checks(name: str, content_digest: str, existing: JsonObject, options:
 
 
 def build_group(devices: Iterable[ResolvedDevice]) -> JsonObject:
-    """Build a `checks.group`. Its name depends on all the data, so a fix for one member is a new change for each."""
+    """Build the `checks.group` of devices that are changed together.
+
+    Its name is a digest of all their configurations, so a fix for one member is a new change for each.
+    """
     data = {device.object_name: device.configuration for device in devices}
     return {"name": digest(data)[-12:], "members": [*sorted(data)]}
 
@@ -302,7 +305,7 @@ def plan_export(
 
 @dataclass(frozen=True, slots=True)
 class _Target:
-    """A directory, and the path and content of the project's files in it by object name."""
+    """A directory of resolved files. `own` has the path and content of this project's files there, by object name."""
 
     files: ProjectFiles
     directory: str

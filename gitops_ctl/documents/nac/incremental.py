@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
-from gitops_ctl.documents.nac.inventory import Inventory, read_name
+from gitops_ctl.documents.nac.inventory import DataInventory, read_name
 from gitops_ctl.documents.nac.model import NacError, Node, Origin
 from gitops_ctl.documents.nac.resolve import DeviceSelection, load_data
 from gitops_ctl.documents.nac.terraform import ProjectInputs
@@ -61,14 +61,14 @@ def compute_digest(data: bytes) -> str:
 
 
 class ChangedDevices(DeviceSelection):
-    """The selection for one call of `resolve_project`.
+    """Selects the devices whose inputs changed since an earlier resolve. It serves one call of `resolve_project`.
 
     Attributes:
         names: the selected devices, once the data is loaded; None for all.
     """
 
     def __init__(self, before: InputDigests, *, also: Collection[str] = ()) -> None:
-        """`also` names devices to select even if their inputs are unchanged."""
+        """Compare with the digests `before`. The devices in `also` are selected even if their inputs are unchanged."""
         self._before = before
         self._also = also
         self._current = InputDigests()
@@ -86,7 +86,7 @@ class ChangedDevices(DeviceSelection):
         return self._global is not None and self._global.is_read
 
     def build_digests(self) -> InputDigests:
-        """Return the input of the next selection. Call this after a valid resolve without errors."""
+        """Return the digests of all inputs, for the next resolve. Call it after a valid resolve without errors."""
         is_partial = self.names is not None
         reads = {(method, path): digest for method, path, digest in self._before.reads if is_partial} | self._reads
         is_connected = self._current.is_connected or self._has_read_global or (is_partial and self._before.is_connected)
@@ -100,7 +100,7 @@ class ChangedDevices(DeviceSelection):
     def includes(self, name: str, /) -> bool:
         return self.names is None or name in self.names
 
-    def wrap_sources(self, inventory: Inventory, files: ProjectFiles) -> tuple[Inventory, ProjectFiles]:
+    def wrap_sources(self, inventory: DataInventory, files: ProjectFiles) -> tuple[DataInventory, ProjectFiles]:
         self._global = _WatchedNode(inventory.product.value, inventory.product.origin)
         return replace(inventory, product=self._global), _WatchedFiles(files, self._reads)
 
@@ -193,7 +193,7 @@ def _combine(
 
 
 def _describe(node: Node) -> object:
-    """Return all of a node that the result depends on. Its position is left out."""
+    """Return the values and spellings of a node as plain data for a digest, without their positions."""
     if type(node.value) is dict:
         return {key: _describe(child) for key, child in node.value.items()}
     if type(node.value) is list:

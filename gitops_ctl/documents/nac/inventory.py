@@ -55,7 +55,7 @@ class Section:
 
 
 @dataclass(frozen=True, slots=True)
-class Inventory:
+class DataInventory:
     """The merged data of a project.
 
     Attributes:
@@ -133,7 +133,7 @@ def _describe_unknown_key(key: str, child: Node, keys: Mapping[str, type]) -> Di
 
 
 def report_misplaced_keys(
-    inventory: Inventory, find_type: FindModelType, problems: list[Diagnostic]
+    inventory: DataInventory, find_type: FindModelType, problems: list[Diagnostic]
 ) -> list[Diagnostic]:
     """Return `problems` with the warning for each model key outside `configuration` raised to an error."""
     sections = (inventory.global_section, *inventory.groups.values(), *inventory.devices.values())
@@ -146,7 +146,7 @@ def report_misplaced_keys(
     return [errors.get(Origin(problem.file, problem.line, problem.column), problem) for problem in problems]
 
 
-def read_inventory(root: Node, problems: list[Diagnostic], name: str) -> Inventory:
+def read_inventory(root: Node, problems: list[Diagnostic], name: str) -> DataInventory:
     """Validate and index the merged data of the product `name`. Diagnostics are appended to `problems`."""
     empty = Node({}, root.origin)
 
@@ -160,7 +160,7 @@ def read_inventory(root: Node, problems: list[Diagnostic], name: str) -> Invento
     groups = _index_by_name(product.get("device_groups", []), _GROUP_KEYS, problems)
     templates = _index_by_name(product.get("templates", []), _TEMPLATE_KEYS, problems)
     problems.extend(filter(None, map(_check_template, templates.values())))
-    return Inventory(
+    return DataInventory(
         key=name,
         product=top.fields.get(name, empty),
         global_section=read_member(product, "global", _GLOBAL_KEYS),

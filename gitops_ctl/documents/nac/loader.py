@@ -34,7 +34,8 @@ _SPELLED_BOOLS: Final = ("True", "TRUE", "False", "FALSE")
 _SPELLED_WORDS: Final = frozenset(
     (
         *_SPELLED_BOOLS,
-        *("Null", "NULL"),
+        "Null",
+        "NULL",
         *(form for word in ("yes", "no", "on", "off") for form in (word, word.title(), word.upper())),
     )
 )
@@ -227,7 +228,7 @@ class YamlLoader:
             raise NacError("a no-break space is used where YAML needs a space", origin, hint=pasted_text.NO_BREAK_HINT)
 
     def _check_colon(self, key: Any, before: dict[str, Node]) -> None:
-        """In `{vlans: 10,20}`, YAML reads 20 as a key without a value."""
+        """Raise NacError for a key without a colon after another key: in `{vlans: 10,20}`, YAML reads 20 as a key."""
         if before and self._is_data and not self._read_rest_of_line(key.end_mark).lstrip().startswith(":"):
             message = (
                 f"unknown key after the value of {next(reversed(before))[:60]}: inside braces, a comma ends a value"
@@ -249,7 +250,7 @@ class YamlLoader:
             self._warn(f"the value has the invisible character U+{ord(found[0]):04X}", origin, "type the value again")
 
     def _check_lost_text(self, event: Any, key: str, origin: Origin) -> None:
-        """Warn about `description: &R&D lab` and `description: ! uplink`."""
+        """Warn if YAML drops the first word of a text as an anchor or a tag, as in `description: &R&D lab`."""
         is_lost = event.tag == "!" or (event.anchor and f"*{event.anchor}" not in self._text)
         if is_lost and self._is_data and pasted_text.may_hold_punctuation(key):
             self._warn("YAML drops the first word of a value if it starts with & or !", origin, pasted_text.QUOTE_HINT)

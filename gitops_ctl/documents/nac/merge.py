@@ -100,7 +100,7 @@ def _classify(node: Node) -> type | None:
 
 
 def _override(node: Node, earlier: Node) -> Node:
-    """Return `node` with `earlier` below everything that it already overrode."""
+    """Return a copy of `node` that has `earlier` at the end of its chain of overridden values."""
     history = [node]
     while history[-1].overrode is not None:
         history.append(history[-1].overrode)

@@ -29,7 +29,7 @@ _SENT_FIELDS: Final = tuple(field.name for field in fields(ResolvedDevice) if fi
 
 
 class TracedFiles:
-    """Notes each access, with its result or its problem."""
+    """File access that records each call and its outcome, so that the parent can repeat a child's reads."""
 
     def __init__(self, files: ProjectFiles) -> None:
         self._files = files
@@ -55,7 +55,10 @@ class TracedFiles:
 
 @dataclass(frozen=True, slots=True)
 class ChildDevices:
-    """The devices from the index `start` on. Given the steps that are left, `collect` returns all of them or None."""
+    """The devices that child processes resolve: those from the index `start` on.
+
+    `collect` takes the steps that are left and waits for them. It returns None if the parent must resolve them itself.
+    """
 
     start: int
     collect: Callable[[int], list[ResolvedDevice] | None]
@@ -72,7 +75,10 @@ class _ChildResult:
 
 @dataclass(frozen=True, slots=True)
 class ParallelResolver:
-    """`files` and `problems` are those that `resolver` uses, and `device_steps` is the limit of one device."""
+    """Resolves slices of a project's devices in forked child processes.
+
+    `files` and `problems` are those that `resolver` uses, and `device_steps` is the step limit of one device.
+    """
 
     resolver: DeviceResolver
     files: TracedFiles

@@ -3,15 +3,15 @@
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.documents.nac.hcl.values import Budget
-from gitops_ctl.documents.nac.inventory import Inventory, read_inventory
+from gitops_ctl.documents.nac.inventory import DataInventory, read_inventory
 from gitops_ctl.documents.nac.merge import Merger
 from gitops_ctl.documents.nac.model import NacError, Node, Origin
 from gitops_ctl.documents.nac.resolve import MAX_PROJECT_STEPS, load_data
 from gitops_ctl.documents.nac.terraform import ProjectInputs
 
 
-def load_inventory(files: ProjectFiles, inputs: ProjectInputs, product: str) -> Inventory:
-    """Return the merged data.
+def load_inventory(files: ProjectFiles, inputs: ProjectInputs, product: str) -> DataInventory:
+    """Load and merge the data files of one product, and return its devices, groups and templates.
 
     Raises:
         NacError: the first error in the data.

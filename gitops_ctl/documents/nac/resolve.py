@@ -10,7 +10,7 @@ from gitops_ctl.documents.nac.device import DeviceResolver, ProductModel, build_
 from gitops_ctl.documents.nac.device_inputs import find_device_inputs
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles, read_text
 from gitops_ctl.documents.nac.hcl.values import Budget, LimitError
-from gitops_ctl.documents.nac.inventory import Inventory, Section, find_named, read_inventory, report_misplaced_keys
+from gitops_ctl.documents.nac.inventory import DataInventory, Section, find_named, read_inventory, report_misplaced_keys
 from gitops_ctl.documents.nac.loader import YamlLoader
 from gitops_ctl.documents.nac.merge import Merger
 from gitops_ctl.documents.nac.model import (
@@ -51,8 +51,8 @@ class DeviceSelection:
         """Return True if the managed device with this name is to be resolved."""
         return True
 
-    def wrap_sources(self, inventory: Inventory, files: ProjectFiles) -> tuple[Inventory, ProjectFiles]:
-        """Return what the templates read from."""
+    def wrap_sources(self, inventory: DataInventory, files: ProjectFiles) -> tuple[DataInventory, ProjectFiles]:
+        """Return the inventory and the files that templates read. A subclass wraps them to record those reads."""
         return inventory, files
 
 
@@ -109,7 +109,7 @@ class _ProductResolver:
     selection: DeviceSelection
     scalars: ScalarReader
 
-    def read(self, root: str) -> Inventory | None:
+    def read(self, root: str) -> DataInventory | None:
         """Return the merged data, or None if it has errors."""
         product, problems = self.model.module.product, self.scalars.problems
         loaded = self.selection.load_data(self.files, self.inputs, problems, product)
@@ -120,7 +120,7 @@ class _ProductResolver:
         problems[:] = report_misplaced_keys(inventory, self.model.find_type, problems)
         return None if _has_errors(problems) else inventory
 
-    def resolve(self, inventory: Inventory, managed: list[Section]) -> list[ResolvedDevice]:
+    def resolve(self, inventory: DataInventory, managed: list[Section]) -> list[ResolvedDevice]:
         inventory, sources = self.selection.wrap_sources(inventory, self.files)
         traced, problems = TracedFiles(sources), self.scalars.problems
         resolver = DeviceResolver(inventory, self.inputs, traced, self.model, self.scalars)
@@ -158,7 +158,7 @@ def load_data(files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagn
 
 def _merge_documents(
     documents: list[Node], inputs: ProjectInputs, module: DeviceModule, root: str, problems: list[Diagnostic]
-) -> Inventory:
+) -> DataInventory:
     origin, product = Origin(root or "."), module.product
     try:
         merged = Merger(Budget(MAX_PROJECT_STEPS // 10), problems).merge([Node({}, origin), *documents])
@@ -177,7 +177,7 @@ def _merge_documents(
     return inventory
 
 
-def _find_skipped(inventory: Inventory, inputs: ProjectInputs) -> Iterator[tuple[str, str]]:
+def _find_skipped(inventory: DataInventory, inputs: ProjectInputs) -> Iterator[tuple[str, str]]:
     selected = {
         find_named(inventory.devices, reference, "device", inventory.key).name for reference in inputs.managed_devices
     }

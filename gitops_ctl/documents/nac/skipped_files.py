@@ -1,4 +1,4 @@
-"""Names the files whose name decides whether their data is read."""
+"""Warns about data files that this resolver or Cisco's Terraform module skips because of their names."""
 
 import posixpath
 from collections.abc import Iterator

@@ -26,7 +26,7 @@ def format_yaml(mapping: Mapping[str, Any]) -> str:
 
 
 def _add_mapping(mapping: Mapping[str, Any], lead: str, indent: str, lines: list[str]) -> None:
-    """`lead` starts the first line; inside a list it holds the dash."""
+    """Append a mapping to `lines` as block YAML. `lead` starts its first line, and holds the dash inside a list."""
     for key, value in mapping.items():
         if value and isinstance(value, (dict, list)):
             lines.append(f"{lead}{_format_string(key)}:\n")
@@ -61,7 +61,7 @@ def _format_scalar(value: Any, indent: str) -> str:
 
 
 def _format_block(text: str, indent: str) -> str:
-    """Return a literal block, or nothing if an editor or a hook that trims white space would change its value."""
+    """Return a text as a YAML literal block, or "" if an editor or a hook that trims white space would change it."""
     lines = text.removesuffix("\n").split("\n")
     if not lines[0][:1].strip() or not lines[-1] or any(line.endswith(" ") or not line.isprintable() for line in lines):
         return ""

@@ -1,4 +1,4 @@
-"""Load the documents that a forecast needs: sources, snapshots, queues, and workloads that require a level."""
+"""Load a checkout's scheduling documents for a forecast, and find those whose required level would be gone."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -55,7 +55,7 @@ def load_checkout_documents(
     root = find_repository_root(directory)
     resolved = directory.resolve()
     loaded = load_directory(root, path="" if resolved == root else resolved.relative_to(root).as_posix())
-    _require_valid(_problems(loaded, options, default_namespace))
+    _require_valid(_list_problems(loaded, options, default_namespace))
     documents = loaded.documents
     return CheckoutDocuments(
         ProposedDocuments(
@@ -72,7 +72,7 @@ def load_checkout_documents(
     )
 
 
-def _problems(loaded: DocumentSet, options: SchedulingOptions, default_namespace: str) -> Iterable[Diagnostic]:
+def _list_problems(loaded: DocumentSet, options: SchedulingOptions, default_namespace: str) -> Iterable[Diagnostic]:
     """Yield everything that would hold a scheduling document, including files that cannot be parsed."""
     yield from (problem for problem in loaded.problems if problem.is_error)
     for document in loaded.documents:
@@ -122,16 +122,16 @@ def unmet_levels(
             str(document.id), f"{document.file}:{document.where(requirement.pointer)[0]}", requirement.level, queue
         )
         for document in documents
-        if (queue := cluster_queues.get(_local_queue_key(document, namespace), "")) in changes
+        if (queue := cluster_queues.get(_get_local_queue_key(document, namespace), "")) in changes
         for requirement in find_requirements(document.tree)
-        if requirement.level not in _levels(changes[queue], forecast)
+        if requirement.level not in _list_levels(changes[queue], forecast)
     )
 
 
-def _local_queue_key(document: Document, namespace: str) -> str:
+def _get_local_queue_key(document: Document, namespace: str) -> str:
     name = get_local_queue(document.tree)
     return f"{namespace}{name}" if name.startswith("/") else name
 
 
-def _levels(change: QueueChange, forecast: Forecast) -> set[str]:
+def _list_levels(change: QueueChange, forecast: Forecast) -> set[str]:
     return {level for name in change.after for level in forecast.preview.levels.get(profile_in_flavor_name(name), ())}

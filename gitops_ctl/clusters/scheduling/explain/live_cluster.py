@@ -51,7 +51,7 @@ async def read_live_cluster(
         local_queues=await list_objects(client, kueue_path("localqueues")),
         workloads=await list_objects(client, kueue_path("workloads")) if with_workloads else (),
         topologies=await list_objects(client, kueue_path("topologies")),
-        config_maps=await _config_maps(client, (*sources, *proposed)),
+        config_maps=await _read_config_maps(client, (*sources, *proposed)),
     )
 
 
@@ -68,7 +68,7 @@ def by_name(objects: Iterable[JsonObject]) -> Mapping[str, JsonObject]:
     return {get_str(obj, "metadata", "name"): obj for obj in objects}
 
 
-async def _config_maps(client: "KubeClient", sources: Iterable[JsonObject]) -> Mapping[Key, JsonObject]:
+async def _read_config_maps(client: "KubeClient", sources: Iterable[JsonObject]) -> Mapping[Key, JsonObject]:
     """Return the existing ConfigMaps that these sources refer to."""
     config_maps: dict[Key, JsonObject] = {}
     for reference in {item for source in sources for item in get_references(source) if item.kind == "ConfigMap"}:

@@ -62,7 +62,7 @@ def read_ansible_inventory(path: Path) -> DeviceList:
 
 
 def read_hosts(path: Path, notes: list[str]) -> dict[str, tuple[dict[str, str], list[str], str]]:
-    """Return the variables of each host, its groups from the widest to the narrowest, and its place."""
+    """Return by host name: its variables, its groups from the widest to the narrowest, and its file and line."""
     inventory = AnsibleInventory()
     for file in _list_files(path) if path.is_dir() else (path,):
         add_inventory_file(inventory, file)
@@ -144,7 +144,10 @@ def _get_setting(variables: Mapping[str, str], name: str) -> str:
 
 
 def _find_jump_host(variables: Mapping[str, str]) -> str:
-    """Return the jump host in the SSH options. A command is not quoted, because it may hold a password."""
+    """Return the jump host that a host's SSH options name, or "" if there is none.
+
+    A proxy command gives UNKNOWN_JUMP_HOST. Its text is never returned, because it may hold a password.
+    """
     options = " ".join(_get_setting(variables, f"ssh_{name}") for name in ("args", "common_args", "extra_args"))
     if (found := _PROXY_OPTION.search(options)) and found[2] != "none":
         is_plain = (found[1] or "").lower() != "command" and _JUMP_HOST.fullmatch(found[2])

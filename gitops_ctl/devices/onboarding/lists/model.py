@@ -68,7 +68,10 @@ def build_refusal(message: str, place: str, hint: str) -> Refused:
 def build_device(
     name: str, address: str, place: str, *, port: str = "", username: str = "", groups: Iterable[str] = ()
 ) -> ListedDevice:
-    """Check the fields of an entry. Errors quote none of them, because a misplaced field can be a password."""
+    """Validate the fields of one entry of a list, and return the device. Without a name, it is named after its address.
+
+    Errors quote no field, because a misplaced one can be a password.
+    """
     host, attached_port = _parse_address(address, place)
     numbers = {_parse_port(text, place) for text in (attached_port, port) if text}
     if len(numbers) > 1:
@@ -141,7 +144,7 @@ def _derive_name(host: str) -> str:
 
 
 def describe_skipped(names_by_reason: Mapping[str, Sequence[str]]) -> tuple[str, ...]:
-    """Return one note for each reason."""
+    """Return a note for each reason for which devices were skipped, with their names."""
     return tuple(f"Skipped, {reason}: {', '.join(names)}" for reason, names in names_by_reason.items())
 
 

@@ -102,7 +102,10 @@ def _read_stable_list(endpoint: Any, query: Mapping[str, list[str]], base: str) 
 
 
 def _read_pages(endpoint: Any, query: Mapping[str, list[str]], base: str) -> list[dict[str, Any]] | None:
-    """Return None if the pages do not add up. They are asked for by offset, since `next` can name any address."""
+    """Read all pages of the device list. Return None if they do not add up, because the list changed meanwhile.
+
+    Pages are requested by offset, since the link `next` can name any address.
+    """
     records: dict[object, dict[str, Any]] = {}
     total = None
     while total is None or len(records) < total:

@@ -20,7 +20,7 @@ from gitops_ctl.documents.kubectl_output import load_objects
 
 @dataclass(frozen=True, slots=True)
 class InputFiles:
-    """Files that replace the cluster. Each field is named after its command-line flag."""
+    """Files of kubectl output that `plan rollout` reads in place of a cluster. Each field is named after its flag."""
 
     devices: Path | None
     nodes: Path | None

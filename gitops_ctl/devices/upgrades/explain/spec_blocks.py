@@ -110,7 +110,7 @@ def _require_open(live: LiveRollout) -> None:
 def _build_next_control(
     live: LiveRollout, declared: JsonObject, *, pause: bool, cancel: bool, reason: str
 ) -> JsonObject:
-    """Use the next revision after both the live one and the checkout's, which may not be applied yet."""
+    """Build a control whose revision is above both the live one and the checkout's, which may not be applied yet."""
     revision = max(parse_control(get_object(live.obj, "spec")).revision, parse_control(declared).revision) + 1
     return _control_to_json(RolloutControl(revision, pause, cancel), reason)
 

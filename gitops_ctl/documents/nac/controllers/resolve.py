@@ -106,7 +106,10 @@ def resolve_document(files: ProjectFiles, root: str, product: str, *, defaults: 
 
 
 def _report_empty_files(files: RecordingFiles, paths: Iterable[str]) -> Iterator[Diagnostic]:
-    """A failed export leaves such a file, and a config that prunes would delete what it had."""
+    """Yield a warning for each empty data file.
+
+    A failed export leaves such a file, and a config that prunes would then delete what the file had.
+    """
     for path in paths:
         if path in files.contents and not files.contents[path].strip():
             hint = "restore its data or delete it; to keep it empty, write a comment into it"

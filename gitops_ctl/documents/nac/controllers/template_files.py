@@ -35,7 +35,10 @@ def add_template_texts(tree: Node, files: ProjectFiles, inputs: ProjectInputs) -
 
 
 def _list_paths(files: ProjectFiles, inputs: ProjectInputs) -> list[str]:
-    """Without a module block, the files are in the directories `templates` beside the data."""
+    """Return the files that may hold the text of a CLI template.
+
+    The module block names their directories. Without one, they are the directories `templates` beside the data.
+    """
     if inputs.is_terraform:
         paths = [path for item in inputs.cli_template_directories for path in sorted(files.list_directory(item))]
     else:
@@ -51,7 +54,7 @@ def _get_name(node: Node) -> str:
 
 
 def _map_items(node: Node, path: tuple[str, ...], change: Callable[[Node], Node]) -> Node:
-    """Change each mapping of the list at a path. The adapter reports data of another shape."""
+    """Return the tree with `change` applied to each mapping in the list at `path`. Other shapes stay unchanged."""
     if not path:
         items = node.value if type(node.value) is list else None
         return (

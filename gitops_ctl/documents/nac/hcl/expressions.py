@@ -72,7 +72,7 @@ class Literal(Expression):
 
 @dataclass(slots=True)
 class Variable(Expression):
-    """A name."""
+    """A reference to a variable by its name."""
 
     name: str
 
@@ -167,7 +167,7 @@ def _divide(left: Number, right: Number) -> Number:
 
 
 def _take_remainder(left: Number, right: Number) -> Number:
-    """The result has the sign of `left`, as in Go."""
+    """Return `left % right` with the sign of `left`, as in Go. If `right` is 0, return `left`."""
     return left if right == 0 else left - right * int(Fraction(left, right))
 
 
@@ -208,7 +208,7 @@ class Binary(Expression):
 
 
 def _attempt(expression: Expression, scope: Scope) -> tuple[bool, Any]:
-    """Return whether the expression has a value, and the value or the error."""
+    """Evaluate an expression. Return True and its value, or False and its error. UnsupportedError is not caught."""
     try:
         return True, expression.evaluate(scope)
     except UnsupportedError:

@@ -31,7 +31,10 @@ class HclError(Exception):
 
 
 class UnsupportedError(HclError):
-    """Terraform might have a value here. `try` and `can` do not catch this, because their fallback would be wrong."""
+    """An expression that Terraform might evaluate, but this implementation cannot.
+
+    `try` and `can` do not catch it, because their fallback would be wrong.
+    """
 
 
 class LimitError(UnsupportedError):
@@ -51,7 +54,7 @@ class Budget:
             raise LimitError(f"the evaluation takes more than {self.limit:,} steps")
 
     def spend_shallow(self, value: Any) -> None:
-        """Pay for touching each direct element of a value."""
+        """Take steps from the budget for each direct element of a value."""
         if isinstance(value, str):
             check_text_length(len(value))
             self.spend(len(value) // CHARACTERS_PER_STEP)
@@ -59,7 +62,7 @@ class Budget:
             self.spend(len(value))
 
     def spend_deep(self, value: Any) -> None:
-        """Pay for walking a whole value. Shared parts count each time, so a small value can be expensive."""
+        """Take steps from the budget for everything nested in a value. A shared part counts each time."""
         self.spend_shallow(value)
         if isinstance(value, dict):
             self.spend(sum(map(len, value)) // CHARACTERS_PER_STEP)
@@ -156,7 +159,7 @@ def format_value(value: Any) -> str:
 
 
 def to_text(value: Any) -> str:
-    """Convert to a string that will be inspected, which rules out a secret reference."""
+    """Convert a value to a string for an operation that reads its text. A secret reference raises UnsupportedError."""
     text = format_value(value)
     if contains_secret(text):
         raise UnsupportedError("an !env or !vault value can only be used whole: its text is not known here")
@@ -164,14 +167,14 @@ def to_text(value: Any) -> str:
 
 
 def to_list(value: Any) -> list[Any]:
-    """Require a list or a set."""
+    """Return a list or a set as a list; raise HclError for any other value."""
     if not isinstance(value, list):
         raise HclError(f"a list is required, not {describe_type(value)}")
     return value
 
 
 def to_mapping(value: Any) -> dict[str, Any]:
-    """Require a mapping."""
+    """Return the value if it is a mapping; raise HclError otherwise."""
     if not isinstance(value, dict):
         raise HclError(f"a mapping is required, not {describe_type(value)}")
     return value

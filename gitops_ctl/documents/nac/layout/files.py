@@ -14,7 +14,7 @@ from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.device_inputs import list_device_inputs
 from gitops_ctl.documents.nac.files import ListedFiles, ProjectFiles
-from gitops_ctl.documents.nac.inventory import Inventory, Section
+from gitops_ctl.documents.nac.inventory import DataInventory, Section
 from gitops_ctl.documents.nac.layout.groups import COMMON_GROUP, GroupMember, create_groups, join_existing_groups
 from gitops_ctl.documents.nac.layout.parts import Parts, join_parts, split_configuration
 from gitops_ctl.documents.nac.model import NacError, Origin
@@ -65,7 +65,7 @@ class GroupMisfit:
 
 @dataclass(frozen=True, slots=True)
 class DataFiles:
-    """New files by their path in the checkout, the groups that are not given, and further notes for the user."""
+    """The planned data files: their text by path, notes for the user, and the groups that devices cannot join."""
 
     files: Mapping[str, str]
     notes: tuple[str, ...] = ()
@@ -175,12 +175,12 @@ def _format_device(product: str, device: ImportedDevice, member: GroupMember) ->
 
 
 class _Project:
-    """The data that exists, if any, and the directory for new files."""
+    """The project that imported devices are added to: its existing data, if any, and the directory for new files."""
 
     def __init__(self, files: ProjectFiles, root: str, product: str, load_model: LoadModel) -> None:
         self._files, self._root, self._product, self._load_model = files, root, product, load_model
         self._directory = posixpath.join(root, "data")
-        self.inventory: Inventory | None = None
+        self.inventory: DataInventory | None = None
         if (inputs := self._find_inputs()) is None:
             return
         self.inventory = load_inventory(files, inputs, product)
@@ -209,13 +209,16 @@ class _Project:
         return inputs if is_data else None
 
     def choose_path(self, stem: str, planned: Collection[str]) -> str:
-        """Return a path that is free."""
+        """Return a path for a data file that neither exists nor is `planned`. If needed, `stem` gets a number."""
         suffixes = chain(("",), (f"-{number}" for number in count(2)))
         paths = (posixpath.join(self._directory, f"{stem}{suffix}.nac.yaml") for suffix in suffixes)
         return next(path for path in paths if path not in planned and not self._files.is_file(path))
 
     def resolve_inherited(self, names: Collection[str]) -> dict[str, Parts]:
-        """Return what each device gets without asking for it. Empty if the project has no such configuration."""
+        """Return the configuration that each new device would inherit with an entry that has only its name.
+
+        The result is empty if the project has no global data, no defaults and no group that names one of them.
+        """
         inventory = self.inventory
         if inventory is None:
             return {}

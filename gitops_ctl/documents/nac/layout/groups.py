@@ -45,7 +45,9 @@ class GroupMember:
 def join_existing_groups(
     members: Sequence[GroupMember], existing: Mapping[str, Parts | None]
 ) -> Iterator[tuple[str, str, list[PartId]]]:
-    """Join the wanted groups that fit. A group without parts has templates, so its effect is not known.
+    """Let each device join those of its wanted groups whose whole configuration it has.
+
+    A group that is None in `existing` has templates. Its effect is not known, so no device joins it.
 
     Yields:
         The device, a group that it does not join, and the parts of the group that it lacks.

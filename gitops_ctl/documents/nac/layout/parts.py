@@ -9,10 +9,23 @@ from typing import Any, Final, NamedTuple, TypeAlias
 _ITEM_KEYS: Final[Mapping[str, tuple[str, ...]]] = {
     **dict.fromkeys(
         (
-            *("aaa.usernames", "aaa.radius_groups", "aaa.tacacs_groups", "aaa.authentication.logins"),
-            *("access_lists.standard", "access_lists.extended", "prefix_lists", "ipv6_prefix_lists", "route_maps"),
-            *("policy.class_maps", "policy.policy_maps", "crypto.pki.trustpoints", "eem.applets", "key_chains"),
-            *("dhcp_pools", "templates", "vrfs"),
+            "aaa.usernames",
+            "aaa.radius_groups",
+            "aaa.tacacs_groups",
+            "aaa.authentication.logins",
+            "access_lists.standard",
+            "access_lists.extended",
+            "prefix_lists",
+            "ipv6_prefix_lists",
+            "route_maps",
+            "policy.class_maps",
+            "policy.policy_maps",
+            "crypto.pki.trustpoints",
+            "eem.applets",
+            "key_chains",
+            "dhcp_pools",
+            "templates",
+            "vrfs",
         ),
         ("name",),
     ),
@@ -23,7 +36,10 @@ _ITEM_KEYS: Final[Mapping[str, tuple[str, ...]]] = {
 
 
 class PartId(NamedTuple):
-    """Equal for equal parts. `item` has the keys of a list item, such as `id=10`; `text` is the value as JSON."""
+    """Identifies one part of a configuration, so that equal parts of different devices compare equal.
+
+    `item` has the keys of a list item, such as `id=10`, and `text` is the value as JSON.
+    """
 
     path: tuple[str, ...]
     item: str
@@ -38,7 +54,7 @@ Parts: TypeAlias = dict[PartId, Any]
 
 
 def split_configuration(configuration: Mapping[str, Any]) -> Parts:
-    """Return the values, the items of unordered lists, and the other lists whole."""
+    """Split a configuration into parts: single values, the items of unordered lists, and whole ordered lists."""
     return {
         PartId(path, item, json.dumps(value, sort_keys=True)): value for path, item, value in _walk(configuration, ())
     }

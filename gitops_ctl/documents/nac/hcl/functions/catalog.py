@@ -1,4 +1,4 @@
-"""The function tables of the two upstream implementations."""
+"""The functions that templates may call, by name: those of Terraform, and those of the provider `netascode/utils`."""
 
 import fnmatch
 import itertools

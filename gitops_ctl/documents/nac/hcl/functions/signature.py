@@ -10,7 +10,7 @@ Converter: TypeAlias = Callable[[Any], Any]
 
 
 def keep(value: Any) -> Any:
-    """Accept an argument of any type."""
+    """Return the value unchanged. It is the converter for a parameter of any type."""
     return value
 
 
