@@ -6,4 +6,5 @@ when its kinds are first used. `bootstrap`, `backup`, `sharding` and `notify` se
 `status` summarizes the objects of all domains for the command line and the web view. `follow`, `pause` and `doctor`
 do the work of the commands with those names.
 `projects` resolves Network as Code for all domains, and `checks` has the child processes of the manager.
+`checkout` reads and checks a user's checkout for commands, and `onboarding` brings devices into one.
 """

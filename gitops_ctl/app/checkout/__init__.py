@@ -1,5 +1,7 @@
 """What commands read from a user's checkout and predict for it, without options, prompts or printing.
 
 `cluster` records which cluster a checkout uses, `sources` finds its GitSources there, and `files` reads it for a search.
-`check` runs all parts of `gitops-ctl check` on a `scope`, and `topology` has the findings of `gitops-ctl diff`.
+`check` runs `gitops-ctl check` on a `scope`, with the parts `check_nac`, `nac_validate` and `check_renders`.
+`render_holds` predicts which rendered objects the manager would hold, with its audits in `render_audit`. `topology` has
+the findings of `gitops-ctl diff` that need the cluster's Nodes.
 """

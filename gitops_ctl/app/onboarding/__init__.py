@@ -1,4 +1,6 @@
 """The steps of `gitops-ctl onboard` that concern the repository and the cluster. `devices.onboarding` reads the devices.
 
-`repository` opens a draft of the next commit, and `layout` decides where the files of the devices go.
+`repository` opens a draft of the next commit, `layout` decides where the files go, and `device_files` writes them.
+`policy_rules` finds what the trust policy lacks. After the commit, `installation` makes the cluster follow the
+repository, and `comparison` waits for the first result of each device.
 """

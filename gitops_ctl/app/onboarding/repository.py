@@ -224,3 +224,17 @@ def _find_projects(files: DirectoryFiles, data_files: list[str], configs: Iterab
             hint="add devices to one of them with `gitops-ctl nac import`, or onboard them in a new directory",
         )
     return {product: min(resolved[product]) for product in KIND_BY_PRODUCT if product in resolved}
+
+
+def push_branch(repository: DraftRepository, url: str) -> None:
+    """Push the branch to where the cluster reads it, with the user's own access to Git.
+
+    A checkout without a remote gets that URL as `origin`, so that later commits can be pushed.
+    """
+    remotes, options = repository.list_remotes(), ["--quiet"]
+    if not repository.has_remote():
+        run_git("remote", "add", "--", "origin", url, directory=repository.checkout)
+        remotes, options = {url: "origin"}, ["--quiet", "--set-upstream"]
+    hint = "the commit is made; get it onto that branch, by a pull request if need be, and run this command again"
+    refspec = f"HEAD:refs/heads/{repository.branch}"
+    run_git("push", *options, "--", remotes.get(url, url), refspec, directory=repository.checkout, hint=hint)

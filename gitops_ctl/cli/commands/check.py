@@ -2,7 +2,7 @@
 
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import chdir, suppress
+from contextlib import chdir
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, ICHOR_GROUP, POLICY_PATH, WORKER_GROUP
+from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, ICHOR_GROUP, WORKER_GROUP
+from gitops_ctl.app.checkout.check import check_checkout, list_holds
 from gitops_ctl.app.checkout.scope import CheckScope
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import build_check_scope, open_repository
@@ -18,15 +19,17 @@ from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.documents.check.cache import CheckCache
-from gitops_ctl.documents.check.repository import AcceptedVersion, CheckRequest, RenderReport, check_repository
-from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
-from gitops_ctl.documents.files.nac_data import is_data_file
+from gitops_ctl.documents.check.repository import (
+    AcceptedVersion,
+    CheckReport,
+    CheckRequest,
+    RenderReport,
+)
+from gitops_ctl.documents.diagnostic import sort_diagnostics
 from gitops_ctl.documents.files.selection import is_document_name
 
 if TYPE_CHECKING:
@@ -163,95 +166,39 @@ def check(  # noqa: PLR0913 - one parameter per option
     )
     try:
         with pause_gc():
-            findings = _find_problems(request, scope, use_cache=not no_cache, runs_rules=nac_validate)
+            report = check_checkout(request, scope, use_cache=not no_cache, runs_rules=nac_validate)
     except OSError as error:
         raise Refused(
             f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)
         ) from error
-    if held := _list_held(scope, against) if against else _list_unpushed_holds(scope):
-        findings = replace(findings, problems=sort_diagnostics([*findings.problems, *held]))
+    if held := list_holds(scope, against):
+        report = replace(report, problems=sort_diagnostics([*report.problems, *held]))
+    findings = _build_result(report, scope.root)
     write_findings(findings, form=form, stream=sys.stdout)
     return 1 if findings.errors or (strict and findings.problems) else 0
-
-
-def _list_unpushed_holds(scope: CheckScope) -> list[Diagnostic]:
-    """Take the upstream branch as accepted. The holds are warnings, because reviewers may still adopt the commits."""
-    with suppress(GitopsError):  # there is no upstream, or the history cannot be read
-        # Running git is faster than loading libgit2 and the cryptography, which most runs do not need.
-        unpushed = ("rev-list", "-1", "@{upstream}..HEAD")
-        if (scope.root / POLICY_PATH).is_file() and run_git(*unpushed, directory=scope.root):
-            return [replace(item, severity="warning") for item in _list_held(scope, None)]
-    return []
-
-
-def _list_held(scope: CheckScope, against: str | None) -> list[Diagnostic]:
-    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
-    from gitops_ctl.trust.authority.held import list_held_documents  # noqa: PLC0415 - these load the cryptography
-    from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415
-
-    with open_checkout(scope.root) as checkout:
-        try:
-            request = checkout.build_range_request(f"{against}..HEAD" if against else None)
-        except NotFound:  # without a trust policy, no commit is accepted
-            return []
-        held = list_held_documents(checkout.store, request) if against or request.accepted else ()
-    prefix = _build_path_prefix(scope.root)
-    return [replace(item, file=prefix + item.file) for item in held if scope.shows(item.file)]
 
 
 def _check_renders(
     scope: CheckScope, against: str | None, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
 ) -> RenderReport:
-    from gitops_ctl.cli.render.check import check_renders  # noqa: PLC0415 - few repositories need it
+    from gitops_ctl.app.checkout.check_renders import check_renders  # noqa: PLC0415 - few repositories need it
+    from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415
 
-    return check_renders(request, sync_files, crd_files, scope=scope, against=against)
+    renderer = open_checkout_renderer(request.root)
+    return check_renders(request, sync_files, crd_files, scope=scope, renderer=renderer, against=against)
 
 
-def _find_problems(request: CheckRequest, scope: CheckScope, *, use_cache: bool, runs_rules: bool) -> CheckResult:
-    """Run the check and return its result, with paths relative to the current directory."""
-    cache = CheckCache(scope.root, scope="\0".join(scope.directories)) if use_cache else None
-    report = check_repository(request, cache=cache)
-    shown: Sequence[Diagnostic] = [problem for problem in report.problems if scope.shows(problem.file)]
-    if report.render_problems:
-        shown = sort_diagnostics([*shown, *report.render_problems])
-    if not report.data_files:
-        report = replace(report, data_files=_list_upper_case_data(scope))
-    if report.data_files or report.config_files:
-        from gitops_ctl.app.checkout.check_nac import check_raw_data  # noqa: PLC0415
-
-        shown = sort_diagnostics([*shown, *check_raw_data(scope, report, use_cache=use_cache)])
-    if runs_rules:
-        from gitops_ctl.app.checkout.nac_validate import check_rules  # noqa: PLC0415
-
-        shown = sort_diagnostics([*shown, *check_rules(scope)])
-    prefix = _build_path_prefix(scope.root)
+def _build_result(report: CheckReport, root: Path) -> CheckResult:
+    """Return the result to print. If `root` is below the current directory, its paths start from there."""
+    here = Path.cwd()
+    prefix = f"{root.relative_to(here).as_posix()}/" if here in root.parents else ""
     return CheckResult(
-        problems=tuple(replace(problem, file=prefix + problem.file) for problem in shown),
+        problems=tuple(replace(problem, file=prefix + problem.file) for problem in report.problems),
         files=report.files,
         documents=report.documents,
         hidden=tuple(prefix + path for path in report.hidden),
         server_only=report.server_only,
     )
-
-
-def _list_upper_case_data(scope: CheckScope) -> tuple[str, ...]:
-    """Return files such as `data/vlans.YAML`, which the resolver reads although they are not documents."""
-    files = (file for directory in scope.directories for file in (scope.root / directory).glob("data/**/*.[yY]*"))
-    return tuple(
-        name
-        for file in sorted(files)
-        if not is_document_name(name := file.relative_to(scope.root).as_posix())
-        and file.suffix.lower() in (".yaml", ".yml")
-        and name not in scope.excluded
-        and file.is_file()
-        and is_data_file(name.lower(), file.read_bytes())
-    )
-
-
-def _build_path_prefix(root: Path) -> str:
-    """Return the path from the current directory down to `root`, or "" if it is not below."""
-    here = Path.cwd()
-    return f"{root.relative_to(here).as_posix()}/" if here in root.parents else ""
 
 
 def _list_policy_files(paths: Sequence[Path]) -> tuple[Path, ...]:

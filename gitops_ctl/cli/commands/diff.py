@@ -54,7 +54,7 @@ from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 if TYPE_CHECKING:
-    from gitops_ctl.cli.render.audit import CheckoutAudit
+    from gitops_ctl.app.checkout.render_audit import CheckoutAudit
     from gitops_ctl.sync.render.checkout import CheckoutRenderer
 
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
@@ -160,7 +160,7 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Che
 
 async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOptions) -> "CheckoutAudit | None":
     """Return the audit of the checkout's commits; None without the GitSource or the history since its root."""
-    from gitops_ctl.cli.render.audit import open_source_audit  # noqa: PLC0415 - it loads the cryptography
+    from gitops_ctl.app.checkout.render_audit import open_source_audit  # noqa: PLC0415 - it loads the cryptography
 
     try:
         source = parse_git_source(await client.get(GIT_SOURCE.path(name.namespace, name.name)))

@@ -10,6 +10,7 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -20,20 +21,20 @@ from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.install import Tenant, build_sync
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.app.onboarding.comparison import wait_for_comparisons
+from gitops_ctl.app.onboarding.device_files import (
+    DraftEditor,
+    ignore_inventories,
+    stop_enforcing,
+)
+from gitops_ctl.app.onboarding.installation import LiveState, follow_repository
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
-from gitops_ctl.app.onboarding.repository import DraftRepository
+from gitops_ctl.app.onboarding.repository import DraftRepository, push_branch
 from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import connect, run_async
+from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
-from gitops_ctl.cli.onboard.comparison import wait_for_comparisons
-from gitops_ctl.cli.onboard.device_files import (
-    ignore_inventories,
-    list_data_devices,
-    stop_enforcing,
-    write_device_files,
-)
-from gitops_ctl.cli.onboard.installation import LiveState, follow_repository
-from gitops_ctl.cli.onboard.publishing import CommitPlan, push_branch
+from gitops_ctl.cli.onboard.publishing import CommitPlan
 from gitops_ctl.cli.onboard.system import choose_system, require_usable
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.conditions import format_list
@@ -93,7 +94,9 @@ class Onboarding:
         self._tenant = self._build_tenant()
         self._live = LiveState()
         self._released: list[str] = []
-        self._in_data = list_data_devices(repository)
+        report = partial(report_problems, base=repository.checkout)
+        self._editor = DraftEditor(repository, report, show=lambda lines: echo(*lines, err=True))
+        self._in_data = self._editor.list_data_devices()
         self.devices = self._list_devices()
 
     def _build_tenant(self) -> Tenant:
@@ -204,8 +207,8 @@ class Onboarding:
     def draft_files(self, devices: Sequence[OnboardedDevice]) -> dict[str, bytes]:
         """Write the devices' files into the draft, and return those to commit, apart from a new trust policy."""
         self._released = stop_enforcing(self._repository, devices)
-        write_device_files(
-            self._repository, self.layout, devices, sync=build_sync(self._tenant), groups=self._request.groups
+        self._editor.write_device_files(
+            self.layout, devices, sync=build_sync(self._tenant), groups=self._request.groups
         )
         ignore_inventories(self._repository, self._request.list_files)
         return self._repository.list_changes()

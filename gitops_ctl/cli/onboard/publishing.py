@@ -1,13 +1,13 @@
 """Makes the signed commits of a run, with the trust policy that they need."""
 
 import shutil
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import product
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 import click
 
 from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, POLICY_PATH
+from gitops_ctl.app.onboarding.policy_rules import list_missing_rules, list_rules_to_extend
 from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import ClusterTarget
@@ -28,7 +28,7 @@ from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.trust.committing import commit_files
 from gitops_ctl.trust.policy.editing import add_kind, add_rule
-from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, PolicyRule, TrustPolicy
+from gitops_ctl.trust.policy.model import PolicyRule
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.template import DEVICE_RULES, render_initial_policy
 from gitops_ctl.trust.review_branches import requires_review
@@ -61,9 +61,9 @@ class CommitPlan:
         self._rules: list[JsonObject] = []
         if self._policy:
             more = sorted({GroupKind(CONFIG_GROUP, kind) for kind in kinds} - {IOSXE_CONFIG})
-            self._extended = list(_list_rules_to_extend(load_policy(self._policy, path=POLICY_PATH), more))
+            self._extended = list(list_rules_to_extend(load_policy(self._policy, path=POLICY_PATH), more))
             policy = load_policy(self._extend_rules(), path=POLICY_PATH)
-            self._rules = list(_list_missing_rules(policy, more, self._directories))
+            self._rules = list(list_missing_rules(policy, more, self._directories))
 
     def _extend_rules(self) -> bytes:
         policy = self._policy
@@ -142,58 +142,3 @@ def _commit_or_propose(directory: Path, files: Mapping[str, bytes], message: str
             echo("Then run this `onboard` command again. It stores the logins, and compares the devices.")
             raise click.exceptions.Exit(1)
     commit_files(directory, files, message=message)
-
-
-def _list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> Iterator[tuple[PolicyRule, GroupKind]]:
-    """Yield each rule for IOSXEConfig with a kind to add to it, unless that kind has a rule for one of its verbs.
-
-    Extending a rule keeps its position and its conditions.
-    """
-    for kind in kinds:
-        decided = {verb for rule in policy.rules if kind in (rule.kinds or ()) for verb in rule.verbs}
-        for rule in policy.rules:
-            if IOSXE_CONFIG in (rule.kinds or ()) and decided.isdisjoint(rule.verbs):
-                yield rule, kind
-
-
-def _list_missing_rules(
-    policy: TrustPolicy, more_kinds: Sequence[GroupKind], directories: Mapping[str, str]
-) -> Iterator[JsonObject]:
-    """Yield new trust rules for the verbs on devices and configurations that no rule covers yet.
-
-    A further kind gets a copy of the rule for IOSXEConfig. Other verbs go to the roles that may change the policy.
-    """
-
-    def find_rule(verb: object, kind: GroupKind) -> PolicyRule | None:
-        return policy.find_rule(path=f"{directories[kind.kind]}/device.yaml", verb=str(verb), kind=kind)
-
-    admins = policy.find_rule(path=POLICY_PATH, verb="trust", kind=POLICY_KIND)
-    for needed in DEVICE_RULES:
-        named, verbs = GroupKind.parse(str(get_list(needed, "kinds")[0])), get_list(needed, "verbs")
-        first = IOSXE_CONFIG if named == ANY_DEVICE_CONFIG else named
-        if admins and (missing := [verb for verb in verbs if not find_rule(verb, first)]):
-            yield {**needed, "verbs": missing, "roles": sorted(admins.roles)}
-        for kind, verb in product(more_kinds if first == IOSXE_CONFIG else (), verbs):
-            if (model := find_rule(verb, first)) and not find_rule(verb, kind):
-                yield _copy_rule(model, kind, str(verb))
-
-
-def _copy_rule(rule: PolicyRule, kind: GroupKind, verb: str) -> JsonObject:
-    paths: JsonObject = {"paths": [glob.text for glob in rule.paths]} if rule.paths else {}
-    threshold: JsonObject = {"threshold": rule.threshold} if rule.threshold > 1 else {}
-    distinct: JsonObject = {} if rule.distinct is None else {"distinctFromAuthor": rule.distinct}
-    return {**paths, "kinds": [str(kind)], "verbs": [verb], "roles": list(rule.roles), **threshold, **distinct}
-
-
-def push_branch(repository: DraftRepository, url: str) -> None:
-    """Push the branch to where the cluster reads it, with the user's own access to Git.
-
-    A checkout without a remote gets that URL as `origin`, so that later commits can be pushed.
-    """
-    remotes, options = repository.list_remotes(), ["--quiet"]
-    if not repository.has_remote():
-        run_git("remote", "add", "--", "origin", url, directory=repository.checkout)
-        remotes, options = {url: "origin"}, ["--quiet", "--set-upstream"]
-    hint = "the commit is made; get it onto that branch, by a pull request if need be, and run this command again"
-    refspec = f"HEAD:refs/heads/{repository.branch}"
-    run_git("push", *options, "--", remotes.get(url, url), refspec, directory=repository.checkout, hint=hint)

@@ -18,9 +18,9 @@ from gitops_ctl.app.bootstrap.install import (
 from gitops_ctl.app.bootstrap.update import fetch_existing
 from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster
 from gitops_ctl.app.checkout.scope import is_within
+from gitops_ctl.app.onboarding.installation import LiveState
 from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
-from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused

@@ -22,11 +22,11 @@ from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import HISTORY_LOCAL
 from gitops_ctl.app.bootstrap.install import Tenant
 from gitops_ctl.app.checkout.cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.app.onboarding.comparison import wait_for_comparisons
+from gitops_ctl.app.onboarding.installation import LiveState, follow_repository
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
 from gitops_ctl.app.onboarding.repository import DraftRepository, RepositoryContents
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
-from gitops_ctl.cli.onboard.comparison import wait_for_comparisons
-from gitops_ctl.cli.onboard.installation import LiveState, follow_repository
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused

@@ -12,11 +12,11 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.changes.cluster_view import ClusterView
+from gitops_ctl.app.onboarding.installation import LiveState
 from gitops_ctl.cli import connection, session
 from gitops_ctl.cli.commands import control, explain, status
 from gitops_ctl.cli.commit import flow
 from gitops_ctl.cli.nac import observed
-from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.cli.onboard.onboarding import Onboarding
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.clock import SystemClock

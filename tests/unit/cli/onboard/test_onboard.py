@@ -11,12 +11,11 @@ import yaml
 from lxml import etree
 
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, POLICY_PATH
-from gitops_ctl.app.onboarding.repository import DraftRepository, RepositoryContents
+from gitops_ctl.app.onboarding.repository import DraftRepository, RepositoryContents, push_branch
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.nac.options import load_project
 from gitops_ctl.cli.onboard.onboarding import Onboarding
-from gitops_ctl.cli.onboard.publishing import push_branch
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.app.bootstrap.install import Tenant, build_git_source
+from gitops_ctl.app.onboarding.installation import LiveState
 from gitops_ctl.app.onboarding.layout import RepositoryLayout
-from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.cli.onboard.system import TargetSystem, require_usable
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.host_key import HostKey

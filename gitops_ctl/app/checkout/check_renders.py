@@ -9,7 +9,6 @@ from pathlib import Path
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.app.checkout.scope import CheckScope
-from gitops_ctl.cli.render.checkout import open_checkout_renderer
 from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
 from gitops_ctl.documents.check.files import load_crds, load_policies, to_crd_document
 from gitops_ctl.documents.check.repository import CheckRequest, RenderReport
@@ -28,6 +27,7 @@ def check_renders(
     crd_files: Sequence[str],
     *,
     scope: CheckScope,
+    renderer: CheckoutRenderer,
     against: str | None = None,
 ) -> RenderReport:
     """Render the Syncs in `sync_files`, validate their objects, and predict which of them would be held.
@@ -35,7 +35,7 @@ def check_renders(
     A diagnostic is reported if the file of its Sync, or one of the Sync's inputs, is in scope.
     """
     documents = [item for file in sync_files for item in load((request.root / file).read_bytes(), file=file).documents]
-    declared, renderer = list(list_declared_syncs(documents)), open_checkout_renderer(request.root)
+    declared = list(list_declared_syncs(documents))
     syncs = [item for item in declared if item.sync.spec.render is not None]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         outputs = list(pool.map(renderer.render_declared, syncs))
@@ -65,7 +65,7 @@ def _predict_holds(
 ) -> Sequence[tuple[SyncOutput, Diagnostic]]:
     if not (root / POLICY_PATH).is_file():
         return ()
-    from gitops_ctl.cli.render.holds import predict_holds  # noqa: PLC0415 - it loads the cryptography
+    from gitops_ctl.app.checkout.render_holds import predict_holds  # noqa: PLC0415 - it loads the cryptography
 
     return predict_holds(root, outputs, renderer=renderer, against=against)
 

@@ -1,8 +1,8 @@
 """Writes the data, the CiscoDevices, the Sync and the resolved files into the draft."""
 
 import posixpath
-from collections.abc import Collection, Sequence
-from dataclasses import asdict
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -11,8 +11,6 @@ from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.app.projects.on_disk import write_resolved_files
 from gitops_ctl.app.projects.resolve import resolve_files
-from gitops_ctl.cli.nac.options import report_problems
-from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
@@ -24,6 +22,7 @@ from gitops_ctl.devices.onboarding.cluster_objects import build_cisco_device
 from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor, build_device_tree
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.devices.yang.data.diff import diff_data, format_data_changes
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
 from gitops_ctl.documents.edit.location import find_document
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
@@ -38,18 +37,104 @@ from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.trust.committing import write_files
 
 
-def list_data_devices(repository: DraftRepository) -> dict[str, str]:
-    """Return the driver of each device in the draft's data, or "" for one that is not managed.
+@dataclass(frozen=True, slots=True)
+class DraftEditor:
+    """Reads the Network as Code data of a draft, and adds the files of devices to it.
 
-    An error in the data ends the command.
+    Attributes:
+        report_problems: shows diagnostics to the user. It must raise if one is an error.
+        show: shows lines of text to the user.
     """
-    drivers: dict[str, str] = {}
-    for root in repository.contents.list_roots():
-        project = resolve_files(DirectoryFiles(repository.draft), root)
-        report_problems([problem for problem in validate_project(project) if problem.is_error], repository.checkout)
-        drivers |= dict.fromkeys(map(build_object_name, project.skipped), "")
-        drivers |= {device.object_name: device.driver for device in project.devices}
-    return drivers
+
+    repository: DraftRepository
+    report_problems: Callable[[Iterable[Diagnostic]], None]
+    show: Callable[[Sequence[str]], None]
+
+    def list_data_devices(self) -> dict[str, str]:
+        """Return the driver of each device in the draft's data, or "" for one that is not managed.
+
+        Errors in the data go to `report_problems`.
+        """
+        drivers: dict[str, str] = {}
+        for root in self.repository.contents.list_roots():
+            project = resolve_files(DirectoryFiles(self.repository.draft), root)
+            self.report_problems([problem for problem in validate_project(project) if problem.is_error])
+            drivers |= dict.fromkeys(map(build_object_name, project.skipped), "")
+            drivers |= {device.object_name: device.driver for device in project.devices}
+        return drivers
+
+    def write_device_files(
+        self,
+        layout: RepositoryLayout,
+        devices: Sequence[OnboardedDevice],
+        *,
+        sync: JsonObject,
+        groups: Sequence[str] = (),
+    ) -> None:
+        """Write the missing data, CiscoDevices and Sync for the devices that were read, and then their resolved files.
+
+        Imported devices join `groups`, even if their values differ from those of a group.
+
+        Raises:
+            Refused: USAGE, the commit would change a device that is enforced.
+        """
+        roots = self.repository.contents.list_roots()
+        if not roots:
+            (self.repository.draft / "data").mkdir(exist_ok=True)
+        for product in KIND_BY_PRODUCT:
+            own = (device for device in devices if device.facts and device.facts.product == product)
+            if imported := [_describe_import(device, groups) for device in own if device.is_imported]:
+                self._write_data(imported, product, groups)
+        added = [device for device in devices if not device.declared]
+        for device in added:
+            name = posixpath.join(layout.inventory, f"{device.listed.object_name}.yaml")
+            _write_new(self.repository, name, build_cisco_device(device, layout.namespace))
+        if not layout.has_sync:
+            spec = {**get_object(sync, "spec"), "devicesAtOnce": DEFAULT_DEVICES_AT_ONCE}
+            _write_new(self.repository, posixpath.join(layout.path, "sync.yaml"), {**sync, "spec": spec})
+        options = ExportOptions(namespace=layout.namespace, first_check_mode="undo")
+        for root in roots or [""]:
+            project = resolve_files(DirectoryFiles(self.repository.draft), root)
+            # An import is valid already. Only data that was there before can add something to it.
+            self.report_problems(validate_project(project) if roots else project.problems)
+            plan = write_resolved_files(
+                project, self.repository.draft / root, self.repository.draft / layout.configs, options
+            )
+            self.report_problems(plan.problems)
+            _require_no_write(self.repository, plan, added={device.listed.object_name for device in added})
+
+    def _write_data(self, devices: Sequence[ImportedDevice], product: str, groups: Sequence[str]) -> None:
+        root = self.repository.contents.choose_root(product)
+        try:
+            planned = plan_data_files(
+                devices, DirectoryFiles(self.repository.draft), root, product=product, load_model=load_product_model
+            )
+        except NacError as error:
+            self.report_problems([error.problem])
+            raise
+        for name, text in planned.files.items():
+            self.repository.write(name, text)
+        wanted = set(map(build_object_name, groups))
+        forced = [misfit for misfit in planned.misfits if build_object_name(misfit.group) in wanted]
+        notes = [misfit.describe() for misfit in planned.misfits if misfit not in forced]
+        created = [
+            name for name in sorted(wanted) if any(path.endswith(f"groups/{name}.nac.yaml") for path in planned.files)
+        ]
+        notes += [f"The data had no group {name}, so it is created." for name in created]
+        self.show([f"note: {note}" for note in (*notes, *planned.notes)])
+        if forced:
+            self._join_groups(root, forced)
+
+    def _join_groups(self, root: str, misfits: Sequence[GroupMisfit]) -> None:
+        """Put devices into groups whose values differ from their own, and show what that changes on each device."""
+        edits: FileEdits = {}
+        editor = ProjectEditor(DirectoryFiles(self.repository.draft), root, edits)
+        for group, name in ((misfit.group, build_object_name(name)) for misfit in misfits for name in misfit.devices):
+            editor.join_group(before := editor.resolve_device(name), group)
+            changes = list(diff_data(build_device_tree(before), build_device_tree(editor.resolve_device(name))))
+            title = f"{name} takes the values of the group {group}. Once it is enforced, this changes on it:"
+            self.show(["", title, *(f"  {line}" for line in format_data_changes(changes) or ["nothing"])])
+        write_files(self.repository.draft, edits)
 
 
 def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevice]) -> list[str]:
@@ -69,45 +154,6 @@ def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevic
     return released
 
 
-def write_device_files(
-    repository: DraftRepository,
-    layout: RepositoryLayout,
-    devices: Sequence[OnboardedDevice],
-    *,
-    sync: JsonObject,
-    groups: Sequence[str] = (),
-) -> None:
-    """Write the missing data, CiscoDevices and Sync for the devices that were read, and then their resolved files.
-
-    Imported devices join `groups`, even if their values differ from those of a group.
-
-    Raises:
-        Refused: USAGE, the commit would change a device that is enforced.
-    """
-    roots = repository.contents.list_roots()
-    if not roots:
-        (repository.draft / "data").mkdir(exist_ok=True)
-    for product in KIND_BY_PRODUCT:
-        own = (device for device in devices if device.facts and device.facts.product == product)
-        if imported := [_describe_import(device, groups) for device in own if device.is_imported]:
-            _write_data(repository, imported, product, groups)
-    added = [device for device in devices if not device.declared]
-    for device in added:
-        name = posixpath.join(layout.inventory, f"{device.listed.object_name}.yaml")
-        _write_new(repository, name, build_cisco_device(device, layout.namespace))
-    if not layout.has_sync:
-        spec = {**get_object(sync, "spec"), "devicesAtOnce": DEFAULT_DEVICES_AT_ONCE}
-        _write_new(repository, posixpath.join(layout.path, "sync.yaml"), {**sync, "spec": spec})
-    options = ExportOptions(namespace=layout.namespace, first_check_mode="undo")
-    for root in roots or [""]:
-        project = resolve_files(DirectoryFiles(repository.draft), root)
-        # An import is valid already. Only data that was there before can add something to it.
-        report_problems(validate_project(project) if roots else project.problems, repository.checkout)
-        plan = write_resolved_files(project, repository.draft / root, repository.draft / layout.configs, options)
-        report_problems(plan.problems, repository.checkout)
-        _require_no_write(repository, plan, added={device.listed.object_name for device in added})
-
-
 def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> None:
     """Add the checkout's Ansible inventories to the ignore file, so that `check` does not read them as objects."""
     ignore_file = repository.draft / IGNORE_FILE
@@ -120,43 +166,6 @@ def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> No
                 lines[f"/{path.relative_to(repository.checkout).as_posix()}"] = None
     if added := [line for line in lines if line not in before]:
         repository.write(IGNORE_FILE, "".join(f"{line}\n" for line in (*before, *added)))
-
-
-def _write_data(
-    repository: DraftRepository, devices: Sequence[ImportedDevice], product: str, groups: Sequence[str]
-) -> None:
-    root = repository.contents.choose_root(product)
-    try:
-        planned = plan_data_files(
-            devices, DirectoryFiles(repository.draft), root, product=product, load_model=load_product_model
-        )
-    except NacError as error:
-        report_problems([error.problem], repository.checkout)
-        raise
-    for name, text in planned.files.items():
-        repository.write(name, text)
-    wanted = set(map(build_object_name, groups))
-    forced = [misfit for misfit in planned.misfits if build_object_name(misfit.group) in wanted]
-    notes = [misfit.describe() for misfit in planned.misfits if misfit not in forced]
-    created = [
-        name for name in sorted(wanted) if any(path.endswith(f"groups/{name}.nac.yaml") for path in planned.files)
-    ]
-    notes += [f"The data had no group {name}, so it is created." for name in created]
-    echo(*(f"note: {note}" for note in (*notes, *planned.notes)), err=True)
-    if forced:
-        _join_groups(repository, root, forced)
-
-
-def _join_groups(repository: DraftRepository, root: str, misfits: Sequence[GroupMisfit]) -> None:
-    """Put devices into groups whose values differ from their own, and show what that changes on each device."""
-    edits: FileEdits = {}
-    editor = ProjectEditor(DirectoryFiles(repository.draft), root, edits)
-    for group, name in ((misfit.group, build_object_name(name)) for misfit in misfits for name in misfit.devices):
-        editor.join_group(before := editor.resolve_device(name), group)
-        changes = list(diff_data(build_device_tree(before), build_device_tree(editor.resolve_device(name))))
-        title = f"{name} takes the values of the group {group}. Once it is enforced, this changes on it:"
-        echo("", title, *(f"  {line}" for line in format_data_changes(changes) or ["nothing"]), err=True)
-    write_files(repository.draft, edits)
 
 
 def _describe_import(device: OnboardedDevice, groups: Sequence[str]) -> ImportedDevice:

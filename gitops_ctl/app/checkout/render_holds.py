@@ -11,7 +11,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.cli.render.audit import CheckoutAudit
+from gitops_ctl.app.checkout.render_audit import CheckoutAudit
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId

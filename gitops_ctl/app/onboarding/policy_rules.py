@@ -1,0 +1,52 @@
+"""Finds the rules that an existing trust policy lacks for configuring devices. No I/O."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import product
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.json_value import JsonObject, get_list
+from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, PolicyRule, TrustPolicy
+from gitops_ctl.trust.policy.template import DEVICE_RULES
+
+
+def list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> Iterator[tuple[PolicyRule, GroupKind]]:
+    """Yield each rule for IOSXEConfig with a kind to add to it, unless that kind has a rule for one of its verbs.
+
+    Extending a rule keeps its position and its conditions.
+    """
+    for kind in kinds:
+        decided = {verb for rule in policy.rules if kind in (rule.kinds or ()) for verb in rule.verbs}
+        for rule in policy.rules:
+            if IOSXE_CONFIG in (rule.kinds or ()) and decided.isdisjoint(rule.verbs):
+                yield rule, kind
+
+
+def list_missing_rules(
+    policy: TrustPolicy, more_kinds: Sequence[GroupKind], directories: Mapping[str, str]
+) -> Iterator[JsonObject]:
+    """Yield new trust rules for the verbs on devices and configurations that no rule covers yet.
+
+    A further kind gets a copy of the rule for IOSXEConfig. Other verbs go to the roles that may change the policy.
+    """
+
+    def find_rule(verb: object, kind: GroupKind) -> PolicyRule | None:
+        return policy.find_rule(path=f"{directories[kind.kind]}/device.yaml", verb=str(verb), kind=kind)
+
+    admins = policy.find_rule(path=POLICY_PATH, verb="trust", kind=POLICY_KIND)
+    for needed in DEVICE_RULES:
+        named, verbs = GroupKind.parse(str(get_list(needed, "kinds")[0])), get_list(needed, "verbs")
+        first = IOSXE_CONFIG if named == ANY_DEVICE_CONFIG else named
+        if admins and (missing := [verb for verb in verbs if not find_rule(verb, first)]):
+            yield {**needed, "verbs": missing, "roles": sorted(admins.roles)}
+        for kind, verb in product(more_kinds if first == IOSXE_CONFIG else (), verbs):
+            if (model := find_rule(verb, first)) and not find_rule(verb, kind):
+                yield _copy_rule(model, kind, str(verb))
+
+
+def _copy_rule(rule: PolicyRule, kind: GroupKind, verb: str) -> JsonObject:
+    paths: JsonObject = {"paths": [glob.text for glob in rule.paths]} if rule.paths else {}
+    threshold: JsonObject = {"threshold": rule.threshold} if rule.threshold > 1 else {}
+    distinct: JsonObject = {} if rule.distinct is None else {"distinctFromAuthor": rule.distinct}
+    return {**paths, "kinds": [str(kind)], "verbs": [verb], "roles": list(rule.roles), **threshold, **distinct}
