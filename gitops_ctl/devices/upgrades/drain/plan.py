@@ -7,7 +7,8 @@ effect and only records it.
 import enum
 from dataclasses import dataclass
 
-from gitops_ctl.core.json_value import JsonObject, get_list, get_str
+from gitops_ctl.core.ids import is_terminating
+from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.devices.model.apps import is_device_clean
 from gitops_ctl.devices.upgrades.drain.model import FINALIZER
 
@@ -42,17 +43,17 @@ def plan_pod(  # noqa: C901, PLR0911  one table
         is_attested: two people attested the device's state, which replaces the worker's evidence.
     """
     is_protected = FINALIZER in get_list(pod or {}, "metadata", "finalizers")
-    is_terminating = bool(get_str(pod or {}, "metadata", "deletionTimestamp"))
+    is_ending = is_terminating(pod or {})
     match phase:
         case "Selected" if is_protected:
             return RecordPhase("Protected")
         case "Selected" | "Released" if pod is None or is_recovering:
             return RecordPhase("Complete")
         case "Selected":
-            return PodAction.AWAIT_DELETION if is_terminating else PodAction.PROTECT
+            return PodAction.AWAIT_DELETION if is_ending else PodAction.PROTECT
         case "Protected" if not is_protected:
             return RecordPhase("Released") if is_recovering else PodAction.LOST
-        case "Protected" if not is_terminating:
+        case "Protected" if not is_ending:
             return PodAction.UNPROTECT if is_recovering else PodAction.EVICT
         case "Protected" | "EvictionRequested":
             return RecordPhase("TerminationObserved")

@@ -367,10 +367,10 @@ def is_applied(plan: ConfigPlan, observed: ConfigNode) -> bool:
 
 def settle_ownership(plan: ConfigPlan, observed: ConfigNode) -> Ownership:
     """Return the record after a successful write, given the configuration that was read back."""
-    return release_restored(record_write(plan, plan.ownership, observed), plan.desired, plan.desired.mask)
+    return release_restored(record_write_effects(plan, plan.ownership, observed), plan.desired, plan.desired.mask)
 
 
-def record_write(plan: ConfigPlan, owned: Ownership, observed: ConfigNode) -> Ownership:
+def record_write_effects(plan: ConfigPlan, owned: Ownership, observed: ConfigNode) -> Ownership:
     """Return the record with what the device added and dropped beside the plan's edit, and how it shows secrets."""
     owned = _add_implicit_records(owned, plan.edit, observed, plan.desired.mask, is_new=False)
     if plan.desired.mask.values:

@@ -12,7 +12,7 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, record_write, settle_ownership
+from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, record_write_effects, settle_ownership
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
 from gitops_ctl.devices.yang.plan.learning import DifferingNode, WriteResult, list_differences
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode
@@ -133,7 +133,7 @@ class WriteReview:
             and trail[-1].value != (find_node(after, path, mask) or trail[-1]).value
             and find_trail_record(trail, plan.previous_ownership, mask) is None
         )
-        written = record_write(plan, owned, after)
+        written = record_write_effects(plan, owned, after)
         replanned = compute_plan(plan.declared, after, written)
         # The place of a form that was just written has no record yet, so the second plan would drop its original.
         kept = {item.path: item for item in (*replanned.ownership.originals, *plan.ownership.originals)}
