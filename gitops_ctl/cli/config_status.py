@@ -4,14 +4,17 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.cisco.iosxe_config_status import DriftEntry
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.view import get_json
 from gitops_ctl.api.write_holds import WRITES_PAUSED
 from gitops_ctl.app.status.configs import summarize_config
 from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.cli.kinds import DEVICE_CONFIGS
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import NextStep
+from gitops_ctl.devices.config.objects import view_config
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -28,25 +31,22 @@ async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list
 
 def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
     """Return the object with the `location` of each value that was refused or did not come back, if the checkout has that value."""
-    status = get_object(obj, "status")
-    failed = get_str(status, "outcome", "pointer")
+    config = view_config(obj)
+    status, drift = config.status, config.status.drift
+    if drift is None or not drift.entries or status.observed_generation != config.metadata.generation:
+        return obj
+    failed = status.outcome.pointer if status.outcome else ""
 
-    def locate(entry: JsonObject) -> JsonObject:
-        pointer = get_str(entry, "pointer")
-        if not pointer or not (get_bool(entry, "unverified") or pointer == failed):
-            return entry
+    def locate(entry: DriftEntry) -> JsonObject:
+        if not entry.pointer or not (entry.unverified or entry.pointer == failed):
+            return get_json(entry)
         from gitops_ctl.cli.nac.locations import locate_value  # noqa: PLC0415  it loads the resolver
 
-        location = locate_value(obj, pointer, directory)
-        return {**entry, "location": location} if location else entry
+        location = locate_value(obj, entry.pointer, directory)
+        return {**get_json(entry), "location": location} if location else get_json(entry)
 
-    entries = get_objects(status, "drift", "entries")
-    if not entries or get_int(status, "observedGeneration") != get_int(obj, "metadata", "generation"):
-        return obj
-    return {
-        **obj,
-        "status": {**status, "drift": {**get_object(status, "drift"), "entries": list(map(locate, entries))}},
-    }
+    entries = list(map(locate, drift.entries))
+    return {**obj, "status": {**get_json(status), "drift": {**get_json(drift), "entries": entries}}}
 
 
 def format_enforcing(summary: JsonObject) -> str:

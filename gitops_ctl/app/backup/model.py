@@ -29,8 +29,14 @@ OWN_RESOURCES: Final = {
     for kind in map(get_custom_kind, MODELS.values())
 }
 _BUILT_IN: Final = (
-    *(resources.NAMESPACE, resources.SERVICE_ACCOUNT, resources.SECRET, resources.CONFIG_MAP),
-    *(CLUSTER_ROLE, resources.ROLE, resources.CLUSTER_ROLE_BINDING, resources.ROLE_BINDING),
+    resources.NAMESPACE,
+    resources.SERVICE_ACCOUNT,
+    resources.SECRET,
+    resources.CONFIG_MAP,
+    CLUSTER_ROLE,
+    resources.ROLE,
+    resources.CLUSTER_ROLE_BINDING,
+    resources.ROLE_BINDING,
 )
 _FIRST: Final = ("GitSource", "Sync", "NetworkController")
 RESOURCES: Final = {

@@ -21,6 +21,7 @@ from gitops_ctl.controllers.names import WORKER_SELECTOR
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import GitopsError, describe_os_error
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.recording.anonymizer import Anonymizer, anonymize
 from gitops_ctl.devices.recording.file import describe_report, write_report
 from gitops_ctl.devices.recording.text import TextKind
@@ -97,11 +98,11 @@ class SupportBundle:
                 if text := await fetch_transcript(client, namespace, device, limit_s=_TRANSCRIPT_WAIT_S):
                     self.transcripts[f"{namespace}/{device}"] = text
 
+        configs = (view_config(obj) for obj in self.objects if get_str(obj, "kind") in resources.DEVICE_CONFIGS)
         failed = [
-            (get_str(obj, "metadata", "namespace"), get_str(obj, "spec", "deviceRef", "name"))
-            for obj in self.objects
-            if get_str(obj, "kind") in resources.DEVICE_CONFIGS
-            and any(get_str(write, "result") != "Applied" for write in get_objects(obj, "status", "history"))
+            (config.metadata.namespace, config.spec.device_ref.name)
+            for config in configs
+            if any(write.result != "Applied" for write in config.status.history)
         ]
         if len(failed) > MAX_TRANSCRIPTS:
             self.gaps.append(f"the transcripts of {len(failed) - MAX_TRANSCRIPTS} more devices")

@@ -3,7 +3,10 @@
 from collections.abc import AsyncIterator, Mapping
 from typing import Final
 
+from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
+from gitops_ctl.api.cisco.network_controller import NetworkController
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.doctor.check import CheckedInstallation, DoctorFinding, format_subject
 from gitops_ctl.app.doctor.product import check_deployment
 from gitops_ctl.controllers.names import WORKER_SELECTOR, build_worker_name
@@ -104,7 +107,8 @@ async def check_secrets(installation: CheckedInstallation) -> AsyncIterator[Doct
         if finding := _check_login(device, secrets):
             yield finding
     for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
-        if await read(controller, name := get_str(controller, "spec", "credentialSecretRef", "name")) is None:
+        name = view_as(NetworkController, controller).spec.credential_secret_ref.name
+        if await read(controller, name) is None:
             fix = "create it as in docs/howto/network-controllers.md"
             yield DoctorFinding(format_subject(controller), f"Secret {name} does not exist", fix)
     for config in [obj for kind in resources.DEVICE_CONFIGS.values() for obj in await installation.list_objects(kind)]:
@@ -119,10 +123,11 @@ def _check_login(device: JsonObject, secrets: Mapping[str, ObservedSecret | None
     if missing := sorted(secrets.keys() - data.keys()):
         fix = "run `gitops-ctl onboard` for it again, restore a backup, or see docs/howto/device-access.md"
         return DoctorFinding(format_subject(device), f"Secret {', '.join(missing)} does not exist", fix)
-    if (login := get_str(spec, "credentialSecretRef", "name")) in data:
+    login = view_as(CiscoDevice, device).spec.credential_secret_ref
+    if login and login.name in data:
         try:
             name = get_str(device, "metadata", "name")
-            parse_device_endpoint(spec, data[login], data.get(get_jump_secret(spec), {}), name=name)
+            parse_device_endpoint(spec, data[login.name], data.get(get_jump_secret(spec), {}), name=name)
         except TerminalError as error:
             return DoctorFinding.from_error(error, format_subject(device))
     return None

@@ -2,9 +2,13 @@
 
 from collections.abc import AsyncIterator
 
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ADMISSION, MANAGER_ACCOUNT
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.backup.installation import get_sync_accounts
 from gitops_ctl.app.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.reasons import find_action
@@ -30,14 +34,14 @@ async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[Doctor
     listed = get_sync_accounts(admission)
     manager = f"system:serviceaccount:{installation.system_namespace}:{MANAGER_ACCOUNT}"
     for sync in await installation.list_objects(resources.SYNC):
-        subject = format_subject(sync)
-        namespace, account = get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "serviceAccountName")
+        subject, view = format_subject(sync), view_as(Sync, sync)
+        namespace, account = view.metadata.namespace, view.spec.service_account_name
         action = {"namespace": namespace, "verb": "impersonate", "resource": "serviceaccounts", "name": account}
         bootstrap = f"run `gitops-ctl bootstrap` for it with `-n {namespace} --service-account {account}`"
         fix = installation.choose_fix(
             cluster=f"list it under `tenants` in the chart, or {bootstrap}", embedded=bootstrap
         )
-        is_local = not get_str(sync, "spec", "kubeConfigSecretRef", "name")
+        is_local = view.spec.kube_config_secret_ref is None
         if is_local and not await is_allowed(client, user=manager, action=action):
             yield DoctorFinding(subject, f"the manager may not act as its ServiceAccount {account}", fix)
         elif is_local and admission and f"system:serviceaccount:{namespace}:{account}" not in listed:
@@ -47,13 +51,13 @@ async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[Doctor
 
 
 def _explain_readiness(obj: JsonObject) -> DoctorFinding | None:
-    ready = get_ready_condition(obj)
-    if get_str(ready, "status") == "True":
+    ready = view_as(ConditionEntry, get_ready_condition(obj))
+    if ready.status == "True":
         return None
-    reason = get_str(ready, "reason")
-    if get_str(ready, "status") != "False":
+    reason = ready.reason
+    if ready.status != "False":
         message = f"it has no result yet ({reason or 'no status'})"
         return DoctorFinding(format_subject(obj), message, "wait, and check again", CheckOutcome.UNCHECKED)
     fix = find_action(reason, kind=get_str(obj, "kind")) or "read `gitops-ctl status`"
-    outcome = CheckOutcome.WARNING if reason == "Suspended" else CheckOutcome.PROBLEM
-    return DoctorFinding(format_subject(obj), f"{reason}: {get_str(ready, 'message')}", fix, outcome)
+    outcome = CheckOutcome.WARNING if reason == ErrorCode.SUSPENDED.reason else CheckOutcome.PROBLEM
+    return DoctorFinding(format_subject(obj), f"{reason}: {ready.message}", fix, outcome)

@@ -1,4 +1,12 @@
-"""Read the objects that a commit passes through, until it has landed or stopped."""
+"""Read the objects that a commit passes through, until it has landed or stopped.
+
+The follower first asks each GitSource to fetch, and polls until it has accepted the commit. It then finds the Syncs
+and the configurations that the commit changes, asks those Syncs to apply, and polls them and the configurations.
+
+A status can be older than the commit, so a failure does not count at once. That of a GitSource or Sync counts when
+the object has handled our request ("fresh"), or when it is known to be about this commit. A device is not asked,
+because a request would repeat a failed write. Its blocked stage ("doubtful") counts once it has lasted a few seconds.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -9,12 +17,15 @@ from functools import cache
 from statistics import median
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.app.checkout.sources import list_checkout_sources
 from gitops_ctl.app.follow.steps import (
-    NOT_PUSHED,
     FollowedCommit,
+    FollowReason,
     FollowStep,
     assess_source,
     assess_sync,
@@ -27,15 +38,16 @@ from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_reachable
 from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs, load_devices
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request, is_present
 from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress, assess_secret_progress
-from gitops_ctl.devices.config.explain.secret_progress import has_secret_request, has_unsent_secret
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_change
 from gitops_ctl.devices.config.model import GrantReason
+from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.reconcile_requests import make_request_token
@@ -213,22 +225,23 @@ class CommitFollower:
         body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self._token}}}
         with suppress(Forbidden):  # someone who may only read waits for the poll
             obj = await self._client.patch_merge(kind.path(*key), body, manager=CLI_MANAGER)
-            self._tokens[kind.path(*key)] = get_str(obj, "status", "lastHandledReconcileAt")
+            status = (view_as(Sync, obj) if kind == SYNC else view_as(GitSource, obj)).status
+            self._tokens[kind.path(*key)] = status.last_handled_reconcile_at or ""
 
-    def _is_fresh(self, kind: Resource, obj: JsonObject) -> bool:
+    def _is_fresh(self, kind: Resource, obj: GitSource | Sync) -> bool:
         """Return True once our request, or one that replaced it, was handled."""
-        before = self._tokens.get(kind.path(*NamespacedName.from_object(obj)))
-        handled = get_str(obj, "status", "lastHandledReconcileAt")
-        requested = get_str(obj, "metadata", "annotations", ANNOTATION_REQUESTED_AT)
+        before = self._tokens.get(kind.path(obj.metadata.namespace, obj.metadata.name))
+        handled = obj.status.last_handled_reconcile_at or ""
+        requested = obj.metadata.annotations.get(ANNOTATION_REQUESTED_AT, "")
         return before is not None and (handled == self._token or handled == requested != before)
 
     def _is_ancestor(self, old: str, new: str) -> bool:
         return all(commit and self._store.contains(commit) for commit in (old, new)) and self._compare_commits(old, new)
 
-    async def _read_source(self, key: NamespacedName) -> JsonObject:
+    async def _read_source(self, key: NamespacedName) -> GitSource:
         """Read a source, and fetch the commits that others have pushed since."""
-        source = await self._client.get(GIT_SOURCE.path(*key))
-        tip = get_str(source, "status", "observed", "revision")
+        source = view_as(GitSource, await self._client.get(GIT_SOURCE.path(*key)))
+        tip = source.status.observed.revision if source.status.observed else ""
         if tip and tip not in self._fetched and not self._store.contains(tip):
             self._fetched.add(tip)
             with suppress(Refused):
@@ -240,27 +253,28 @@ class CommitFollower:
         for key in keys:
             source = await self._read_source(key)
             step = assess_source(source, self._commit, is_fresh=self._is_fresh(GIT_SOURCE, source))
-            tip = get_str(source, "status", "observed", "revision")
-            if step.reason == NOT_PUSHED and not self._store.contains(tip):
+            tip = source.status.observed.revision if source.status.observed else ""
+            if step.reason == FollowReason.NOT_PUSHED and not self._store.contains(tip):
                 message = f"the cluster is at {tip[:12]}, which this checkout does not have and could not fetch"
                 reason = ErrorCode.HISTORY_UNAVAILABLE.reason
                 step = replace(step, reason=reason, message=message, next_step="fetch it and follow again")
             steps.append(step)
         # Other sources may follow other branches of the repository.
-        return [step for step in steps if step.reason != NOT_PUSHED] or steps
+        return [step for step in steps if step.reason != FollowReason.NOT_PUSHED] or steps
 
     async def _find_scope(self, key: NamespacedName) -> _Scope:
         commit, source = self._request.commit, await self._read_source(key)
-        records = get_objects(source, "status", "accepted", "recoveries")
-        bases = [get_str(record, "base") for record in records if get_str(record, "commit") == commit]
+        records = source.status.accepted.recoveries if source.status.accepted else ()
+        bases = [record.base for record in records if record.commit == commit]
         base = self._request.base or next(iter((*bases, *self._store.links(commit).parents)), "")
         changed = load_changed_specs(self._store, base, commit)
         files = frozenset(file.path for file in changed.files)
+        listed = (await self._client.list_all(SYNC.path(key.namespace))).items
         syncs = [
             sync
-            for sync in (await self._client.list_all(SYNC.path(key.namespace))).items
-            if get_str(sync, "spec", "sourceRef", "name") == key.name
-            and (get_object(sync, "spec", "render") or any(reads_file(sync, file) for file in files))
+            for sync in (view_as(Sync, obj) for obj in listed)
+            if sync.spec.source_ref.name == key.name
+            and (is_present(sync.spec.render) or any(reads_file(sync, file) for file in files))
         ]
         configs = await self._find_configs_of_devices(changed.files, syncs)
         for spec in changed.after:
@@ -269,16 +283,21 @@ class CommitFollower:
                 configs[spec.id._replace(namespace=namespace, name=validate_name(spec.name))] = spec.id in changed.kept
         unread = (
             FollowStep(
-                spec.id.kind, spec.namespace, spec.name, CommitStage.BLOCKED, "NotSynced", f"no Sync reads {spec.file}"
+                spec.id.kind,
+                spec.namespace,
+                spec.name,
+                CommitStage.BLOCKED,
+                FollowReason.NOT_SYNCED.value,
+                f"no Sync reads {spec.file}",
             )
             for spec in (() if configs else changed.after)
         )
         commits = list_commits_between(self._store, base, commit) if base else list_reachable(self._store, [commit])
-        keys = tuple(map(NamespacedName.from_object, syncs))
+        keys = tuple(NamespacedName(sync.metadata.namespace, sync.metadata.name) for sync in syncs)
         return _Scope(key, frozenset(commits), files, keys, configs, tuple(unread))
 
     async def _find_configs_of_devices(
-        self, files: Sequence[PathChange], syncs: Sequence[JsonObject]
+        self, files: Sequence[PathChange], syncs: Sequence[Sync]
     ) -> dict[ObjectId, bool]:
         """Return the enforced IOSXEConfigs of changed CiscoDevices, whose write may have waited for that change."""
         devices = {
@@ -294,22 +313,23 @@ class CommitFollower:
             for namespace in sorted({device.namespace for device in devices})
             for kind in DEVICE_CONFIGS.values()
             for config in await list_visible_objects(self._client, kind.path(validate_namespace(namespace)))
-            if (namespace, get_str(config, "spec", "deviceRef", "name")) in devices
-            and get_str(config, "spec", "driftPolicy") == "revert"
+            if (namespace, (spec := view_config(config).spec).device_ref.name) in devices
+            and spec.drift_policy == "revert"
         }
 
     async def _read_scope(self, scope: _Scope) -> list[FollowStep]:
         # Syncs come first: what one has applied is then in the objects that are read after it.
-        syncs = [await self._client.get(SYNC.path(*key)) for key in scope.syncs]
+        syncs = [view_as(Sync, await self._client.get(SYNC.path(*key))) for key in scope.syncs]
         configs = await self._read_configs(list(scope.configs))
-        tip = get_str(await self._read_source(scope.source), "status", "accepted", "revision")
+        accepted = (await self._read_source(scope.source)).status.accepted
+        tip = accepted.revision if accepted else ""
         later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
         steps = [assess_sync(sync, self._commit, scope.files, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
         is_applied = all(step.stage is CommitStage.APPLIED for step in steps)
         for key, keeps_spec in sorted(scope.configs.items(), key=lambda item: item[0][2:]):
             if key not in configs and is_applied:
                 message = "the system does not have this configuration; a later commit may have removed it"
-                steps.append(FollowStep(*key[1:], CommitStage.BLOCKED, "NotFound", message))
+                steps.append(FollowStep(*key[1:], CommitStage.BLOCKED, FollowReason.NOT_FOUND.value, message))
             elif key not in configs or (keeps_spec and not is_applied):
                 steps.append(
                     FollowStep(
@@ -321,11 +341,11 @@ class CommitFollower:
                 steps.append(describe_device(progress, configs[key]))
         return [*(mark_window_waits(steps) if self._opens_too_late(syncs) else steps), *scope.unread]
 
-    def _opens_too_late(self, syncs: Sequence[JsonObject]) -> bool:
+    def _opens_too_late(self, syncs: Sequence[Sync]) -> bool:
         """Return True if some of the Syncs are outside their windows, and none of those opens before the time is up."""
         now = self._client.clock.wall()
         end = now + timedelta(seconds=min(self._deadline_s - self._client.clock.boot_s(), _LONGEST_WAIT_S))
-        states = (evaluate_windows(get_objects(sync, "spec", "windows"), now=now) for sync in syncs)
+        states = (evaluate_windows(list(map(get_json, sync.spec.windows)), now=now) for sync in syncs)
         closed = [state for state in states if state.closed]
         return bool(closed) and all(state.opens_at is None or state.opens_at > end for state in closed)
 
@@ -340,7 +360,7 @@ class CommitFollower:
                     keys |= {ObjectId(*resource.gvk.group_kind, *NamespacedName.from_object(obj)) for obj in asked}
         keys -= {key for scope in scopes for key in scope.configs}
         configs = await self._read_configs(sorted(keys))
-        return [key for key in sorted(keys) if key in configs and has_unsent_secret(configs[key])]
+        return [key for key in sorted(keys) if key in configs and LiveConfig(configs[key]).has_unsent_secret]
 
     async def _read_configs(self, keys: Sequence[ObjectId]) -> dict[ObjectId, JsonObject]:
         found: list[JsonObject | None] = []
@@ -406,8 +426,8 @@ def _get_settle_s(*steps: FollowStep) -> float:
     return _MISSING_DEVICE_SETTLE_S if is_missing else _SETTLE_S
 
 
-def _get_target_namespace(sync: JsonObject) -> str:
-    return get_str(sync, "spec", "targetNamespace") or get_str(sync, "metadata", "namespace")
+def _get_target_namespace(sync: Sync) -> str:
+    return sync.spec.target_namespace or sync.metadata.namespace
 
 
 def _trim(config: JsonObject) -> JsonObject:

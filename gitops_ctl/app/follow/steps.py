@@ -1,21 +1,32 @@
 """Decide how far a commit got in a GitSource, a Sync and a device, and what that means as a whole. No I/O."""
 
 import enum
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import Final
 
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.api.gitops.git_source import GitSource, Recovery
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.patterns import normalize_directory
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.app.checkout.sources import describe_ref
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
 from gitops_ctl.devices.config.explain.progress import CommitStage, ConfigProgress
 from gitops_ctl.devices.config.explain.verdict import judge_device
+from gitops_ctl.devices.config.reasons import ConfigReason
 
-NOT_PUSHED: Final = "NotPushed"
+
+class FollowReason(enum.StrEnum):
+    """Reasons that `follow` reports itself. No status stores them."""
+
+    NOT_PUSHED = "NotPushed"
+    NOT_SYNCED = "NotSynced"
+    NOT_FOUND = "NotFound"
 
 
 class FollowResult(enum.StrEnum):
@@ -82,80 +93,77 @@ class FollowedCommit:
         return self.is_ancestor(self.id, revision)
 
 
-def _build_step(kind: str, obj: JsonObject) -> FollowStep:
-    """Return a waiting step with the words of the object's Ready condition, if that is not true."""
-    ready = get_ready_condition(obj)
-    words = () if get_str(ready, "status") == "True" else (get_str(ready, "reason"), get_str(ready, "message"))
-    return FollowStep(
-        kind, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"), CommitStage.WAITING, *words
-    )
+def _build_step(kind: str, obj: GitSource | Sync) -> FollowStep:
+    """Return a waiting step with the reason and message of the object's Ready condition, unless that is true."""
+    ready = view_as(ConditionEntry, get_ready_condition(get_json(obj)))
+    reason, message = ("", "") if ready.status == "True" else (ready.reason, ready.message)
+    return FollowStep(kind, obj.metadata.namespace, obj.metadata.name, CommitStage.WAITING, reason, message)
 
 
 def _block_suspended(step: FollowStep, short_name: str) -> FollowStep:
     command = f"gitops-ctl resume {short_name}/{step.name} -n {step.namespace}"
-    return replace(step, stage=CommitStage.BLOCKED, reason="Suspended", message="", next_step=f"run `{command}`")
+    return replace(
+        step, stage=CommitStage.BLOCKED, reason=ErrorCode.SUSPENDED.reason, message="", next_step=f"run `{command}`"
+    )
 
 
-def assess_source(source: JsonObject, commit: FollowedCommit, *, is_fresh: bool) -> FollowStep:
-    """Return whether a source has accepted the commit. `is_fresh` means that it has fetched since we asked it to."""
-    status, step = get_object(source, "status"), _build_step("GitSource", source)
-    rejected = get_str(status, "rejected", "commit")
-    is_observed = commit.is_in(get_str(status, "observed", "revision"))
-    is_accepted = commit.is_in(get_str(status, "accepted", "revision"))
-    if is_accepted and not commit.is_ancestor(rejected, commit.id):
-        return _find_recovery(status, commit, step) or replace(step, stage=CommitStage.APPLIED, reason="", message="")
-    if get_bool(source, "spec", "suspend"):
+def assess_source(source: GitSource, commit: FollowedCommit, *, is_fresh: bool) -> FollowStep:
+    """Return the stage of the commit in a GitSource. `is_fresh` means that it has fetched since we asked it to."""
+    status, step = source.status, _build_step("GitSource", source)
+    accepted, rejected = status.accepted, status.rejected
+    is_observed = status.observed is not None and commit.is_in(status.observed.revision)
+    is_behind_rejection = rejected is not None and commit.is_ancestor(rejected.commit, commit.id)
+    if accepted and commit.is_in(accepted.revision) and not is_behind_rejection:
+        applied = replace(step, stage=CommitStage.APPLIED, reason="", message="")
+        return _find_recovery(accepted.recoveries, commit, step) or applied
+    if source.spec.suspend:
         return _block_suspended(step, "gsrc")
-    if rejected and is_observed and (is_fresh or commit.is_ancestor(rejected, commit.id)):
-        command = get_str(status, "rejected", "recoverCommand")
-        return replace(step, stage=CommitStage.BLOCKED, next_step="" if command in step.message else f"run `{command}`")
-    has_fetched = get_str(get_ready_condition(source), "status") == "True" or bool(rejected)
-    if is_fresh and has_fetched and not is_observed:
-        message = f"the commit is not on {describe_ref(source)} of {get_str(source, 'spec', 'url')}"
-        return FollowStep(
-            step.kind, step.namespace, step.name, CommitStage.BLOCKED, NOT_PUSHED, message, "push or merge it there"
-        )
-    if is_fresh and is_true(status, "Stalled"):
+    if rejected and is_observed and (is_fresh or is_behind_rejection):
+        next_step = "" if rejected.recover_command in step.message else f"run `{rejected.recover_command}`"
+        return replace(step, stage=CommitStage.BLOCKED, next_step=next_step)
+    ready = view_as(ConditionEntry, get_ready_condition(get_json(source)))
+    if is_fresh and (ready.status == "True" or rejected) and not is_observed:
+        message = f"the commit is not on {describe_ref(get_json(source))} of {source.spec.url}"
+        step = replace(step, reason=FollowReason.NOT_PUSHED.value, message=message)
+        return replace(step, stage=CommitStage.BLOCKED, next_step="push or merge it there")
+    if is_fresh and is_true(get_json(status), "Stalled"):
         return replace(step, stage=CommitStage.BLOCKED, next_step=f"see `gitops-ctl explain {step.reason}`")
     return step if is_fresh else replace(step, reason="", message="waiting for the manager to fetch")
 
 
-def _find_recovery(status: JsonObject, commit: FollowedCommit, step: FollowStep) -> FollowStep | None:
-    """A rejected commit stays in the history below the recovery that took its place."""
-    for record in get_objects(status, "accepted", "recoveries"):
-        recovery = get_str(record, "commit")
-        if recovery != commit.id and commit.is_in(recovery) and not commit.is_in(get_str(record, "base")):
-            message = f"the commit was never accepted; the recovery {recovery[:12]} took its place"
-            step = replace(step, stage=CommitStage.BLOCKED, reason=get_str(record, "reason"), message=message)
-            return replace(step, next_step=f"run `gitops-ctl follow {recovery[:12]}`")
+def _find_recovery(recoveries: Sequence[Recovery], commit: FollowedCommit, step: FollowStep) -> FollowStep | None:
+    """Return a blocked step if a recovery skipped the commit. Such a commit is in the accepted history all the same."""
+    for recovery in recoveries:
+        if recovery.commit != commit.id and commit.is_in(recovery.commit) and not commit.is_in(recovery.base):
+            message = f"the commit was never accepted; the recovery {recovery.commit[:12]} took its place"
+            step = replace(step, stage=CommitStage.BLOCKED, reason=recovery.reason, message=message)
+            return replace(step, next_step=f"run `gitops-ctl follow {recovery.commit[:12]}`")
     return None
 
 
-def reads_file(sync: JsonObject, file: str) -> bool:
+def reads_file(sync: Sync, file: str) -> bool:
     """Return True if the file is below the path of a Sync."""
-    path = normalize_directory(get_str(sync, "spec", "path"))
+    path = normalize_directory(sync.spec.path)
     return not path or f"{file}/".startswith(f"{path}/")
 
 
-def assess_sync(sync: JsonObject, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> FollowStep:
-    """Return whether a Sync has applied the commit, which changed `files`. Other held objects do not count."""
-    status, step = get_object(sync, "status"), _build_step("Sync", sync)
+def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> FollowStep:
+    """Return the stage in a Sync of the commit that changed `files`. Held objects of other files do not count."""
+    status, step = sync.status, _build_step("Sync", sync)
     applied = replace(step, stage=CommitStage.APPLIED, reason="", message="")
-    if commit.is_in(get_str(status, "lastAppliedRevision")):
+    if commit.is_in(status.last_applied_revision or ""):
         return applied
-    if get_bool(sync, "spec", "suspend"):
+    if sync.spec.suspend:
         return _block_suspended(step, "gsync")
-    held = get_objects(status, "held") if commit.is_in(get_str(status, "lastAttemptedRevision")) else ()
-    is_rendered = bool(get_object(sync, "spec", "render"))
-    own = [entry for entry in held if is_rendered or get_str(entry, "file") in ("", *files)]
-    is_listed = get_int(status, "counts", "held") <= len(held)
+    held = status.held if commit.is_in(status.last_attempted_revision or "") else ()
+    own = [entry for entry in held if is_present(sync.spec.render) or entry.file in ("", *files)]
+    is_listed = status.counts.held <= len(held)
     if held and not own and is_listed and step.reason == ErrorCode.OBJECTS_HELD.reason:
         return replace(applied, message="it holds objects that this commit does not change")
-    causes = [entry for entry in own if get_str(entry, "reason") != ErrorCode.DEPENDENCY_NOT_READY.reason]
+    causes = [entry for entry in own if entry.reason != ErrorCode.DEPENDENCY_NOT_READY.reason]
     if is_fresh and causes:
-        message = f"{get_str(causes[0], 'object')} is held: {get_str(causes[0], 'message')}"
-        step = replace(step, reason=get_str(causes[0], "reason"), message=message)
-    elif not (is_fresh and is_true(status, "Stalled")):
+        step = replace(step, reason=causes[0].reason, message=f"{causes[0].object} is held: {causes[0].message}")
+    elif not (is_fresh and is_true(get_json(status), "Stalled")):
         return step
     return replace(step, stage=CommitStage.BLOCKED, next_step="see `gitops-ctl status`")
 
@@ -171,7 +179,7 @@ def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
         # A step that needs a file is a consent, whose command is in the message or in `explain`.
         advice = [step.describe() for step in verdict.steps if not step.needs_file]
     elif progress.stage is CommitStage.PAUSED or (
-        progress.stage is CommitStage.COMPARED and progress.reason != "InSync"
+        progress.stage is CommitStage.COMPARED and progress.reason != ConfigReason.IN_SYNC
     ):
         advice = [build_enforce_step(progress.name).describe()]
     names = (progress.kind, progress.namespace, progress.name)

@@ -1,11 +1,21 @@
-"""Show what is written once a pause or a suspended Sync no longer holds it."""
+"""Show what is written once a pause or a suspended Sync no longer holds it.
+
+A status may be minutes old, and a commit or a change by hand may be newer. So the preview works in the order in which
+a change travels: it has the GitSource fetch, the Sync apply, and the worker compare each released device. It waits
+for each answer before it asks the next. What does not answer in time is named, because its writes are then unknown.
+"""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import REQUEST_FOR_SECRET, REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS, SyncHolds, get_owning_sync
 from gitops_ctl.app.pause.scope import PauseScope
 from gitops_ctl.app.status.configs import summarize_config
@@ -13,9 +23,10 @@ from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.config.explain.secret_progress import lacks_secret
+from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.objects import list_configs
+from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER_CONFIG, ROLLOUT, SYNC
 
@@ -52,7 +63,7 @@ async def preview_resume(
     after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
 
     def is_released(sync: NamespacedName | None, target: NamespacedName) -> bool:
-        owners = [key for key in (sync, device_syncs.get(target)) if key in before]
+        owners = [key for key in (sync, device_syncs.get(target)) if key is not None and key in before]
         was_held = any(before[key].find(target, now) for key in owners)
         return was_held and not any(after[key].find(target, now) for key in owners)
 
@@ -70,13 +81,12 @@ async def _build_preview(
     unsent: set[str] = set()
 
     def select(config: JsonObject) -> str:
-        key = NamespacedName.from_object(config)
-        device = NamespacedName(key.namespace, get_str(config, "spec", "deviceRef", "name"))
-        path = DEVICE_CONFIGS[get_str(config, "kind")].path(*key)
-        if lacks_secret(config):
+        key, live = NamespacedName.from_object(config), LiveConfig(config)
+        device = NamespacedName(key.namespace, live.spec.device_ref.name)
+        path = DEVICE_CONFIGS[live.kind].path(*key)
+        if live.lacks_secret:
             unsent.add(path)
-        is_enforced = get_str(config, "spec", "driftPolicy") == "revert"
-        return path if is_enforced and is_released(get_owning_sync(config), device) else ""
+        return path if live.is_enforced and is_released(get_owning_sync(config), device) else ""
 
     paths = [path for path in await list_configs(client, namespace, keep=select) if path]
     token = make_request_token(client.clock)
@@ -96,7 +106,7 @@ async def _build_preview(
 async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str:
     """Return a warning if the Sync may lack a commit. Such a commit may keep a change that is otherwise reverted."""
     sync, token = await client.get(SYNC.path(*key)), REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
-    source = GIT_SOURCE.path(key.namespace, get_str(sync, "spec", "sourceRef", "name"))
+    source = GIT_SOURCE.path(key.namespace, view_as(Sync, sync).spec.source_ref.name)
     if await client.find(source) is None:
         return ""
     found: list[JsonObject] = []
@@ -106,11 +116,11 @@ async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str
         found += await _wait_for_answers(client, [path], token, patience_s=_MANAGER_PATIENCE_S)
         if not found or not _is_answered(found[-1], token):
             return "the manager did not answer, so a commit that it has not applied yet is not shown"
-    accepted = get_str(found[0], "status", "accepted", "revision")
-    if accepted in ("", get_str(found[-1], "status", "lastAppliedRevision")):
+    accepted = view_as(GitSource, found[0]).status.accepted
+    if accepted is None or accepted.revision == view_as(Sync, found[-1]).status.last_applied_revision:
         return ""
     command = f"gitops-ctl diff {key.name} -n {key.namespace}"
-    return f"commit {accepted[:12]} is not fully applied yet, so it is not shown; see `{command}`"
+    return f"commit {accepted.revision[:12]} is not fully applied yet, so it is not shown; see `{command}`"
 
 
 def _is_answered(config: JsonObject, token: str) -> bool:
@@ -135,21 +145,19 @@ async def _wait_for_answers(
 
 
 def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool) -> None:
-    status, ready = get_object(config, "status"), get_ready_condition(config)
-    summary, generation = summarize_config(config), get_int(config, "metadata", "generation")
-    device, phase = get_str(summary, "device"), get_str(status, "phase")
+    live, ready = LiveConfig(config), view_as(ConditionEntry, get_ready_condition(config))
+    summary, device, phase = summarize_config(config), live.spec.device_ref.name, live.status.phase
     if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
         return
     # A device that waits for its grant has been read. One with any other cause may not have been.
-    causes = (*HOLD_REASONS, get_str(status, "grant", "reason"), "GrantPending", "SlotPending")
-    if not is_answered or (phase not in _COMPARED and get_str(ready, "reason") not in causes):
-        cause = get_str(ready, "message") if is_answered else "the network worker did not answer"
+    causes = (*HOLD_REASONS, live.last_grant.reason, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING)
+    if not is_answered or (phase not in _COMPARED and ready.reason not in causes):
+        cause = ready.message if is_answered else "the network worker did not answer"
         preview.lines.append(f"{device}: not compared, so any change by hand would be reverted unseen: {cause}")
     lines = [f"  ! {note}" for note in get_list(summary, "notes")]
     lines += [f"  {get_str(change, 'line')}" for change in get_objects(summary, "changes")]
     if lines:
-        outcome = get_object(status, "outcome")
-        has_had_it = (get_int(outcome, "generation"), get_str(outcome, "result") != "Blocked") == (generation, True)
+        has_had_it = live.last_outcome.generation == live.generation and live.last_outcome.result != "Blocked"
         what = (
             "goes back to Git" if has_had_it else "gets what was committed, and loses any other change to these values"
         )
@@ -160,10 +168,10 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
 async def _add_others(client: "KubeClient", preview: ResumePreview, namespace: str, is_released: IsReleased) -> None:
     """Network controllers and rollouts show their own details, so they are only named."""
     for config in await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace)):
-        key = NamespacedName.from_object(config)
-        controller = NamespacedName(key.namespace, get_str(config, "spec", "controllerRef", "name"))
-        if get_str(config, "spec", "mode") == "apply" and is_released(get_owning_sync(config), controller):
-            count, checked = get_int(config, "status", "driftCount"), get_str(config, "status", "lastControllerCheck")
+        key, view = NamespacedName.from_object(config), view_as(NetworkControllerConfig, config)
+        controller = NamespacedName(key.namespace, view.spec.controller_ref.name)
+        if view.spec.mode == "apply" and is_released(get_owning_sync(config), controller):
+            count, checked = view.status.drift_count, view.status.last_controller_check
             command = f"gitops-ctl explain nccfg/{key.name} -n {key.namespace}"
             preview.lines.append(
                 f"{controller.name} goes back to Git: {count} differences at its last comparison "

@@ -8,18 +8,37 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.view import get_json
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.next_step import build_cluster_step
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.next_steps import has_transcript
+from gitops_ctl.devices.config.explain.progress import DerivedReason
 from gitops_ctl.devices.config.explain.summary import summarize_config_state
-from gitops_ctl.devices.config.explain.verdict import STALE, DeviceVerdict, judge_device
+from gitops_ctl.devices.config.explain.verdict import DeviceVerdict, judge_device
+from gitops_ctl.devices.config.objects import view_config
 
 _EXPLAINED_VERDICT: Final = ("device", "state", "enforced", "driftPolicy", "ready", "reason", "message", "nextSteps")
 _EXPLAINED_FIELDS: Final = (
-    *("phase", "lastAppliedCommit", "lastDeviceCheck", "deviceRelease", "devicePlatform", "transactionMode", "unsaved"),
-    *("grant", "plan", "outcome", "families", "drift", "retained", "rewritten", "cli", "history", "conditions"),
+    "phase",
+    "lastAppliedCommit",
+    "lastDeviceCheck",
+    "deviceRelease",
+    "devicePlatform",
+    "transactionMode",
+    "unsaved",
+    "grant",
+    "plan",
+    "outcome",
+    "families",
+    "drift",
+    "retained",
+    "rewritten",
+    "cli",
+    "history",
+    "conditions",
     "undo",
 )
 
@@ -35,10 +54,12 @@ def summarize_config(obj: JsonObject, *, now: datetime | None = None) -> JsonObj
 
 
 def _describe_write(obj: JsonObject) -> JsonObject:
-    status = get_object(obj, "status")
-    plan = get_object(status, "plan")
-    if not any(
-        (get_objects(status, "drift", "entries"), status.get("cli"), plan.get("blockers"), status.get("unsaved"))
+    status = view_config(obj).status
+    if not (
+        (status.drift and status.drift.entries)
+        or status.cli
+        or (status.plan and status.plan.blockers)
+        or status.unsaved
     ):
         return {"differences": [], "changes": [], "notes": []}
     from gitops_ctl.devices.config.explain.status_differences import describe_write  # noqa: PLC0415  it loads the mapping tables
@@ -52,32 +73,24 @@ def _describe_write(obj: JsonObject) -> JsonObject:
 def is_config_pending(summary: JsonObject) -> bool:
     """Return True for an IOSXEConfig that is paused, or whose change is progressing unattended."""
     is_unknown = get_str(summary, "kind") in DRIVER_BY_CONFIG_KIND and get_str(summary, "ready") == "Unknown"
-    return is_unknown and get_str(summary, "reason") != STALE
+    return is_unknown and get_str(summary, "reason") != DerivedReason.STALE
 
 
 def explain_config(obj: JsonObject, verdict: DeviceVerdict | None = None) -> JsonObject:
     """Return what `explain` adds for an IOSXEConfig."""
     summary = summarize_config_state(obj, verdict or judge_device(obj, now=None))
-    status, written = get_object(obj, "status"), _describe_write(obj)
-    return {
+    live, written = LiveConfig(obj), _describe_write(obj)
+    status = get_json(live.status)
+    explanation = {
         **{name: summary[name] for name in _EXPLAINED_VERDICT},
         **{name: written[name] for name in ("changes", "notes")},
         **{name: status[name] for name in _EXPLAINED_FIELDS if name in status},
-        **_name_kept_values(obj),
-        **_name_transcript_command(obj),
     }
+    if live.status.rewritten or live.status.retained:
+        from gitops_ctl.devices.config.explain.status_differences import name_kept_values  # noqa: PLC0415 - slow
 
-
-def _name_transcript_command(obj: JsonObject) -> JsonObject:
-    if not has_transcript(obj):
-        return EMPTY
-    device, namespace = get_str(obj, "spec", "deviceRef", "name"), get_str(obj, "metadata", "namespace")
-    return {"transcriptCommand": f"gitops-ctl transcript {device} -n {namespace}"}
-
-
-def _name_kept_values(obj: JsonObject) -> JsonObject:
-    if not any(get_list(obj, "status", name) for name in ("rewritten", "retained")):
-        return EMPTY
-    from gitops_ctl.devices.config.explain.status_differences import name_kept_values  # noqa: PLC0415  it loads the mapping tables
-
-    return name_kept_values(obj)
+        explanation |= name_kept_values(obj)
+    if has_transcript(live):
+        device = live.spec.device_ref.name
+        explanation["transcriptCommand"] = f"gitops-ctl transcript {device} -n {live.metadata.namespace}"
+    return explanation

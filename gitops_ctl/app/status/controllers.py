@@ -17,8 +17,12 @@ _KINDS: Final = (NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG)
 _STATUS_DRIFT_ENTRIES: Final = 5
 _UNSETTLED_PHASES: Final = ("Validating", "Planning", "Applying", "Waiting", "Verifying", "Connecting", "Paused")
 _SCALAR_FIELDS: Final = (
-    *("phase", "controllerVersion", "lastSuccessfulConnectionTime"),
-    *("lastControllerCheck", "lastAppliedTime", "lastAppliedSourceRevision"),
+    "phase",
+    "controllerVersion",
+    "lastSuccessfulConnectionTime",
+    "lastControllerCheck",
+    "lastAppliedTime",
+    "lastAppliedSourceRevision",
 )
 _LIST_FIELDS: Final = ("conditions", "capabilities", "sectionStatus", "tasks", "drift")
 _NO_STATUS: Final = "no status yet; set networkControllers.namespaces in the chart, or start with `up --controllers`"

@@ -6,16 +6,17 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.api.cisco.device_operation import RUN_WITHIN_S, START_WITHIN_S
+from gitops_ctl.api.cisco.device_operation import RUN_WITHIN_S, START_WITHIN_S, DeviceOperation, OperationOutput
 from gitops_ctl.api.names import CLI_MANAGER
 from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
 from gitops_ctl.cli.kinds import CliKind, ObjectRef, suggest_existing_names
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import BlockedError, Forbidden, TransientError
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.drivers.iosxe.diagnostics import list_commands, parse_command
 from gitops_ctl.kube.errors import KindNotServed, ServerRefused
 from gitops_ctl.kube.resources import DEVICE, DEVICE_OPERATION
@@ -77,9 +78,9 @@ async def run_operation(
         await client.get(ref.path)
     operation, clock = await _create_operation(client, ref, kind, command), client.clock
     name, started_s, noted = get_str(operation, "metadata", "name"), clock.boot_s(), ""
-    while not get_str(operation, "status", "completionTime"):
-        status, waited_s = get_object(operation, "status"), clock.boot_s() - started_s
-        cause = get_str(status, "message") if status else _NO_WORKER
+    while not (status := view_as(DeviceOperation, operation).status).completion_time:
+        is_taken, waited_s = bool(get_json(status)), clock.boot_s() - started_s
+        cause = status.message if is_taken else _NO_WORKER
         if waited_s >= limit_s:
             raise TransientError(
                 f"the command did not end within {limit_s:g} s: {cause or 'it is running'}",
@@ -87,7 +88,7 @@ async def run_operation(
                 subject=str(ref),
                 hint=f"`kubectl get devop {name} -n {ref.namespace} -o yaml` shows a later result",
             )
-        if cause and cause != noted and (status or waited_s >= _NOTE_AFTER_S):
+        if cause and cause != noted and (is_taken or waited_s >= _NOTE_AFTER_S):
             echo(f"waiting: {(noted := cause)}", err=True)
         await clock.sleep(_POLL_S)
         operation = await client.get(DEVICE_OPERATION.path(ref.namespace, name))
@@ -116,17 +117,18 @@ async def _create_operation(client: "KubeClient", ref: ObjectRef, kind: str, com
 
 
 def _summarize(operation: JsonObject) -> JsonObject:
-    spec, status = get_object(operation, "spec"), get_object(operation, "status")
-    output = next(iter(get_objects(status, "outputs")), EMPTY)
+    view = view_as(DeviceOperation, operation)
+    spec, status = view.spec, view.status
+    output = next(iter(status.outputs), view_as(OperationOutput, None))
     return {
-        "operation": get_str(operation, "metadata", "name"),
-        "device": get_str(spec, "deviceRef", "name"),
-        "user": get_str(spec, "requestedBy"),
-        "command": get_list(spec, "operation", "commands")[0],
-        "phase": get_str(status, "phase"),
+        "operation": view.metadata.name,
+        "device": spec.device_ref.name,
+        "user": spec.requested_by,
+        "command": spec.operation.commands[0],
+        "phase": status.phase or "",
         "reason": get_str(get_ready_condition(operation), "reason"),
-        "message": get_str(status, "message"),
-        "output": get_str(output, "output"),
-        "truncated": get_bool(output, "truncated"),
-        "redacted": get_bool(output, "redacted"),
+        "message": status.message,
+        "output": output.output,
+        "truncated": output.truncated,
+        "redacted": output.redacted,
     }

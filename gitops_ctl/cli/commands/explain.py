@@ -11,12 +11,16 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.kinds import parse_sync
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.status.configs import explain_config
 from gitops_ctl.app.status.controllers import explain_controller_object, format_controller_explanation
 from gitops_ctl.app.status.migrations import OPERATION, explain_operation
+from gitops_ctl.app.status.ownership import EVIDENCE_KEY, RENDERING_SYNC_KEY, describe_ownership, find_owning_sync
 from gitops_ctl.cli.config_status import format_config_explanation, format_config_verdict, locate_unverified
 from gitops_ctl.cli.connection import (
     ClusterTarget,
@@ -29,37 +33,30 @@ from gitops_ctl.cli.connection import (
 )
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.explain_reason import explain_word
-from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE, SYNC
+from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.scheduling.explain import node, queue
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list, get_ready_condition
-from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
-from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.objects import find_device_configs
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.git.source.restore import parse_evidence
-from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.sync.explain.controls import describe_controls
 from gitops_ctl.trust.attribution.build import find_last_change
-from gitops_ctl.trust.attribution.declared import find_declared_document, parse_owner
+from gitops_ctl.trust.attribution.declared import find_declared_document
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.report import to_json
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
-
-_EVIDENCE = "reviewEvidence"
-"""The stored reviews. They are an input of the history, and are not shown."""
-_RENDERING_SYNC = "renderingSync"
-"""Carries the Sync to the lookup in Git; it is not shown."""
 
 _OBJECT = "object"
 _INTERNAL_ROWS = frozenset(
@@ -182,8 +179,8 @@ def _write_explanation(found: _LiveDetails, *, directory: Path, policy_path: str
     object_id = ObjectId.parse(get_str(details, "object"))
     if object_id.group_kind != OPERATION:
         details |= _describe_origin(directory, object_id=object_id, details=details, policy_path=policy_path)
-    details.pop(_EVIDENCE, None)
-    details.pop(_RENDERING_SYNC, None)
+    details.pop(EVIDENCE_KEY, None)
+    details.pop(RENDERING_SYNC_KEY, None)
     file = get_str(details, "file").rpartition(":")[0]
     if found.config:
         verdict = judge_device(found.config, now=SystemClock().wall(), source=found.source)
@@ -227,7 +224,7 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, director
             return _LiveDetails(
                 details | explain_operation(live) if live else _describe_absent(object_id), EMPTY, EMPTY
             )
-        sync = await _find_sync(client, live, object_id=object_id, namespace=target.namespace)
+        sync = await find_owning_sync(client, live, object_id=object_id, namespace=target.namespace)
         is_config = any(object_id.group_kind == (kind.group, kind.name) for kind in DEVICE_CONFIGS)
         config = locate_unverified(live, directory) if is_config else EMPTY
         if live and any(object_id.group_kind == (kind.group, kind.name) for kind in CONTROLLER_KINDS):
@@ -235,35 +232,11 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, director
         if not sync:
             facts = details | {"owner": "not managed by a Sync"} if live else _describe_absent(object_id)
             return _LiveDetails(facts, config, EMPTY)
-        owner, source_name = NamespacedName.from_object(sync), get_str(sync, "spec", "sourceRef", "name")
-        source = await client.find(GIT_SOURCE.path(owner.namespace, source_name)) or EMPTY
-    ready = get_ready_condition(sync)
-    details |= {
-        "owner": f"Sync/{owner}",
-        "source": f"GitSource/{owner.namespace}/{source_name}",
-        "url": get_str(source, "spec", "url"),
-        "policyPath": get_str(source, "spec", "trust", "policyPath"),
-        "root": get_str(source, "spec", "trust", "root", "commit"),
-        "path": get_str(sync, "spec", "path") or "(root)",
-        "targetNamespace": get_str(sync, "spec", "targetNamespace"),
-        "accepted": get_str(source, "status", "accepted", "revision"),
-        _EVIDENCE: list(get_objects(source, "status", "accepted", "reviewEvidence")),
-        "applied": get_str(sync, "status", "lastAppliedRevision"),
-        "ready": f"{get_str(ready, 'status')} {get_str(ready, 'reason')}".strip(),
-        "lastApply": get_last_apply_time(live),
-    }
-    controls = describe_controls(sync, live, item=object_id, now=SystemClock().wall())
-    facts = {**details, **_describe_render(sync), **controls, **_describe_state(sync, object_id)}
+        owner = view_as(Sync, sync)
+        source = await client.find(GIT_SOURCE.path(owner.metadata.namespace, owner.spec.source_ref.name)) or EMPTY
+    now = SystemClock().wall()
+    facts = details | describe_ownership(owner, view_as(GitSource, source), live, object_id=object_id, now=now)
     return _LiveDetails(facts, config, source)
-
-
-def _describe_render(sync: JsonObject) -> dict[str, JsonValue]:
-    steps = [
-        step
-        for step in ("helm", "jsonnet", "kustomize", "plugin", "substitute")
-        if step in get_object(sync, "spec", "render")
-    ]
-    return {"render": ", ".join(steps), _RENDERING_SYNC: sync} if steps else {}
 
 
 def _describe_absent(object_id: ObjectId) -> dict[str, JsonValue]:
@@ -285,59 +258,6 @@ def _resolve_namespace(object_id: ObjectId, *, is_namespaced: bool, namespace: s
     return object_id._replace(namespace=namespace)
 
 
-async def _find_sync(client: KubeClient, live: JsonObject, *, object_id: ObjectId, namespace: str) -> JsonObject:
-    """Return the Sync in the owner annotation, or else one that lists the object as held or drifted."""
-    if owner := parse_owner(live):
-        return await client.find(SYNC.path(owner.namespace, owner.sync)) or EMPTY
-    try:
-        syncs = (await client.list_all(SYNC.path(namespace))).items
-    except (BlockedError, NotFound):
-        return EMPTY  # a user who may read the object is not always allowed to list Syncs
-    for sync in syncs:
-        listed = (*get_objects(sync, "status", "held"), *get_objects(sync, "status", "drift"))
-        if any(get_str(entry, "object") == str(object_id) for entry in listed):
-            return sync
-    return EMPTY
-
-
-def get_last_apply_time(live: JsonObject) -> str:
-    """Return the server time of the manager's last apply."""
-    times = [
-        get_str(entry, "time")
-        for entry in get_objects(live, "metadata", "managedFields")
-        if get_str(entry, "manager") == "gitops-ctl" and get_str(entry, "operation") == "Apply"
-    ]
-    return max(times, default="")
-
-
-def _describe_state(sync: JsonObject, object_id: ObjectId) -> dict[str, JsonValue]:
-    """Describe whether the object is held or drifted, with its location in Git if known."""
-    for entry in get_objects(sync, "status", "held"):
-        if get_str(entry, "object") == str(object_id):
-            location = f"{get_str(entry, 'file')}:{entry.get('line', 0)}" if get_str(entry, "file") else ""
-            return {"held": f"{get_str(entry, 'reason')}: {get_str(entry, 'message')}", "place": location}
-    for entry in get_objects(sync, "status", "drift"):
-        if get_str(entry, "object") == str(object_id):
-            fields = ", ".join(map(str, get_list(entry, "pointers")))
-            fields += f" and {get_int(entry, 'more')} more fields" if get_int(entry, "more") else ""
-            return {"drift": f"{get_str(entry, 'change')} {fields} {get_str(entry, 'manager')}".strip()}
-    return {"drift": "none reported", **_describe_kept(sync, object_id), **_describe_unlisted(sync)}
-
-
-def _describe_kept(sync: JsonObject, object_id: ObjectId) -> dict[str, JsonValue]:
-    """Say why an object that has left Git is not deleted."""
-    entries = (entry for entry in get_objects(sync, "status", "kept") if get_str(entry, "object") == str(object_id))
-    entry = next(entries, None)
-    return {} if entry is None else {"kept": f"{object_id}: {get_str(entry, 'message')}"}
-
-
-def _describe_unlisted(sync: JsonObject) -> dict[str, JsonValue]:
-    """Note that the status lists only some held objects, so this one may be held too."""
-    shown = len(get_objects(sync, "status", "held"))
-    count = get_int(sync, "status", "counts", "held")
-    return {"held": f"unknown: the status lists only {shown} of {count} held objects"} if count > shown else {}
-
-
 def _describe_origin(
     directory: Path, *, object_id: ObjectId, details: JsonObject, policy_path: str
 ) -> dict[str, JsonValue]:
@@ -351,7 +271,7 @@ def _describe_origin(
 
 def _load_documents(checkout: Checkout, commit: str, details: JsonObject) -> tuple[DocumentSet, Collection[str]]:
     """Return the Sync's documents at a commit, and the inputs if it renders them."""
-    if sync := get_object(details, _RENDERING_SYNC):
+    if sync := get_object(details, RENDERING_SYNC_KEY):
         from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few Syncs need it
 
         rendered = open_checkout_renderer(checkout.path).render_with_inputs(parse_sync(sync), commit=commit)
@@ -380,7 +300,7 @@ def _describe_history(
     location: dict[str, JsonValue] = {"file": f"{document.file}:{document.line}"}
     if touched is None:
         return location | {"history": f"unchanged since the root {request.root.commit}"}
-    reviews = parse_evidence(tuple(entry for entry in get_objects(details, _EVIDENCE) if "inspection" in entry))
+    reviews = parse_evidence(tuple(entry for entry in get_objects(details, EVIDENCE_KEY) if "inspection" in entry))
     # A commit that reviewers adopted is verified with the merge that they approved.
     merge = MergeGraph(store, root=request.root.commit, tip=request.tip).find_step(touched).tip if reviews else ""
     tip = merge if merge in reviews else touched

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import Pause, SyncHolds
 from gitops_ctl.app.pause.preview import ResumePreview, preview_resume
 from gitops_ctl.app.pause.records import edit_pauses, end_pauses
@@ -128,7 +130,7 @@ async def _preview_sync(client: "KubeClient", *, ref: ObjectRef) -> ResumePrevie
     async with suggest_existing_names(client, ref):
         sync = await client.get(ref.path)
     before = {NamespacedName(ref.namespace, ref.name): SyncHolds.from_sync(sync)}
-    namespace = get_str(sync, "spec", "targetNamespace") or ref.namespace
+    namespace = view_as(Sync, sync).spec.target_namespace or ref.namespace
     scope = await read_scope(client, namespace)
     return await preview_resume(client, namespace, scope, before, lambda holds: replace(holds, suspended=None))
 

@@ -12,7 +12,7 @@ from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, IOSXE_CONFIG, Resource
 
 if TYPE_CHECKING:
@@ -68,12 +68,6 @@ def get_inline(config: IOSXEConfig) -> JsonObject:
 def get_driver_name(config: JsonObject) -> str:
     """Return the driver of an IOSXEConfig, an IOSXRConfig or a DeviceConfig."""
     return DRIVER_BY_CONFIG_KIND[get_str(config, "kind")] or get_str(config, "spec", "driver").upper()
-
-
-def get_current_part(config: JsonObject, field: str) -> JsonObject:
-    """Return a part of the status, such as `grant`, unless it is about an earlier generation."""
-    part = get_object(config, "status", field)
-    return part if get_int(part, "generation") == get_int(config, "metadata", "generation") else EMPTY
 
 
 def _allow_missing(resource: Resource) -> AbstractContextManager[None]:

@@ -23,6 +23,10 @@ class ConfigReason(StrEnum):
     SAVING = "Saving"
 
     # Something keeps the worker from reading or writing the device.
+    DEVICE_NOT_FOUND = "DeviceNotFound"
+    CREDENTIALS_UNUSABLE = "CredentialsUnusable"
+    PHYSICAL_IDENTITY_INVALID = "PhysicalIdentityInvalid"
+    UPGRADE_IN_PROGRESS = "UpgradeInProgress"
     CONFIGURATION_INVALID = "ConfigurationInvalid"
     CONSENT_REQUIRED = "ConsentRequired"
     OPT_IN_MISSING = REASON_OPT_IN_MISSING

@@ -15,9 +15,9 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.devices.config.driver import read_profile
-from gitops_ctl.devices.config.objects import get_driver_name
+from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -81,7 +81,9 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
     """Read a device configuration, which need not be valid."""
     obj = {"kind": "IOSXEConfig", **obj}
     spec, annotations = get_object(obj, "spec"), get_object(obj, "metadata", "annotations")
-    values = {"driftPolicy": "report", "deviceRef": get_str(spec, "deviceRef", "name")}
+    config = view_config(obj)
+    # The settings are read from the JSON, so that a value of the wrong type is shown too.
+    values = {"driftPolicy": "report", "deviceRef": config.spec.device_ref.name}
     values |= {name: str(spec[name]).lower() for name in _SETTINGS if name in spec}
     if number := get_object(spec, "deviceRef").get("replacement"):
         values["replacement"] = str(number)
@@ -91,15 +93,12 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
         values[f"checks.{name}"] = value if isinstance(value, str) else canonical_json(value).decode()
     values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
     return DeviceSpec(
-        id=ObjectId(CONFIG_GROUP, get_str(obj, "kind"), *NamespacedName.from_object(obj)),
-        device=get_str(spec, "deviceRef", "name"),
+        id=ObjectId(CONFIG_GROUP, config.kind, *NamespacedName.from_object(obj)),
+        device=config.spec.device_ref.name,
         file=file,
-        configuration=get_object(spec, "source", "inline"),
-        secrets={
-            get_str(ref, "pointer"): f"{get_str(ref, 'name')}/{get_str(ref, 'key')}"
-            for ref in get_objects(spec, "secretRefs")
-        },
-        cli={get_str(block, "name"): get_str(block, "content") for block in get_objects(spec, "cli")},
+        configuration=get_inline(config),
+        secrets={ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs},
+        cli={block.name: block.content for block in config.spec.cli},
         settings=values,
         driver=get_driver_name(obj),
         declared_profile=get_object(spec, "yangProfile"),

@@ -7,15 +7,17 @@ write. Both are read back into data, so that keys without a leaf of their own, s
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Final, cast
+from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RESEND_CAUSES
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RESEND_CAUSES, DriftEntry
+from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain import device_data
 from gitops_ctl.devices.config.explain.device_data import list_path_keys, parse_trail
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.yang.data.diff import SECRET_NOTES, DataDiff, diff_data, format_text
 from gitops_ctl.devices.yang.data.tree import (
     DataChange,
@@ -51,8 +53,8 @@ class DriftReader:
 
     @classmethod
     def from_object(cls, obj: JsonObject) -> "DriftReader":
-        spec, status = read_device_spec(obj), get_object(obj, "status")
-        profile = build_profile(spec.driver, get_str(status, "deviceRelease"), get_str(status, "devicePlatform"))
+        spec, status = read_device_spec(obj), view_config(obj).status
+        profile = build_profile(spec.driver, status.device_release or "", status.device_platform or "")
         return cls(spec.configuration, spec.secrets, profile)
 
     @property
@@ -75,21 +77,22 @@ class DriftReader:
         text = path or pointer
         return (DataStep(text if text.isprintable() else format_text(text)),)
 
-    def describe_entry(self, entry: JsonObject) -> DataChange:
+    def describe_entry(self, stored: JsonObject) -> DataChange:
         """Return one entry as it is, with its key."""
-        operation = cast("Operation", get_str(entry, "operation"))
-        old, new = get_str(entry, "observed"), get_str(entry, "desired")
-        key = self.name_place(get_str(entry, "path"), get_str(entry, "pointer"), new or old)
+        entry = view_as(DriftEntry, stored)
+        operation: Operation = entry.operation
+        old, new = entry.observed or "", entry.desired or ""
+        key = self.name_place(entry.path, entry.pointer, new or old)
         declared = self._declared.find(key)
-        is_secret = get_bool(entry, "secret") or REDACTED in (old, new)
-        if get_bool(entry, "unverified"):
+        is_secret = bool(entry.secret) or REDACTED in (old, new)
+        if entry.unverified:
             note = UNVERIFIED_NOTE
-        elif cause := get_str(entry, "resent"):
+        elif cause := entry.resent:
             operation, note = "create", RESEND_CAUSES.get(cause, cause)
         else:
-            note = RESTORED_NOTE if get_bool(entry, "restores") else SECRET_NOTES.get(operation, "") * is_secret
-        note = "; ".join(filter(None, (note, get_str(entry, "location"))))
-        if new == REDACTED and declared is not None and declared.hidden and not get_bool(entry, "restores"):
+            note = RESTORED_NOTE if entry.restores else SECRET_NOTES.get(operation, "") * is_secret
+        note = "; ".join(filter(None, (note, get_str(stored, "location"))))
+        if new == REDACTED and declared is not None and declared.hidden and not entry.restores:
             new = declared.items[0] if declared.kind == "value" else new
         if operation == "move":
             return DataChange(operation, key, note=note or f"moves {new}")
@@ -97,40 +100,37 @@ class DriftReader:
         old, new = ("true" * is_flag if text == "present" else text and format_text(text) for text in (old, new))
         return DataChange(operation, key, old, new, note)
 
-    def compare(self, entries: Sequence[JsonObject]) -> DataDiff:
+    def compare(self, stored: Sequence[JsonObject]) -> DataDiff:
         """Return what a write changes. Every entry is part of a change, or is one."""
+        entries = [view_as(DriftEntry, item) for item in stored]
         trails = [self._find_trail(entry) for entry in entries]
         applied = [(entry, trail) for entry, trail in zip(entries, trails, strict=True) if trail]
         try:
             before, after = self._read_sides(applied) if applied else (DataNode("mapping"), DataNode("mapping"))
         except (InvalidConfiguration, ValueError):
-            return DataDiff(changes=tuple(map(self.describe_entry, entries)))
+            return DataDiff(changes=tuple(map(self.describe_entry, stored)))
         changes = {change.steps: self._show_declared(change) for change in diff_data(before, after)}
         by_key = {change.key: change for change in changes.values()}
         others = []
         for entry, trail in zip(entries, trails, strict=True):
             found = self._find_change(entry, by_key) if trail else None
             if found is None:
-                others.append(self.describe_entry(entry))
-            elif get_bool(entry, "restores"):
+                others.append(self.describe_entry(get_json(entry)))
+            elif entry.restores:
                 changes[found.steps] = replace(found, note=RESTORED_NOTE)
         return DataDiff(before, after, (*changes.values(), *others), self.profile.dialect)
 
-    def _find_trail(self, entry: JsonObject) -> Trail:
+    def _find_trail(self, entry: DriftEntry) -> Trail:
         """Return the nodes of an entry; none if it is no difference, or if it does not tell its place and values."""
-        path, values = get_str(entry, "path"), (get_str(entry, "observed"), get_str(entry, "desired"))
-        if get_bool(entry, "unverified") or get_str(entry, "resent") or get_str(entry, "operation") == "move":
+        path, values = entry.path, (entry.observed or "", entry.desired or "")
+        if entry.unverified or entry.resent or entry.operation == "move":
             return ()
         is_truncated = any(len(value) >= MAX_DRIFT_VALUE_LENGTH for value in values)
-        return (
-            ()
-            if is_truncated or (REDACTED in path and not get_str(entry, "pointer"))
-            else parse_trail(path, self.profile)
-        )
+        return () if is_truncated or (REDACTED in path and not entry.pointer) else parse_trail(path, self.profile)
 
-    def _find_change(self, entry: JsonObject, changes: Mapping[str, DataChange]) -> DataChange | None:
-        path, value = get_str(entry, "path"), get_str(entry, "desired") or get_str(entry, "observed")
-        own = format_key(self.name_place(path, get_str(entry, "pointer"), value))
+    def _find_change(self, entry: DriftEntry, changes: Mapping[str, DataChange]) -> DataChange | None:
+        path, value = entry.path, entry.desired or entry.observed or ""
+        own = format_key(self.name_place(path, entry.pointer, value))
         if own in changes:
             return changes[own]
         keys = map(format_key, reversed(list_path_keys(path, value, self.profile)))
@@ -142,25 +142,25 @@ class DriftReader:
         is_off = change.operation == "remove" and declared is not None and declared.items == ("false",)
         return replace(change, operation="update", new="false") if is_off else change
 
-    def _read_sides(self, entries: Sequence[tuple[JsonObject, Trail]]) -> tuple[DataNode, DataNode]:
+    def _read_sides(self, entries: Sequence[tuple[DriftEntry, Trail]]) -> tuple[DataNode, DataNode]:
         names = sorted({key for _, trail in entries for key in device_data.find_table_keys(self._tables, trail)})
         after, labels = self._render(names, [trail for _, trail in entries])
-        entries = [(entry, _find_secret_keys(after, trail, get_str(entry, "pointer"))) for entry, trail in entries]
+        entries = [(entry, _find_secret_keys(after, trail, entry.pointer)) for entry, trail in entries]
         self.profile.dialect.narrow_tree(after, [trail for _, trail in entries])
         for entry, trail in entries:
-            if kept := trail[: get_int(entry, "keptSteps")]:
+            if kept := trail[: entry.kept_steps or 0]:
                 set_node(after, kept, "")
         for entry, trail in entries:
-            value = get_str(entry, "desired")
-            if value and (value != REDACTED or get_bool(entry, "restores")):
+            value = entry.desired or ""
+            if value and (value != REDACTED or entry.restores):
                 set_node(after, trail, value)
         before = device_data.copy_tree(after)
         for entry, trail in entries:
-            if get_str(entry, "operation") == "create":
+            if entry.operation == "create":
                 device_data.remove_node(before, trail)
         for entry, trail in entries:
-            if get_str(entry, "operation") != "create":
-                set_node(before, trail, get_str(entry, "observed"))
+            if entry.operation != "create":
+                set_node(before, trail, entry.observed or "")
         old, new = (
             build_data_tree(self._tables, device_data.read_data(self._tables, tree, names), labels)
             for tree in (before, after)

@@ -7,10 +7,13 @@ likely, and never as certain.
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_objects, get_str
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.view import view_as
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.yang.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
@@ -43,14 +46,15 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
     blocks = [text for name, text in new.cli.items() if old is None or old.cli.get(name) != text]
     if not changes and not blocks:
         return
-    mode = next((item for item in TransactionMode if item == get_str(write.config, "status", "transactionMode")), None)
+    live = LiveConfig(write.config)
+    mode = next((item for item in TransactionMode if item == live.status.transaction_mode), None)
     lacks_rollback = bool(blocks) or (mode is not None and not mode.has_rollback_timer)
-    allows_unconfirmed = get_bool(write.device, "spec", "allowUnconfirmedWrites")
+    allows_unconfirmed = bool(view_as(CiscoDevice, write.device).spec.allow_unconfirmed_writes)
     blocker = find_write_blocker(
         mode or TransactionMode.CONFIRMED_COMMIT, new.driver, allows_unconfirmed=allows_unconfirmed
     )
-    listed = get_objects(write.config, "status", "plan", "blockers") if write.diff.pending else ()
-    if lacks_rollback and blocker and all(get_str(item, "reason") != blocker.reason for item in listed):
+    listed = (live.last_plan.blockers or ()) if write.diff.pending else ()
+    if lacks_rollback and blocker and all(item.reason != blocker.reason for item in listed):
         yield WriteObstacle(blocker.reason, f"nothing will be written ({blocker.reason}): {blocker.message}")
     if old is None:
         return
@@ -68,7 +72,7 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
 
 def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:
     tree = _render(write.old or write.new)
-    driver, address = load_driver(write.new.driver), get_str(write.device, "spec", "address")
+    driver, address = load_driver(write.new.driver), view_as(CiscoDevice, write.device).spec.address
     management = driver.find_management_path(None if tree is None else driver.build_redacted(tree), address, "")
     return any(map(management.is_cut_by, changes)) or any(map(management.is_cut_by_cli, blocks))
 

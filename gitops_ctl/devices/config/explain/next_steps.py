@@ -2,14 +2,18 @@
 
 from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
-from gitops_ctl.api.write_holds import WRITES_PAUSED, get_owning_sync
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.api.cisco.iosxe_config_status import ConsentType
+from gitops_ctl.api.write_holds import get_owning_sync
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.model import GrantReason
-from gitops_ctl.devices.config.objects import get_current_part
+from gitops_ctl.devices.config.reasons import ConfigReason
 
-_CONSENT_COMMANDS: Final = {"MassRemoval": "mass-removal", "ManagementChange": "management-change"}
+_CONSENT_COMMANDS: Final[dict[ConsentType, str]] = {
+    "MassRemoval": "mass-removal",
+    "ManagementChange": "management-change",
+}
 
 
 def build_enforce_step(name: str) -> NextStep:
@@ -17,81 +21,79 @@ def build_enforce_step(name: str) -> NextStep:
     return build_checkout_step("To write what Git has, from now on:", "commit", "--enforce", name)
 
 
-def has_transcript(config: JsonObject) -> bool:
+def has_transcript(live: LiveConfig) -> bool:
     """Return True if the newest write did not succeed, so that the worker has kept its requests and replies."""
-    newest = next(iter(get_objects(config, "status", "history")), EMPTY)
-    return get_str(newest, "result") not in ("", "Applied") and get_str(newest, "reason") != "Undone"
+    newest = live.status.history[:1]
+    return any(write.result not in ("", "Applied") and write.reason != ConfigReason.UNDONE for write in newest)
 
 
 class DeviceSteps:
     """Builds the steps for one device configuration. `commit` is the commit that introduced it."""
 
-    def __init__(self, config: JsonObject) -> None:
-        self._config, self._grant = config, get_current_part(config, "grant")
-        self._namespace, self._name = get_str(config, "metadata", "namespace"), get_str(config, "metadata", "name")
-        self._device = get_str(config, "spec", "deviceRef", "name")
-        self.commit = get_str(self._grant, "commit")
+    def __init__(self, live: LiveConfig) -> None:
+        self._live, self._device = live, live.spec.device_ref.name
+        self._namespace, self._name = live.metadata.namespace, live.metadata.name
+        self.commit = live.grant.commit or ""
 
     def list_for_failure(self) -> tuple[NextStep, ...]:
         """Return the steps after a write that failed. The revert comes first, because the change may be harmful.
 
         If the device has had the commit, then a repair or a new secret failed, and the commit is not at fault.
         """
-        is_new = self.commit not in ("", get_str(self._config, "status", "lastAppliedCommit"))
+        is_new = self.commit not in ("", self._live.status.last_applied_commit)
         steps = [self._build_revert_step(self.commit)] if is_new else []
-        if has_transcript(self._config):
+        if has_transcript(self._live):
             steps.append(self._build_step("To see what the device replied:", "transcript", self._device))
         return (*steps, self._build_retry_step("If the cause was outside Git, send the same change again:"))
 
     def list_for_halt(self) -> tuple[NextStep, ...]:
         """Return the steps for a device whose commit failed on another device."""
-        halt = get_object(self._grant, "halt")
-        steps = [self._build_revert_step(commit)] if (commit := get_str(halt, "commit") or self.commit) else []
+        halt = self._live.grant.halt
+        steps = [self._build_revert_step(commit)] if (commit := (halt.commit if halt else "") or self.commit) else []
         if halt:
-            namespace, _, name = get_str(halt, "config").partition("/")
+            namespace, _, name = halt.config.partition("/")
             steps.append(build_cluster_step("To see the failure:", "explain", f"device/{name}", namespace=namespace))
-        if halt and get_str(self._grant, "reason") == GrantReason.COMMIT_FAILED:
-            steps.append(self._build_consent_step("write it here anyway", "halted-change", get_str(halt, "digest")))
+        if halt and self._live.grant.reason == GrantReason.COMMIT_FAILED:
+            steps.append(self._build_consent_step("write it here anyway", "halted-change", halt.digest))
         return tuple(steps)
 
     def list_for_decision(self, reason: str) -> tuple[NextStep, ...]:
         """Return the steps of a decision that is due: the end of a pause, or a consent. Empty if none is."""
-        if reason == WRITES_PAUSED:
+        if reason == GrantReason.WRITES_PAUSED:
             return (self._build_step("To see what will be written, and to go on:", "resume", self._device),)
-        if reason == GrantReason.SUSPENDED and (sync := get_owning_sync(self._config)):
+        if reason == GrantReason.SUSPENDED and (sync := get_owning_sync(self._live.json)):
             return (build_cluster_step("To go on:", "resume", f"gsync/{sync.name}", namespace=sync.namespace),)
-        plan = get_object(self._config, "status", "plan")
-        digest = get_str(plan, "digest")
+        grant, plan = self._live.grant, self._live.last_plan
+        digest = plan.digest
         if reason == GrantReason.RESTORED:
             return (self._build_diff_step(), self._build_consent_step("write exactly this", "after-restore", digest))
-        if get_str(self._grant, "state") not in ("Granted", "Waiting") or get_list(plan, "blockers"):
+        if grant.state not in ("Granted", "Waiting") or plan.blockers:
             return ()  # `consent` would refuse
-        consents = get_objects(self._grant, "consents")
-        given = {get_str(item, "type") for item in consents if get_str(item, "digest") == digest}
+        given = {item.type for item in grant.consents if item.digest == digest}
         return tuple(
             self._build_consent_step("allow exactly this plan", command, digest)
             for consent, command in _CONSENT_COMMANDS.items()
-            if consent in get_list(plan, "consentsNeeded") and consent not in given
+            if consent in plan.consents_needed and consent not in given
         )
 
     def list_for_drift(self) -> tuple[NextStep, ...]:
         """Return the steps for a device that differs from Git, and is only compared."""
         steps = [self._build_diff_step()]
-        if get_str(self._config, "status", "drift", "lastChangedBy"):
+        if self._live.drift.last_changed_by:
             steps.append(build_checkout_step("To keep the change that was made by hand:", "nac", "adopt", self._device))
         return (*steps, build_enforce_step(self._name))
 
     def list_for_obstacle(self, reason: str) -> tuple[NextStep, ...]:
         """Return the steps for a device that cannot be read or written."""
         if reason == GrantReason.DEVICE_BLOCKED:
-            blocker = next(iter(get_objects(self._config, "status", "plan", "blockers")), EMPTY)
-            reason = get_str(get_current_part(self._config, "outcome") or blocker, "reason")
-        if reason == REASON_OPT_IN_MISSING:
+            outcome, blockers = self._live.outcome, self._live.last_plan.blockers
+            reason = blockers[0].reason if blockers and not is_present(outcome) else outcome.reason
+        if reason == ConfigReason.OPT_IN_MISSING:
             return (build_checkout_step("To write without a rollback:", "commit", "--allow-unconfirmed", self._device),)
-        if reason == "ValueUnverified":
+        if reason == ConfigReason.VALUE_UNVERIFIED:
             return (self._build_diff_step(),)
         retry = self._build_retry_step("Correct the cause. To try again now:")
-        if reason in ("DeviceHostKeyRefused", "PhysicalIdentityMismatch"):
+        if reason in (ErrorCode.DEVICE_HOST_KEY_REFUSED.reason, ErrorCode.DEVICE_CHASSIS_DIFFERS.reason):
             return (build_checkout_step("If you replaced the switch:", "device", "replace", self._device), retry)
         return (retry,)
 

@@ -12,12 +12,11 @@ from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.device_config import DeviceConfig
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import (
-    REASON_PROGRESSING,
-    REASON_SLOT_PENDING,
     DriftEntry,
     DriftStatus,
     IOSXEConfigStatus,
 )
+from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Refused
@@ -27,21 +26,22 @@ from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_diff import UNKNOWN_WRITE_NOTE, DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
+from gitops_ctl.devices.config.model import CHECK_TIME_REFRESH_S, GrantReason
+from gitops_ctl.devices.config.objects import get_inline
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.yang.data.tree import format_key
 from gitops_ctl.devices.yang.plan.model import Change
 
-_CHECK_RECORD_PERIOD_S: Final = 3600
-"""While nothing changes, a worker stores the time of its last check only this often."""
 _WAITING_REASONS: Final = frozenset(
     {
-        REASON_PROGRESSING,
-        REASON_SLOT_PENDING,
-        "GrantPending",
-        "ConsentRequired",
-        "RepairBackoff",
-        "RetryLimitReached",
-        "WorkerReadOnly",
-        "Restored",
+        ConfigReason.PROGRESSING,
+        ConfigReason.SLOT_PENDING,
+        ConfigReason.GRANT_PENDING,
+        ConfigReason.CONSENT_REQUIRED,
+        ConfigReason.REPAIR_BACKOFF,
+        TransactionReason.RETRY_LIMIT,
+        ConfigReason.WORKER_READ_ONLY,
+        GrantReason.RESTORED,
     }
 )
 """With these the condition Ready is False after a successful comparison."""
@@ -73,7 +73,7 @@ def read_observation(
     secrets = {ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs}
     driver = config.spec.driver if isinstance(config, DeviceConfig) else DRIVER_BY_CONFIG_KIND[config.kind]
     profile = build_profile(driver, status.device_release or "", status.device_platform or "")
-    reader = DriftReader(config.spec.source.inline, secrets, profile)  # type: ignore[arg-type]
+    reader = DriftReader(get_inline(config), secrets, profile)
     if drift.last_changed_by:
         notes.append(f"the device was last changed by {drift.last_changed_by}")
     for entry in (entry for entry in drift.entries if entry.unverified):
@@ -106,7 +106,7 @@ def _find_silence(config: IOSXEConfig, now: datetime | None) -> str:
     checked = config.status.last_device_check
     if now is None or checked is None:
         return ""
-    limit_s = _CHECK_RECORD_PERIOD_S + 2 * to_seconds(config.spec.drift_detect_interval)
+    limit_s = CHECK_TIME_REFRESH_S + 2 * to_seconds(config.spec.drift_detect_interval)
     if (now - from_rfc3339(checked)).total_seconds() <= limit_s:
         return ""
     return f"the last comparison is from {checked}, and the worker has reported none since"
@@ -114,7 +114,7 @@ def _find_silence(config: IOSXEConfig, now: datetime | None) -> str:
 
 def _find_obstacle(status: IOSXEConfigStatus) -> str:
     """Say what has gone wrong since the last comparison, such as a device that cannot be reached."""
-    ready = next((condition for condition in status.conditions if condition.type == "Ready"), None)
+    ready = find_condition(status.conditions, "Ready")
     if ready is None or ready.status == "True" or ready.reason in _WAITING_REASONS:
         return ""
     known = [blocker.reason for blocker in (status.plan and status.plan.blockers) or ()]

@@ -1,16 +1,33 @@
-"""Decide from the status of an IOSXEConfig how far a commit got on its device. No I/O."""
+"""Decide from the status of an IOSXEConfig how far a commit got on its device. No I/O.
+
+The grant names the commit that introduced the object's current spec. If that is the followed commit, the grant, the
+outcome and the Ready condition tell the stage. Otherwise the commit has either not reached the object yet, or a later
+one has replaced it. Then only the records of earlier writes and halts in the status can tell what became of it.
+"""
 
 import enum
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.cisco.iosxe_config_status import REASON_SLOT_PENDING
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt, Phase
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
-from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
-from gitops_ctl.devices.config.explain.secret_progress import SECRET_PENDING, has_uncompared_secret, has_unsent_secret
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.model import UNDO_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+
+
+class DerivedReason(enum.StrEnum):
+    """Reasons that commands and pages derive from the status of a device. No status stores them."""
+
+    PENDING = "Pending"
+    SECRET_PENDING = "SecretPending"  # noqa: S105
+    STALE = "Stale"
+    NOT_SAVED = "NotSaved"
+    PARTLY_COMPARED = "PartlyCompared"
 
 
 class CommitStage(enum.StrEnum):
@@ -54,11 +71,19 @@ _BY_RESULT: Final = {
     for stage in (CommitStage.APPLIED, CommitStage.UNCHANGED, CommitStage.FAILED, CommitStage.ROLLED_BACK)
 }
 WRITING_PHASES: Final = ("Planning", "Applying", "Verifying")
-_SECRET_REASONS: Final = ("SecretMissing", "SecretInvalid")
 PASSING_REASONS: Final = frozenset(
-    {"SecretForbidden", "DeviceSyncing", "Interrupted", "LeaseUnavailable", "LockHeld", "UpgradeInProgress"}
+    {
+        ConfigReason.LEASE_UNAVAILABLE,
+        ConfigReason.SECRET_FORBIDDEN,
+        ConfigReason.UPGRADE_IN_PROGRESS,
+        TransactionReason.INTERRUPTED,
+        TransactionReason.LOCK_HELD,
+        TransactionReason.SYNCING,
+    }
 )
-"""The worker tries again, and these usually clear by themselves."""
+"""Obstacles that usually clear without a person, because the worker tries again."""
+_UNUSABLE_SECRET_REASONS: Final = (ConfigReason.SECRET_MISSING, ConfigReason.SECRET_INVALID)
+_ATTENTION_REASONS: Final = WARNING_REASONS | UNDO_REASONS
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,9 +118,10 @@ _NOT_REACHED: Final = _Finding(CommitStage.WAITING, message="the commit has not 
 
 def list_commits(config: JsonObject) -> set[str]:
     """Return the commits that the status of an IOSXEConfig has a record of."""
-    status = get_object(config, "status")
-    records = (get_object(status, "grant"), get_object(status, "grant", "halt"), *get_objects(status, "history"))
-    return {get_str(status, "lastAppliedCommit"), *(get_str(record, "commit") for record in records)} - {""}
+    live = LiveConfig(config)
+    grant, written = live.last_grant, (write.commit for write in live.status.history)
+    commits = (live.status.last_applied_commit, grant.commit, grant.halt.commit if grant.halt else None, *written)
+    return set(filter(None, commits))
 
 
 def assess_progress(
@@ -109,156 +135,152 @@ def assess_progress(
         later: the commits after them.
         keeps_spec: they changed only the metadata, such as a consent, so the spec of an earlier commit is followed.
     """
-    grant = get_object(config, "status", "grant")
-    origin = get_str(grant, "commit")
-    is_live = origin in commits or (keeps_spec and origin not in later)
-    if is_live and _is_current(config, grant):
-        finding = _assess_secret(config) or _assess_live_spec(config, grant)
-    elif (recorded := _find_record(get_object(config, "status"), commits)) is not None:
-        return replace(_build_progress(config, recorded), is_replaced=True)
+    live = LiveConfig(config)
+    origin, is_decided = live.last_grant.commit or "", is_present(live.grant)
+    if is_decided and (origin in commits or (keeps_spec and origin not in later)):
+        finding = _assess_secret(live) or _assess_current_spec(live)
+    elif (recorded := _find_record(live, commits)) is not None:
+        return replace(_build_progress(live, recorded), is_replaced=True)
     elif origin in later:
         finding = _Finding(CommitStage.SUPERSEDED, message="a later commit replaced it, and no write of it is recorded")
-    elif get_str(config, "metadata", "deletionTimestamp"):  # for a replaced chassis, the Sync then creates it again
-        return replace(_build_progress(config, _NOT_REACHED), is_reached=False)
-    elif _is_current(config, grant) and get_str(grant, "state") == "Denied":
-        finding = _describe(CommitStage.BLOCKED, grant)
+    elif live.metadata.deletion_timestamp:  # for a replaced chassis, the Sync then creates it again
+        return replace(_build_progress(live, _NOT_REACHED), is_reached=False)
+    elif live.grant.state == "Denied":
+        finding = _quote_grant(CommitStage.BLOCKED, live.grant)
     else:
-        return replace(_build_progress(config, _NOT_REACHED), is_reached=bool(grant) and not _is_current(config, grant))
-    return _build_progress(config, finding)
+        return replace(_build_progress(live, _NOT_REACHED), is_reached=is_present(live.last_grant) and not is_decided)
+    return _build_progress(live, finding)
 
 
 def assess_secret_progress(config: JsonObject) -> ConfigProgress:
     """Return how far the value that `secret` stored got on an enforced device."""
-    return _build_progress(config, _assess_secret(config) or _Finding(CommitStage.APPLIED))
+    live = LiveConfig(config)
+    return _build_progress(live, _assess_secret(live) or _Finding(CommitStage.APPLIED))
 
 
-def _build_progress(config: JsonObject, finding: _Finding) -> ConfigProgress:
-    namespace, name = get_str(config, "metadata", "namespace"), get_str(config, "metadata", "name")
-    return ConfigProgress(
-        namespace, name, get_str(config, "spec", "deviceRef", "name"), *finding, get_str(config, "kind")
-    )
+def _build_progress(live: LiveConfig, finding: _Finding) -> ConfigProgress:
+    return ConfigProgress(live.metadata.namespace, live.metadata.name, live.spec.device_ref.name, *finding, live.kind)
 
 
-def _assess_secret(config: JsonObject) -> _Finding | None:
-    """Return None once the device has the new value."""
-    if not has_unsent_secret(config):
+def _assess_secret(live: LiveConfig) -> _Finding | None:
+    """Return the stage of a new secret value that the device lacks; None if it lacks none."""
+    if not live.has_unsent_secret:
         return None
-    status = get_object(config, "status")
-    ready, phase = get_condition(status, "Ready") or EMPTY, get_str(status, "phase")
-    reason = get_str(ready, "reason")
+    ready, phase = live.last_ready, live.status.phase
     if phase in WRITING_PHASES:
-        return _describe(CommitStage.WRITING, ready)
+        return _quote_ready(CommitStage.WRITING, ready)
     if phase == "Failed":
-        return _describe(_BY_RESULT.get(get_str(status, "outcome", "result"), CommitStage.FAILED), ready)
-    # These reasons may be from before the new value.
-    if has_uncompared_secret(config) and (get_str(ready, "status") != "False" or reason in _SECRET_REASONS):
-        return _Finding(CommitStage.WAITING, SECRET_PENDING, "waiting for the network worker to read the new secret")
-    if reason == REASON_SLOT_PENDING:
-        return _describe(CommitStage.WAITING, {**ready, "message": get_str(status, "grant", "message")})
-    return _describe_obstacle(ready) if reason != get_str(status, "grant", "reason") else _assess_grant(config)
+        return _quote_ready(_BY_RESULT.get(live.last_outcome.result, CommitStage.FAILED), ready)
+    # A missing or invalid Secret may have been reported before the new value was stored.
+    if live.has_uncompared_secret and (ready.status != "False" or ready.reason in _UNUSABLE_SECRET_REASONS):
+        message = "waiting for the network worker to read the new secret"
+        return _Finding(CommitStage.WAITING, DerivedReason.SECRET_PENDING.value, message)
+    return _assess_secret_wait(live)
 
 
-def _assess_grant(config: JsonObject) -> _Finding:
-    grant = get_object(config, "status", "grant")
-    is_warning = get_str(grant, "reason") in WARNING_REASONS | UNDO_REASONS
-    return _assess_warning(config, grant) if is_warning else _describe(CommitStage.WAITING, grant)
+def _assess_secret_wait(live: LiveConfig) -> _Finding:
+    """Return what the write of a new secret value waits for: a slot, an obstacle at the worker, or its grant."""
+    ready, grant = live.last_ready, live.last_grant
+    if ready.reason == ConfigReason.SLOT_PENDING:
+        return _quote_ready(CommitStage.WAITING, ready)._replace(message=grant.message)
+    if ready.reason != grant.reason:
+        return _quote_ready(_classify_obstacle(ready.reason), ready)
+    if grant.reason in _ATTENTION_REASONS:
+        return _assess_warning(live, grant)
+    return _quote_grant(CommitStage.WAITING, grant)
 
 
-def _is_current(config: JsonObject, part: JsonObject, field: str = "generation") -> bool:
-    return bool(part) and get_int(part, field) == get_int(config, "metadata", "generation")
-
-
-def _describe(stage: CommitStage, part: JsonObject) -> _Finding:
-    at = get_str(part, "at") or get_str(part, "since") or get_str(part, "lastTransitionTime")
-    return _Finding(stage, get_str(part, "reason"), get_str(part, "message"), at)
-
-
-def _describe_obstacle(part: JsonObject) -> _Finding:
-    return _describe(CommitStage.WAITING if get_str(part, "reason") in PASSING_REASONS else CommitStage.BLOCKED, part)
-
-
-def _assess_live_spec(config: JsonObject, grant: JsonObject) -> _Finding:
-    status, policy = get_object(config, "status"), get_str(config, "spec", "driftPolicy")
-    ready = (get_condition(status, "Ready") or EMPTY) if _is_current(config, status, "observedGeneration") else EMPTY
-    phase, outcome = get_str(status, "phase") if ready else "", get_object(status, "outcome")
-    if policy == "pause":
-        return _describe(CommitStage.PAUSED, grant)
-    if policy == "revert" and _is_current(config, outcome) and get_str(grant, "reason") not in UNDO_REASONS:
-        return _assess_outcome(config, outcome, ready, phase)
-    if get_str(grant, "reason") in WARNING_REASONS | UNDO_REASONS:
-        return _assess_warning(config, grant)
-    if get_str(grant, "reason") == GrantReason.SUPERSEDED:
-        return _describe(CommitStage.SUPERSEDED, grant)
-    if policy != "revert":
-        return _assess_comparison(status, ready, phase)
+def _assess_current_spec(live: LiveConfig) -> _Finding:
+    """Return the stage of the spec that the object has now. The manager has decided about its generation."""
+    grant, is_observed = live.grant, live.status.observed_generation == live.generation
+    ready = live.last_ready if is_observed else view_as(ConditionEntry, None)
+    phase = live.status.phase if is_present(ready) else None
+    if live.spec.drift_policy == "pause":
+        return _quote_grant(CommitStage.PAUSED, grant)
+    if live.is_enforced and is_present(live.outcome) and grant.reason not in UNDO_REASONS:
+        return _assess_outcome(live, ready, phase)
+    if grant.reason in _ATTENTION_REASONS:
+        return _assess_warning(live, grant)
+    if grant.reason == GrantReason.SUPERSEDED:
+        return _quote_grant(CommitStage.SUPERSEDED, grant)
+    if not live.is_enforced:
+        return _assess_comparison(live, ready, phase)
     return _assess_unfinished_write(grant, ready, phase)
 
 
-def _assess_unfinished_write(grant: JsonObject, ready: JsonObject, phase: str) -> _Finding:
-    if get_str(ready, "reason") in HOLD_REASONS and get_str(grant, "state") == "Granted":  # the manager may be down
-        return _describe(CommitStage.BLOCKED, ready)
-    return _describe(CommitStage.WRITING, ready) if phase in WRITING_PHASES else _describe(CommitStage.WAITING, grant)
+def _assess_unfinished_write(grant: Grant, ready: ConditionEntry, phase: Phase | None) -> _Finding:
+    """Return the stage of an enforced spec that has no result yet."""
+    if ready.reason in HOLD_REASONS and grant.state == "Granted":  # the manager may be down
+        return _quote_ready(CommitStage.BLOCKED, ready)
+    if phase in WRITING_PHASES:
+        return _quote_ready(CommitStage.WRITING, ready)
+    return _quote_grant(CommitStage.WAITING, grant)
 
 
-def _is_blocked(config: JsonObject) -> bool:
-    """Return True if the worker still reports what a `DeviceBlocked` grant repeats."""
-    outcome = get_object(config, "status", "outcome")
-    is_refused = _is_current(config, outcome) and get_str(outcome, "result") == "Blocked"
-    return is_refused or bool(get_objects(config, "status", "plan", "blockers"))
+def _assess_outcome(live: LiveConfig, ready: ConditionEntry, phase: Phase | None) -> _Finding:
+    """Return the stage of an enforced spec for which the worker has reported a result."""
+    if phase in WRITING_PHASES:  # a retry, or the read that tells what came back
+        return _quote_ready(CommitStage.WRITING, ready)
+    outcome = live.outcome
+    stage = _BY_RESULT.get(outcome.result)
+    if stage is None or stage.is_failure:
+        return _Finding(stage or _classify_obstacle(outcome.reason), outcome.reason, outcome.message, outcome.at)
+    if ready.reason == ConfigReason.VALUE_UNVERIFIED:
+        return _quote_ready(CommitStage.UNVERIFIED, ready)
+    if live.awaits_save:
+        return _quote_ready(CommitStage.BLOCKED, ready)
+    return _Finding(stage, at=outcome.at)
 
 
-def _assess_warning(config: JsonObject, grant: JsonObject) -> _Finding:
-    if get_str(grant, "reason") == GrantReason.DEVICE_BLOCKED and not _is_blocked(config):
-        return _Finding(
-            CommitStage.WAITING, message="the device is no longer blocked; waiting for the manager to see that"
-        )
-    if get_str(grant, "state") != "Halted":
-        return _describe(CommitStage.BLOCKED, grant)
-    if get_str(grant, "reason") in (GrantReason.UNDO, GrantReason.UNDO_PENDING):
-        return _describe(CommitStage.WAITING, grant)
-    undo = get_object(config, "status", "undo")
-    is_undone = _is_current(config, undo) and get_str(undo, "result") == "Undone"
-    return (
-        _describe(CommitStage.ROLLED_BACK, {**undo, "reason": "Undone"})
-        if is_undone
-        else _describe(CommitStage.HALTED, grant)
-    )
+def _assess_warning(live: LiveConfig, grant: Grant) -> _Finding:
+    """Return the stage for a grant that reports an obstacle, a halt or an undo."""
+    if grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result != "Blocked" and not live.last_plan.blockers:
+        message = "the device is no longer blocked; waiting for the manager to see that"
+        return _Finding(CommitStage.WAITING, message=message)
+    if grant.state != "Halted":
+        return _quote_grant(CommitStage.BLOCKED, grant)
+    if grant.reason in (GrantReason.UNDO, GrantReason.UNDO_PENDING):
+        return _quote_grant(CommitStage.WAITING, grant)
+    if (undo := live.undo).result == "Undone":
+        return _Finding(CommitStage.ROLLED_BACK, ConfigReason.UNDONE.value, undo.message, undo.at)
+    return _quote_grant(CommitStage.HALTED, grant)
 
 
-def _assess_comparison(status: JsonObject, ready: JsonObject, phase: str) -> _Finding:
-    if not ready:
+def _assess_comparison(live: LiveConfig, ready: ConditionEntry, phase: Phase | None) -> _Finding:
+    """Return the stage of a spec that is only compared with the device."""
+    if not is_present(ready):
         return _Finding(CommitStage.WAITING, message="waiting for the network worker to read the device")
     if phase in ("InSync", "Drifted"):
-        return _describe(CommitStage.COMPARED, {**ready, "at": get_str(status, "lastDeviceCheck")})
-    return _describe(CommitStage.FAILED, ready) if phase == "Failed" else _describe_obstacle(ready)
+        at = live.status.last_device_check or ready.last_transition_time
+        return _Finding(CommitStage.COMPARED, ready.reason, ready.message, at)
+    return _quote_ready(CommitStage.FAILED if phase == "Failed" else _classify_obstacle(ready.reason), ready)
 
 
-def _assess_outcome(config: JsonObject, outcome: JsonObject, ready: JsonObject, phase: str) -> _Finding:
-    if phase in WRITING_PHASES:  # a retry, or the read that tells what came back
-        return _describe(CommitStage.WRITING, ready)
-    stage = _BY_RESULT.get(get_str(outcome, "result"))
-    if stage is None:
-        return _describe_obstacle(outcome)
-    if stage.is_failure:
-        return _describe(stage, outcome)
-    if get_str(ready, "reason") == "ValueUnverified":
-        return _describe(CommitStage.UNVERIFIED, ready)
-    if get_bool(config, "status", "unsaved") and get_object(config, "spec").get("writeStartup", True):
-        return _describe(CommitStage.BLOCKED, ready)
-    return _Finding(stage, at=get_str(outcome, "at"))
-
-
-def _find_record(status: JsonObject, commits: Collection[str]) -> _Finding | None:
+def _find_record(live: LiveConfig, commits: Collection[str]) -> _Finding | None:
     """Return what the status still says about commits whose spec has been replaced."""
-    for write in get_objects(status, "history"):
-        stage = _BY_RESULT.get(get_str(write, "result"), CommitStage.FAILED)
+    for write in live.status.history:
+        if (write.commit or "") not in commits:
+            continue
+        stage = _BY_RESULT.get(write.result, CommitStage.FAILED)
         # A repair or an undo that fails does not take back the change before it.
-        trigger = get_str(write, "trigger")
-        is_void = (stage.is_failure and trigger == "Drift") or (stage is CommitStage.FAILED and trigger == "Undo")
-        if get_str(write, "commit") in commits and not is_void:
-            return _describe(stage, write) if stage.is_failure else _Finding(stage, at=get_str(write, "at"))
-    halt = get_object(status, "grant", "halt")
-    if get_str(halt, "commit") in commits:
-        message = f"it was not written, because it failed on {get_str(halt, 'config')}"
-        return _Finding(CommitStage.HALTED, GrantReason.COMMIT_FAILED.value, message, get_str(halt, "at"))
-    return _Finding(CommitStage.UNCHANGED) if get_str(status, "lastAppliedCommit") in commits else None
+        if (stage.is_failure and write.trigger == "Drift") or (stage is CommitStage.FAILED and write.trigger == "Undo"):
+            continue
+        return _Finding(stage, write.reason if stage.is_failure else "", at=write.at)
+    halt = live.last_grant.halt or view_as(Halt, None)
+    if halt.commit in commits:
+        message = f"it was not written, because it failed on {halt.config}"
+        return _Finding(CommitStage.HALTED, GrantReason.COMMIT_FAILED.value, message, halt.at)
+    return _Finding(CommitStage.UNCHANGED) if (live.status.last_applied_commit or "") in commits else None
+
+
+def _classify_obstacle(reason: str) -> CommitStage:
+    """Return WAITING for an obstacle that clears by itself, and BLOCKED for one that needs a person."""
+    return CommitStage.WAITING if reason in PASSING_REASONS else CommitStage.BLOCKED
+
+
+def _quote_grant(stage: CommitStage, grant: Grant) -> _Finding:
+    return _Finding(stage, grant.reason, grant.message, grant.since or "")
+
+
+def _quote_ready(stage: CommitStage, ready: ConditionEntry) -> _Finding:
+    return _Finding(stage, ready.reason, ready.message, ready.last_transition_time)

@@ -4,10 +4,13 @@ from collections.abc import Sequence
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
+from gitops_ctl.api.view import get_json
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.observation import list_status_notes
+from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.yang.data.diff import format_data_json
 from gitops_ctl.devices.yang.data.tree import format_key
 
@@ -16,10 +19,9 @@ _NOTE_FIELDS = ("phase", "plan", "grant", "cli", "unsaved")
 
 def describe_write(obj: JsonObject) -> JsonObject:
     """Return `differences`, the entries with their `key`; `changes`, the lines of `nac diff --observed`; and `notes`."""
-    status, reader = get_object(obj, "status"), DriftReader.from_object(obj)
-    entries, notes = get_objects(status, "drift", "entries"), _list_notes(status)
-    generation = get_int(obj, "metadata", "generation")
-    if get_int(status, "plan", "generation", default=generation) != generation:
+    live, reader = LiveConfig(obj), DriftReader.from_object(obj)
+    entries, notes = list(map(get_json, live.drift.entries)), _list_notes(live)
+    if is_present(live.last_plan) and not is_present(live.plan):
         # The pointers lead into data that the object no longer has.
         notes.insert(
             0, "this is the comparison with an earlier commit; the device has not been read for the current one"
@@ -29,7 +31,7 @@ def describe_write(obj: JsonObject) -> JsonObject:
         changes = [reader.describe_entry(entry) for entry in named]
     else:
         named = entries
-        is_apart = [get_bool(entry, "unverified") or "location" in entry for entry in entries]
+        is_apart = [entry.unverified or "location" in get_json(entry) for entry in live.drift.entries]
         changes = [reader.describe_entry(entry) for entry, apart in zip(entries, is_apart, strict=True) if apart]
         changes += reader.compare([entry for entry, apart in zip(entries, is_apart, strict=True) if not apart]).changes
     keys = (reader.describe_entry(entry).key for entry in named)
@@ -39,16 +41,17 @@ def describe_write(obj: JsonObject) -> JsonObject:
 
 def name_kept_values(obj: JsonObject) -> JsonObject:
     """Return `rewritten` with the `key` of each entry, and the keys of the paths in `retained`."""
-    status, reader = get_object(obj, "status"), DriftReader.from_object(obj)
-    rewritten = [{**entry, "key": reader.describe_entry(entry).key} for entry in get_objects(status, "rewritten")]
-    retained = [format_key(reader.name_place(str(path))) for path in get_list(status, "retained")]
+    status, reader = view_config(obj).status, DriftReader.from_object(obj)
+    rewritten = [{**entry, "key": reader.describe_entry(entry).key} for entry in map(get_json, status.rewritten)]
+    retained = [format_key(reader.name_place(path)) for path in status.retained]
     return {name: value for name, value in (("rewritten", rewritten), ("retainedKeys", retained)) if value}
 
 
-def _list_notes(status: JsonObject) -> list[str]:
-    entries = [{"operation": get_str(entry, "operation")} for entry in get_objects(status, "drift", "entries")]
+def _list_notes(live: LiveConfig) -> list[str]:
+    """Return the notes on a write. Only the fields that they need are parsed, so that no other can be in the way."""
+    status, entries = get_json(live.status), [{"operation": entry.operation} for entry in live.drift.entries]
     fields = {name: status[name] for name in _NOTE_FIELDS if name in status}
-    drift: JsonObject = {"total": get_int(status, "drift", "total"), "entries": entries}
+    drift: JsonObject = {"total": live.drift.total, "entries": entries}
     try:
         return list_status_notes(parse(IOSXEConfigStatus, {**fields, "drift": drift}))
     except Refused:

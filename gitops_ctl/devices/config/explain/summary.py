@@ -3,17 +3,18 @@
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.api.view import get_json
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.verdict import (
     DRIFTED,
     PARTIAL,
     REFUSALS,
     DeviceVerdict,
-    get_worker_reason,
     is_stale,
     judge_device,
 )
-from gitops_ctl.devices.config.objects import get_current_part
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 
 UNKNOWN_REACHABILITY: Final[JsonObject] = {"ready": "neutral", "text": "unknown"}
 _SHOWN_FIELDS: Final = {
@@ -26,16 +27,16 @@ _SHOWN_FIELDS: Final = {
     "history",
 }
 _NOT_CONTACTED: Final = {
-    "AttemptUnreadable",
-    "ConfigurationInvalid",
-    "CredentialsUnusable",
-    "DeviceNotFound",
-    "Paused",
-    "SecretForbidden",
-    "SecretInvalid",
-    "SecretMissing",
-    "UpgradeInProgress",
-    "VolumeUnusable",
+    ConfigReason.ATTEMPT_UNREADABLE,
+    ConfigReason.CONFIGURATION_INVALID,
+    ConfigReason.CREDENTIALS_UNUSABLE,
+    ConfigReason.DEVICE_NOT_FOUND,
+    ConfigReason.PAUSED,
+    ConfigReason.SECRET_FORBIDDEN,
+    ConfigReason.SECRET_INVALID,
+    ConfigReason.SECRET_MISSING,
+    ConfigReason.UPGRADE_IN_PROGRESS,
+    ConfigReason.VOLUME_UNUSABLE,
 }
 """The worker may stop with these before it connects."""
 
@@ -45,28 +46,28 @@ def summarize_config_state(obj: JsonObject, verdict: DeviceVerdict) -> JsonObjec
 
     `ready` and `reason` are those of a condition, so reported drift and a partial comparison show only in `state`.
     """
-    status = get_object(obj, "status")
+    live = LiveConfig(obj)
     steps = [{"text": step.text, "command": step.format_command()} for step in verdict.steps if not step.needs_file]
     is_ready = verdict.ready in (DRIFTED, PARTIAL)
     return {
-        "kind": get_str(obj, "kind"),
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
+        "kind": live.kind,
+        "namespace": live.metadata.namespace,
+        "name": live.metadata.name,
         "ready": "True" if is_ready else verdict.ready,
-        "reason": get_worker_reason(obj) if is_ready else verdict.reason,
+        "reason": live.last_ready.reason if is_ready else verdict.reason,
         "message": verdict.message,
-        "revision": get_str(status, "lastAppliedCommit"),
+        "revision": live.status.last_applied_commit or "",
         "since": verdict.since,
-        "device": get_str(obj, "spec", "deviceRef", "name"),
-        "driftPolicy": get_str(obj, "spec", "driftPolicy"),
+        "device": live.spec.device_ref.name,
+        "driftPolicy": get_str(obj, "spec", "driftPolicy"),  # a view would fill in the default
         "enforced": verdict.is_enforced,
         "state": verdict.state,
         "nextSteps": steps,
-        "phase": get_str(status, "phase", default="Pending"),
-        "grant": get_current_part(obj, "grant"),
-        "differences": list(get_objects(status, "drift", "entries")),
-        "differenceCount": get_int(status, "drift", "total"),
-        "conditions": list(get_objects(status, "conditions")),
+        "phase": live.status.phase or "Pending",
+        "grant": get_json(live.grant),
+        "differences": list(map(get_json, live.drift.entries)),
+        "differenceCount": live.drift.total,
+        "conditions": list(map(get_json, live.status.conditions)),
     }
 
 
@@ -78,8 +79,9 @@ def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObjec
     - `reachability`: `ready` and `text` for a badge.
     - `pending`: the number of changes that a write would send; None if that is not known.
     """
-    verdict, is_old = judge_device(obj, now=now, source=source), is_stale(obj, now)
-    reachability = UNKNOWN_REACHABILITY if is_old else _assess_reachability(obj)
+    live = LiveConfig(obj)
+    verdict, is_old = judge_device(obj, now=now, source=source), is_stale(live, now)
+    reachability = UNKNOWN_REACHABILITY if is_old else _assess_reachability(live)
     is_outdated = is_old or get_str(reachability, "ready") == "False"
     return {
         **{name: value for name, value in get_object(obj, "status").items() if name in _SHOWN_FIELDS},
@@ -87,27 +89,24 @@ def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObjec
         "ready": verdict.ready,
         "reason": verdict.reason,
         "reachability": reachability,
-        "pending": (_count_pending(obj) or None) if is_outdated else _count_pending(obj),
+        "pending": (_count_pending(live) or None) if is_outdated else _count_pending(live),
     }
 
 
-def _assess_reachability(obj: JsonObject) -> JsonObject:
-    status, reason = get_object(obj, "status"), get_worker_reason(obj)
-    is_failed = get_str(status, "phase") == "Failed"
-    answer = "no" if reason == "ManagementPathLost" else REFUSALS.get(reason)
-    if answer and not (is_failed and get_str(status, "outcome", "result") == "RolledBack"):
+def _assess_reachability(live: LiveConfig) -> JsonObject:
+    reason, is_failed = live.last_ready.reason, live.status.phase == "Failed"
+    answer = "no" if reason == TransactionReason.MANAGEMENT_LOST else REFUSALS.get(reason)
+    if answer and not (is_failed and live.last_outcome.result == "RolledBack"):
         return {"ready": "False", "text": answer}
-    blockers = get_objects(get_current_part(obj, "plan"), "blockers")
-    is_compared = any(get_str(item, "reason") == reason for item in blockers)
-    if not get_str(status, "lastDeviceCheck") or (reason in _NOT_CONTACTED and not is_compared):
+    is_compared = any(blocker.reason == reason for blocker in live.plan.blockers or ())
+    if not live.status.last_device_check or (reason in _NOT_CONTACTED and not is_compared):
         return UNKNOWN_REACHABILITY
     # The status goes on reporting a failed write, whatever later connections find.
     return {"ready": "neutral", "text": "at last check"} if is_failed else {"ready": "True", "text": "yes"}
 
 
-def _count_pending(obj: JsonObject) -> int | None:
-    plan, drift = get_current_part(obj, "plan"), get_object(obj, "status", "drift")
-    if not plan:
+def _count_pending(live: LiveConfig) -> int | None:
+    if not is_present(plan := live.plan):
         return None
-    unsent = sum(get_bool(entry, "unverified") for entry in get_objects(drift, "entries"))
-    return get_int(drift, "total") - unsent + get_int(plan, "counts", "cli")
+    unsent = sum(bool(entry.unverified) for entry in live.drift.entries)
+    return live.drift.total - unsent + plan.counts.cli

@@ -11,7 +11,8 @@ from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.model import DeviceState, Pace
 from gitops_ctl.devices.config.plan.cabling import Cabling, build_cabling
 from gitops_ctl.devices.config.plan.pace import compute_limit, forecast_waves, read_devices_at_once
@@ -78,12 +79,11 @@ class PacedFleet:
 
 def read_device_change(key: NamespacedName, config: JsonObject) -> PendingChange:
     """Return the change that a live configuration waits for. It counts as disruptive until its plan says otherwise."""
-    plan, spec = get_object(config, "status", "plan"), get_object(config, "spec")
-    is_harmless = get_bool(plan, "harmless") and get_int(plan, "generation") == get_int(
-        config, "metadata", "generation"
+    live = LiveConfig(config)
+    device, checks = NamespacedName(key.namespace, live.spec.device_ref.name or key.name), live.spec.checks
+    return PendingChange(
+        device, bool(live.plan.harmless), group=checks.group.members if checks and checks.group else ()
     )
-    device = NamespacedName(key.namespace, get_str(spec, "deviceRef", "name", default=key.name))
-    return PendingChange(device, is_harmless, group=tuple(map(str, get_list(spec, "checks", "group", "members"))))
 
 
 def read_device_place(device: JsonObject) -> tuple[NamespacedName, DeviceState]:

@@ -13,11 +13,18 @@ from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.cisco.device_operation import HISTORY_KEEP_S, HISTORY_OFF, RUN_WITHIN_S, HistoryQuery
+from gitops_ctl.api.cisco.device_operation import (
+    HISTORY_KEEP_S,
+    HISTORY_OFF,
+    RUN_WITHIN_S,
+    DeviceOperation,
+    HistoryQuery,
+)
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.git_cli import run_git_unattended
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.history.location import open_location
@@ -161,19 +168,19 @@ class HistoryReader:
             "spec": spec,
         }
         operation, started_s = await client.create(DEVICE_OPERATION.path(device.namespace), body), client.clock.boot_s()
-        while not get_str(operation, "status", "completionTime"):
-            limit_s = RUN_WITHIN_S if get_str(operation, "status", "phase") else _START_S
+        while not (status := view_as(DeviceOperation, operation).status).completion_time:
+            limit_s = RUN_WITHIN_S if status.phase else _START_S
             if client.clock.boot_s() - started_s >= limit_s:
                 raise BlockedError(
                     f"the network worker did not answer in {limit_s:g} s", hint="see `gitops-ctl doctor`"
                 )
             await client.clock.sleep(_POLL_S)
             operation = await client.get(DEVICE_OPERATION.path(*NamespacedName.from_object(operation)))
-        if get_str(operation, "status", "phase") != "Succeeded":
+        if status.phase != "Succeeded":
             is_off = get_str(get_ready_condition(operation), "reason") == HISTORY_OFF
             hint = _TURN_ON if is_off else "run the command again, or see `gitops-ctl doctor`"
-            raise BlockedError(get_str(operation, "status", "message"), hint=hint)
-        return "".join(get_str(item, "output") for item in get_objects(operation, "status", "outputs"))
+            raise BlockedError(status.message, hint=hint)
+        return "".join(item.output for item in status.outputs)
 
     def _require_client(self) -> "KubeClient":
         if self._client is None:

@@ -7,6 +7,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
@@ -57,7 +59,8 @@ def list_cables(documents: Iterable[Document]) -> list[Cable]:
     names, graphs = {}, []
     for document in documents:
         if document.id.kind == DEVICE_KIND:
-            names[get_str(document.tree, "spec", "physicalIdentity").strip().lower()] = document.id.name
+            identity = view_as(CiscoDevice, document.tree).spec.physical_identity or ""
+            names[identity.strip().lower()] = document.id.name
         elif document.id.kind == "ConfigMap" and get_str(document.tree, "data", POLICY_KEY):
             graphs.append(get_str(document.tree, "data", GRAPH_KEY))
     try:

@@ -135,7 +135,7 @@ class DeviceAccess:
             return
         if not self.physical_identity:
             message = f"set spec.physicalIdentity of CiscoDevice {self.endpoint.name} to the chassis serial number"
-            raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
+            raise ConfigBlocked(ConfigReason.PHYSICAL_IDENTITY_INVALID, message, retry_s=CLUSTER_RETRY_S)
         async with self._report_errors():
             serial = await self.keeper.read(self._read_serial)
             if serial.value:
@@ -173,7 +173,9 @@ async def access_device(
     """
     context = deps.devices.find_context(key)
     missing = ConfigBlocked(
-        "DeviceNotFound", f"CiscoDevice {key} does not exist, or is retired or released", retry_s=CLUSTER_RETRY_S
+        ConfigReason.DEVICE_NOT_FOUND,
+        f"CiscoDevice {key} does not exist, or is retired or released",
+        retry_s=CLUSTER_RETRY_S,
     )
     if context is None:
         raise missing
@@ -183,23 +185,31 @@ async def access_device(
             raise missing
         if device.session is not None and device.session.phase != "Settled":
             message = f"software upgrade {device.session.operation.name} holds the device"
-            raise ConfigBlocked("UpgradeInProgress", message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S)
-        credentials = context.credentials
-        if credentials is None or credentials.device_version != (device.uid, device.generation):
-            try:
-                credentials = await context.reload_credentials()
-            except Forbidden:
-                message = "its stored login cannot be read yet; the manager gives access shortly after the commit"
-                raise ConfigBlocked(ConfigReason.SECRET_FORBIDDEN, message, retry_s=CLUSTER_RETRY_S) from None
-            except GitopsError as error:
-                raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=CLUSTER_RETRY_S) from None
-        if credentials.endpoint is None:
-            raise ConfigBlocked("CredentialsUnusable", credentials.problem, retry_s=CLUSTER_RETRY_S)
+            raise ConfigBlocked(
+                ConfigReason.UPGRADE_IN_PROGRESS, message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
+            )
+        endpoint = await _load_endpoint(context, (device.uid, device.generation))
         driver = find_driver(device.driver)
         if driver is None or not driver.config_kind or driver_name not in ("", device.driver.upper()):
             what = f"data for the driver {driver_name}" if driver_name else "gitops-ctl"
             message = f"{what} cannot configure CiscoDevice {key}, whose driver is {device.driver or 'none'}"
-            raise ConfigBlocked("CredentialsUnusable", message, retry_s=CLUSTER_RETRY_S)
+            raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, message, retry_s=CLUSTER_RETRY_S)
         yield DeviceAccess(
-            deps, driver.load(CONFIG), context, credentials.endpoint, device.physical_identity, device.driver, keeper
+            deps, driver.load(CONFIG), context, endpoint, device.physical_identity, device.driver, keeper
         )
+
+
+async def _load_endpoint(context: DeviceContext, device_version: tuple[str, int]) -> SshEndpoint:
+    """Return the address and the login for this UID and generation of the CiscoDevice; raises ConfigBlocked."""
+    credentials = context.credentials
+    if credentials is None or credentials.device_version != device_version:
+        try:
+            credentials = await context.reload_credentials()
+        except Forbidden:
+            message = "its stored login cannot be read yet; the manager gives access shortly after the commit"
+            raise ConfigBlocked(ConfigReason.SECRET_FORBIDDEN, message, retry_s=CLUSTER_RETRY_S) from None
+        except GitopsError as error:
+            raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, error.message, retry_s=CLUSTER_RETRY_S) from None
+    if credentials.endpoint is None:
+        raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, credentials.problem, retry_s=CLUSTER_RETRY_S)
+    return credentials.endpoint

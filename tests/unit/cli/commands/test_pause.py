@@ -14,7 +14,7 @@ from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.explain.secret_progress import has_unsent_secret
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.kube.write_holds import fetch_holds
 from tests.support.api.write_holds import SYNC_NAME, MemorySync, a_paused_sync, build_owner_patch
@@ -146,7 +146,7 @@ def test_a_secret_that_was_stored_during_the_pause_is_still_pending_after_the_pr
         await pause(rig)
         await request_comparisons(rig.admin, [path], f"{REQUEST_FOR_SECRET}1")
         await resume(rig, yes=True)
-        assert has_unsent_secret(await rig.admin.get(path))
+        assert LiveConfig(await rig.admin.get(path)).has_unsent_secret
 
     run_with_worker(tmp_path, scenario)
 

@@ -13,7 +13,7 @@ from gitops_ctl.api.write_holds import Pause, encode_pauses
 from gitops_ctl.cli import session
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.devices.config.explain.secret_progress import has_secret_request
+from gitops_ctl.devices.config.explain.live_config import has_secret_request
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 VALUE = "correct horse"

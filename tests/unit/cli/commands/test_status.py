@@ -9,9 +9,13 @@ from unittest.mock import AsyncMock
 
 import pytest
 
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app.status import ownership
 from gitops_ctl.app.status.objects import summarize_object
+from gitops_ctl.app.status.ownership import get_last_apply_time
 from gitops_ctl.cli import main
-from gitops_ctl.cli.commands.explain import _describe_origin, _describe_state, _resolve_namespace, get_last_apply_time
+from gitops_ctl.cli.commands.explain import _describe_origin, _resolve_namespace
 from gitops_ctl.cli.commands.status import _print_table, _run_status
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, parse_object_ref
@@ -222,6 +226,10 @@ def test_explain_knows_every_code_by_number_and_by_slug(what: str, capsys: pytes
     assert explanation.split()[-1] == "docs/errors/GC1003.md"
 
 
+def describe_state(sync, object_id):
+    return ownership._describe_state(view_as(Sync, sync), str(object_id))
+
+
 def test_explain_reports_when_a_status_lists_a_part_of_what_is_held_and_how_many_fields_differ() -> None:
     drifted = {
         "object": "ConfigMap/lab/b",
@@ -232,21 +240,21 @@ def test_explain_reports_when_a_status_lists_a_part_of_what_is_held_and_how_many
     }
     obj: JsonObject = {"status": {"counts": {"held": 60}, "held": [{"object": "ConfigMap/lab/a"}], "drift": [drifted]}}
     other = ObjectId("", "ConfigMap", "lab", "c")
-    assert _describe_state(obj, other) == {
+    assert describe_state(obj, other) == {
         "drift": "none reported",
         "held": "unknown: the status lists only 1 of 60 held objects",
     }
-    assert _describe_state(obj, ObjectId("", "ConfigMap", "lab", "b")) == {
+    assert describe_state(obj, ObjectId("", "ConfigMap", "lab", "b")) == {
         "drift": "Changed /data/x and 7 more fields kubectl"
     }
-    assert _describe_state({"status": {"counts": {"held": 0}}}, other) == {"drift": "none reported"}
+    assert describe_state({"status": {"counts": {"held": 0}}}, other) == {"drift": "none reported"}
 
 
 def test_explain_reports_why_an_object_is_kept() -> None:
     outcome = SyncOutcome(complete=True, kept={NAME: "marked", ObjectId.parse("ConfigMap/lab/z"): "in use"})
     sync = {"status": build_status(outcome, name="site", previous={}, generation=1, now=datetime.now(UTC))}
-    assert _describe_state(sync, NAME)["kept"] == f"{NAME}: marked"
-    assert "kept" not in _describe_state(sync, ObjectId.parse("ConfigMap/lab/other"))
+    assert describe_state(sync, NAME)["kept"] == f"{NAME}: marked"
+    assert "kept" not in describe_state(sync, ObjectId.parse("ConfigMap/lab/other"))
 
 
 @pytest.mark.parametrize(("observed", "ready"), [(1, "Unknown"), (2, "True")])
