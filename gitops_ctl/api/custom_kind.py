@@ -38,6 +38,11 @@ class CustomKind:
 
     injected_fields: tuple[str, ...] = ()
     """Dotted paths under `spec` of required fields that Git may omit, because a Sync fills them in."""
+    guarding_fields: tuple[str, ...] = ()
+    """Fields of `spec` that hold writes back. Below them, an unknown key without a value is an error, not a warning.
+
+    Such a key is often a dropped part of a value, such as WED of `{schedule: 0 0 * * TUE,WED}`, and lets a write through.
+    """
 
     @property
     def singular(self) -> str:

@@ -1,11 +1,11 @@
 """The models of the kinds that hold the configuration of a device."""
 
-from typing import Final
+from typing import Final, cast
 
 from gitops_ctl.api.base import parse
-from gitops_ctl.api.cisco.device_config import DeviceConfig, DeviceConfigSpec
+from gitops_ctl.api.cisco.device_config import DeviceConfig
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig, IOSXEConfigSpec
-from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig, IOSXRConfigSpec
+from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.core.json_value import JsonObject, get_str
 
 CONFIG_MODELS: Final[dict[str, type[IOSXEConfig]]] = {
@@ -13,11 +13,10 @@ CONFIG_MODELS: Final[dict[str, type[IOSXEConfig]]] = {
     "IOSXRConfig": IOSXRConfig,
     "DeviceConfig": DeviceConfig,
 }
-CONFIG_SPECS: Final[dict[str, type[IOSXEConfigSpec]]] = {
-    "IOSXEConfig": IOSXEConfigSpec,
-    "IOSXRConfig": IOSXRConfigSpec,
-    "DeviceConfig": DeviceConfigSpec,
+CONFIG_SPECS: Final = {
+    kind: cast("type[IOSXEConfigSpec]", model.model_fields["spec"].annotation) for kind, model in CONFIG_MODELS.items()
 }
+"""The model of each kind's spec."""
 
 
 def parse_config(obj: JsonObject) -> IOSXEConfig:

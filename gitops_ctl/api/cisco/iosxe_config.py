@@ -152,6 +152,7 @@ class IOSXEConfig(Model):
         plural="iosxeconfigs",
         short_names=("iosxecfg",),
         group=CONFIG_GROUP,
+        guarding_fields=("checks",),
         columns=(
             Column("Device", ".spec.deviceRef.name"),
             Column("Policy", ".spec.driftPolicy"),

@@ -328,6 +328,7 @@ class Sync(Model):
         kind="Sync",
         plural="syncs",
         short_names=("gsync",),
+        guarding_fields=("windows",),
         columns=(
             condition_column("Ready", "Ready", "status"),
             condition_column("Reason", "Ready", "reason"),

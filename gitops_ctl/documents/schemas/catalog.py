@@ -6,6 +6,7 @@ because its CRD may be installed separately.
 
 import re
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from gitops_ctl.api.names import API_VERSION, GROUP, ICHOR_GROUP, OWN_GROUPS
 from gitops_ctl.core.canonical import digest_lines
@@ -166,5 +167,7 @@ def _build_own_schema(gvk: GroupVersionKind) -> KindSchema | None:
 
     for kind, model in ((get_custom_kind(model), model) for model in ALL_KINDS):
         if (kind.group, kind.kind) == (gvk.group, gvk.kind) and gvk.version in kind.versions:
-            return build_kind_schema(build_crd(model), gvk)
+            schema = build_kind_schema(build_crd(model), gvk)
+            prefixes = tuple(f"/spec/{name}/" for name in kind.guarding_fields)
+            return schema and replace(schema, strict_prefixes=prefixes)
     return None

@@ -42,8 +42,6 @@ _TYPE_NAMES: Final[Mapping[str, str]] = {
 _FORMAT_CAUSES: Final = {pattern: f"is not in {name} format" for name, pattern in FORMATS.items()} | {
     IPV4: "is not an IPv4 address"
 }
-_SAFEGUARDS: Final = ("/spec/windows/", "/spec/checks/")
-"""Fields in which a dropped part of a value, such as WED of `{schedule: 0 0 * * TUE,WED}`, would let a write through."""
 _VERSION_DEPENDENT_ERRORS: Final = (Kind.AdditionalProperties, Kind.Enum, Kind.Required)
 """Errors in built-in kinds that a newer server might accept."""
 
@@ -61,6 +59,7 @@ class KindSchema:
         namespaced: None if the scope is unknown.
         lenient: report what a newer server might accept as a warning.
         defaults: the OpenAPI schema that supplies the server's defaults and CEL rules.
+        strict_prefixes: below these pointers, an unknown field without a value is an error, not a warning.
     """
 
     gvk: GroupVersionKind
@@ -68,6 +67,7 @@ class KindSchema:
     namespaced: bool | None
     lenient: bool = False
     defaults: JsonObject | None = field(default=None, repr=False)
+    strict_prefixes: tuple[str, ...] = ()
 
     @cached_property
     def _validator(self) -> jsonschema_rs.Validator:
@@ -157,7 +157,7 @@ class KindSchema:
                 )
             elif not node and parent.get("additionalProperties") is False and self.gvk.group in OWN_GROUPS:
                 # Elsewhere this is a warning, because a Sync must still apply the commits that it has accepted.
-                severity: Severity = "error" if pointer.startswith(_SAFEGUARDS) else "warning"
+                severity: Severity = "error" if pointer.startswith(self.strict_prefixes) else "warning"
                 hint = "in {…}, quote a value that has a comma, and write a space after each colon"
                 yield ObjectDiagnostic(
                     ErrorCode.SCHEMA, f"unknown field {steps[-1]} without a value", pointer, hint, severity
