@@ -35,7 +35,7 @@ _MARKS: Final = {"True": "", "neutral": "", "False": "!"}
 
 
 @dataclass(frozen=True, slots=True)
-class Wave:
+class DrawnWave:
     """Devices that are at the same point of a change. `mark` is shown on each of them."""
 
     title: str
@@ -52,7 +52,7 @@ class DrawnDevice:
     row: DeviceRow | None
     label: str
     mark: str
-    wave: Wave | None
+    wave: DrawnWave | None
 
 
 async def build_cabling_page(request: PageRequest) -> Values:
@@ -73,7 +73,7 @@ async def build_cabling_page(request: PageRequest) -> Values:
 
 
 def _draw(
-    snapshot: Snapshot, rows: Mapping[Key, DeviceRow], matches: Sequence[Key] | None, waves: Sequence[Wave]
+    snapshot: Snapshot, rows: Mapping[Key, DeviceRow], matches: Sequence[Key] | None, waves: Sequence[DrawnWave]
 ) -> Values:
     links = {**dict.fromkeys(rows, frozenset[Key]()), **snapshot.links}
     columns = assign_columns(links)
@@ -111,7 +111,7 @@ def _shorten(name: str) -> str:
     return name if len(name) <= _MAX_NAME_LENGTH else f"{name[:half]}…{name[-half:]}"
 
 
-async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> list[Wave]:
+async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> list[DrawnWave]:
     """Return the devices that are done, stopped and being written, and then the forecast for the others."""
     snapshot = request.state.snapshot
     enforced = [item for item in devices if get_bool(snapshot.config_summaries[item.key], "enforced")]
@@ -121,9 +121,9 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
 
     done, writing = select(CommitStage.APPLIED, CommitStage.UNCHANGED), select(CommitStage.WRITING)
     waves = [
-        Wave("Done", "✓", done),
-        Wave("Stopped", "✕", select(*(stage for stage in CommitStage if stage.is_failure))),
-        Wave("Being written", "now", writing),
+        DrawnWave("Done", "✓", done),
+        DrawnWave("Stopped", "✕", select(*(stage for stage in CommitStage if stage.is_failure))),
+        DrawnWave("Being written", "now", writing),
     ]
     waiting = [item.key for item in enforced if item.stage is CommitStage.WAITING]
     if waiting and (fleet := await _build_fleet(request, waiting[0])):
@@ -131,11 +131,11 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
         changes = [replace(item, hostname=snapshot.hostnames.get(item.device, "")) for item in changes]
         forecast = await asyncio.to_thread(fleet.forecast, changes, successes=len(done) + len(writing))
         waves += (
-            Wave("Later" if number > 1 else "Next", f"+{number}", sort_keys(keys))
+            DrawnWave("Later" if number > 1 else "Next", f"+{number}", sort_keys(keys))
             for number, keys in enumerate(forecast, 1)
         )
     else:
-        waves.append(Wave("Waiting", "…", select(CommitStage.WAITING)))
+        waves.append(DrawnWave("Waiting", "…", select(CommitStage.WAITING)))
     return [wave for wave in waves if wave.devices]
 
 

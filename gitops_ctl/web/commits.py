@@ -71,7 +71,7 @@ class CommitRow:
 
 
 @dataclass(frozen=True, slots=True)
-class History:
+class SourceHistory:
     """The newest commits, newest first. `notice` says why some are missing, and how to get them."""
 
     rows: tuple[CommitRow, ...]
@@ -118,26 +118,26 @@ class CommitReader:
 
     def __init__(self, directories: Sequence[Path]) -> None:
         self._directories = directories
-        self._cache: dict[str, tuple[object, History]] = {}
+        self._cache: dict[str, tuple[object, SourceHistory]] = {}
         self._old: tuple[object, CommitRow | None] = None, None
 
-    def read(self, obj: JsonObject, *, now: datetime) -> History:
+    def read(self, obj: JsonObject, *, now: datetime) -> SourceHistory:
         """Return the history of a GitSource; without a checkout, the commits that its status names."""
         source = parse_git_source(obj)
         if source.spec.trust is None:
-            return History((), "This source has no spec.trust, so its commits are not verified.")
+            return SourceHistory((), "This source has no spec.trust, so its commits are not verified.")
         try:
             with open_checkout(find_checkout(self._directories, obj)) as checkout:
                 tip = _select_tip(checkout.store, source, source.spec.trust)
                 key = (tip, source.spec, source.status)
-                known, history = self._cache.get(source.metadata.uid, (None, History(())))
+                known, history = self._cache.get(source.metadata.uid, (None, SourceHistory(())))
                 if known != key:
                     history = _read_newest(checkout, obj, tip=tip, now=now)
                     self._cache[source.metadata.uid] = key, history
                 return history
         except GitopsError as error:
             notice = f"Messages and signers are not shown, because {error.message}: {error.hint}."
-            return History(_list_status_rows(source), notice)
+            return SourceHistory(_list_status_rows(source), notice)
 
     def find(self, obj: JsonObject, prefix: str, *, now: datetime) -> CommitRow | None:
         """Return the commit of a GitSource whose id starts with `prefix`. An old one needs its whole id."""
@@ -206,7 +206,7 @@ def _build_root_row(store: ObjectStore, root: str) -> CommitRow:
     return _add_message(store, CommitRow(root, "Root", "True", note="pinned, and trusted without a check"))
 
 
-def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime) -> History:
+def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime) -> SourceHistory:
     source, root = parse_git_source(obj), get_str(obj, "spec", "trust", "root", "commit")
     status, base = source.status, checkout.find_ancestor(tip, steps=FIRST_PARENTS, root=root)
     rows = _verify_range(checkout, obj, base=base, tip=tip, now=now)
@@ -216,8 +216,8 @@ def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime
     unseen = [row for row in _list_status_rows(source) if row.commit not in shown]
     if status.observed is not None and status.observed.revision != tip:
         notice = f"{checkout.path} lacks the newest commit {status.observed.revision[:12]}: run `git fetch` there."
-        return History((*unseen, *rows), notice)
-    return History((*rows, *unseen))
+        return SourceHistory((*unseen, *rows), notice)
+    return SourceHistory((*rows, *unseen))
 
 
 def _build_row(store: ObjectStore, report: CommitReport, source: GitSource, *, pending: Collection[str]) -> CommitRow:

@@ -22,7 +22,7 @@ from gitops_ctl.sync.explain.model import DiffAction, lacks_permissions
 from gitops_ctl.web.cabling_page import build_cabling_page
 from gitops_ctl.web.commit_page import build_commit
 from gitops_ctl.web.commit_progress import Activity
-from gitops_ctl.web.commits import CommitRow, History
+from gitops_ctl.web.commits import CommitRow, SourceHistory
 from gitops_ctl.web.devices import DeviceRow, count_states, parse_order, sort_device_rows
 from gitops_ctl.web.history_pages import build_comparison, build_search
 from gitops_ctl.web.links import CLUSTER_KINDS, CONTROLLER_KINDS
@@ -89,7 +89,7 @@ async def _list_commits(request: PageRequest) -> tuple[list[tuple[Key, CommitRow
         try:
             history = await request.reader.read_history(sources[key])
         except Refused as error:  # a source that a newer version wrote must not take the page with it
-            history = History((), f"The changes of {'/'.join(key)} are not shown: {error.message}")
+            history = SourceHistory((), f"The changes of {'/'.join(key)} are not shown: {error.message}")
         commits += [(key, row) for row in history.rows]
         notices += filter(None, [history.notice])
     if len(newest) > 1:
@@ -236,7 +236,7 @@ async def _build_cards(title: str, kinds: Sequence[Resource], request: PageReque
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class WebPage:
     """A page.
 
     Attributes:
@@ -261,25 +261,25 @@ _DEVICE_KINDS: Final = (resources.DEVICE, *resources.DEVICE_CONFIGS.values())
 _ROLLOUT_KINDS: Final = (resources.ROLLOUT, resources.UPGRADE)
 
 PAGES: Final = (
-    Page("/", "overview", _build_overview, LISTED),
-    Page("/sources", "sources", partial(_build_list, resources.GIT_SOURCE), (resources.GIT_SOURCE,)),
-    Page(f"/sources/{_OBJECT}", "source", _build_source, (resources.GIT_SOURCE, resources.SYNC)),
-    Page("/changes", "changes", _build_changes, (resources.GIT_SOURCE,)),
-    Page("/commits/{name}", "commit", build_commit, (resources.GIT_SOURCE, *resources.DEVICE_CONFIGS.values())),
-    Page("/syncs", "syncs", partial(_build_list, resources.SYNC), (resources.SYNC,)),
-    Page(f"/syncs/{_OBJECT}", "sync", _build_sync, (resources.SYNC,)),
+    WebPage("/", "overview", _build_overview, LISTED),
+    WebPage("/sources", "sources", partial(_build_list, resources.GIT_SOURCE), (resources.GIT_SOURCE,)),
+    WebPage(f"/sources/{_OBJECT}", "source", _build_source, (resources.GIT_SOURCE, resources.SYNC)),
+    WebPage("/changes", "changes", _build_changes, (resources.GIT_SOURCE,)),
+    WebPage("/commits/{name}", "commit", build_commit, (resources.GIT_SOURCE, *resources.DEVICE_CONFIGS.values())),
+    WebPage("/syncs", "syncs", partial(_build_list, resources.SYNC), (resources.SYNC,)),
+    WebPage(f"/syncs/{_OBJECT}", "sync", _build_sync, (resources.SYNC,)),
     # A diff costs a dry run for each object, so it is computed only on request.
-    Page(f"/syncs/{_OBJECT}/diff", "diff", _build_diff, (resources.SYNC, resources.GIT_SOURCE), is_live=False),
-    Page("/devices", "devices", _build_devices, _DEVICE_KINDS),
-    Page(f"/devices/{_OBJECT}", "device", _build_device, _DEVICE_KINDS),
-    Page(f"/devices/{_OBJECT}/objects", "device_objects", _build_device_objects, _DEVICE_KINDS),
-    Page("/cabling", "cabling", build_cabling_page, _DEVICE_KINDS),
+    WebPage(f"/syncs/{_OBJECT}/diff", "diff", _build_diff, (resources.SYNC, resources.GIT_SOURCE), is_live=False),
+    WebPage("/devices", "devices", _build_devices, _DEVICE_KINDS),
+    WebPage(f"/devices/{_OBJECT}", "device", _build_device, _DEVICE_KINDS),
+    WebPage(f"/devices/{_OBJECT}/objects", "device_objects", _build_device_objects, _DEVICE_KINDS),
+    WebPage("/cabling", "cabling", build_cabling_page, _DEVICE_KINDS),
     # These two ask the network worker, so they do that only on request.
-    Page("/search", "search", build_search, _DEVICE_KINDS, is_live=False),
-    Page("/compare", "compare", build_comparison, _DEVICE_KINDS, is_live=False),
-    Page("/rollouts", "rollouts", partial(_build_list, resources.ROLLOUT), _ROLLOUT_KINDS),
-    Page(f"/rollouts/{_OBJECT}", "rollout", _build_rollout, _ROLLOUT_KINDS),
-    Page("/proposals", "proposals", _build_proposals, (resources.PROPOSAL,)),
-    Page("/controllers", "cards", partial(_build_cards, "Network controllers", CONTROLLER_KINDS), CONTROLLER_KINDS),
-    Page("/cluster", "cards", partial(_build_cards, "Migrations and scheduling", CLUSTER_KINDS), CLUSTER_KINDS),
+    WebPage("/search", "search", build_search, _DEVICE_KINDS, is_live=False),
+    WebPage("/compare", "compare", build_comparison, _DEVICE_KINDS, is_live=False),
+    WebPage("/rollouts", "rollouts", partial(_build_list, resources.ROLLOUT), _ROLLOUT_KINDS),
+    WebPage(f"/rollouts/{_OBJECT}", "rollout", _build_rollout, _ROLLOUT_KINDS),
+    WebPage("/proposals", "proposals", _build_proposals, (resources.PROPOSAL,)),
+    WebPage("/controllers", "cards", partial(_build_cards, "Network controllers", CONTROLLER_KINDS), CONTROLLER_KINDS),
+    WebPage("/cluster", "cards", partial(_build_cards, "Migrations and scheduling", CLUSTER_KINDS), CLUSTER_KINDS),
 )

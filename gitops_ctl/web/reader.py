@@ -20,7 +20,7 @@ from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.changes import ShownChange, ShownConfiguration, show_configuration
 from gitops_ctl.web.commit_changes import CommitChanges, CommitChangesReader, CommitContent
 from gitops_ctl.web.commit_progress import CommitTracker
-from gitops_ctl.web.commits import CommitReader, CommitRow, History, find_checkout, read_subjects
+from gitops_ctl.web.commits import CommitReader, CommitRow, SourceHistory, find_checkout, read_subjects
 from gitops_ctl.web.device_groups import DeviceGroups, read_device_groups
 from gitops_ctl.web.device_history import DeviceTimeline, read_timeline
 from gitops_ctl.web.devices import DeviceRow, build_device_rows
@@ -190,7 +190,7 @@ class ViewReader:
         sources = list(state.snapshot.get_objects(resources.GIT_SOURCE).values())
         return await asyncio.to_thread(read_subjects, self.options.directories, sources, set(commits) - {""})
 
-    async def read_history(self, source: JsonObject) -> History:
+    async def read_history(self, source: JsonObject) -> SourceHistory:
         async with self._git_lock:
             return await asyncio.to_thread(self._histories.read, source, now=self.client.clock.wall())
 

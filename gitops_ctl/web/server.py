@@ -27,7 +27,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.web.commit_progress import explain_reason, get_stage_color
 from gitops_ctl.web.links import Links, list_sections
 from gitops_ctl.web.page_request import PageRequest, Values
-from gitops_ctl.web.pages import PAGES, Page
+from gitops_ctl.web.pages import PAGES, WebPage
 from gitops_ctl.web.reader import ClusterState, ViewOptions, ViewReader
 from gitops_ctl.web.team import TeamSessions
 from gitops_ctl.web.templating import read_asset, render_template
@@ -155,7 +155,7 @@ async def _serve_asset(name: str, _request: web.Request) -> web.Response:
     return web.Response(text=read_asset(name), content_type=_ASSETS[name])
 
 
-async def _serve_page(links: Links, page: Page, request: web.Request) -> web.Response:
+async def _serve_page(links: Links, page: WebPage, request: web.Request) -> web.Response:
     """Render a page. An error is a page too, which keeps reloading, so the view recovers by itself."""
     reader = request[_READER]
     key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))

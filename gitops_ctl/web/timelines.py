@@ -42,7 +42,7 @@ class TimelineBlock:
 
 
 @dataclass(frozen=True, slots=True)
-class DeviceRow:
+class TimelineRow:
     """One device of a timeline."""
 
     name: str
@@ -55,7 +55,7 @@ class RolloutTimeline:
     """One rollout: its `status` summary, the title and devices of each wave, and the period that they span."""
 
     summary: JsonObject
-    waves: tuple[tuple[str, tuple[DeviceRow, ...]], ...]
+    waves: tuple[tuple[str, tuple[TimelineRow, ...]], ...]
     period: str
     legend: tuple[tuple[str, str], ...] = (*_PARTS.values(), _SOAK, _FAILED, _CANCELLED)
 
@@ -71,7 +71,7 @@ def build_timelines(items: Sequence[JsonObject], *, generated: str) -> list[Roll
 
 
 def _build_timeline(item: JsonObject, now: datetime | None) -> RolloutTimeline:
-    devices = [(device, tuple(_bars(device, now))) for device in get_objects(item, "devices")]
+    devices = [(device, tuple(_list_bars(device, now))) for device in get_objects(item, "devices")]
     if not devices:
         return RolloutTimeline(item, (), "")
     every = [bar for _, bars in devices for bar in bars]
@@ -84,10 +84,10 @@ def _build_timeline(item: JsonObject, now: datetime | None) -> RolloutTimeline:
     return RolloutTimeline(item, waves, f"{_format_time(first)} to {_format_time(last)}" if every else "")
 
 
-def _build_row(device: JsonObject, bars: Sequence[_Bar], first: datetime | None, last: datetime | None) -> DeviceRow:
+def _build_row(device: JsonObject, bars: Sequence[_Bar], first: datetime | None, last: datetime | None) -> TimelineRow:
     labels = [get_str(device, "phase"), get_str(device, "reason")]
     blocks = () if first is None or last is None else tuple(_place_bar(bar, first, last) for bar in bars)
-    return DeviceRow(get_str(device, "device"), ": ".join(dict.fromkeys(filter(None, labels))), blocks)
+    return TimelineRow(get_str(device, "device"), ": ".join(dict.fromkeys(filter(None, labels))), blocks)
 
 
 def _place_bar(bar: _Bar, first: datetime, last: datetime) -> TimelineBlock:
@@ -100,7 +100,7 @@ def _place_bar(bar: _Bar, first: datetime, last: datetime) -> TimelineBlock:
     )
 
 
-def _bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
+def _list_bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
     """Yield one bar per part of the upgrade. A running part ends at `now`."""
     times = {get_str(item, "what"): _parse_time(get_str(item, "at")) for item in get_objects(device, "times")}
     end = times.get(_END) or now
@@ -109,12 +109,12 @@ def _bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
         return
     for (name, start), until in zip(begins, [*(timestamp for _, timestamp in begins[1:]), end], strict=True):
         yield _Bar(*_PARTS[name], start, max(start, until))
-    soaked = _soak_bar(device, times.get(_END), now)
+    soaked = _find_soak_bar(device, times.get(_END), now)
     if soaked is not None:
         yield soaked
 
 
-def _soak_bar(device: JsonObject, ended: datetime | None, now: datetime | None) -> _Bar | None:
+def _find_soak_bar(device: JsonObject, ended: datetime | None, now: datetime | None) -> _Bar | None:
     """Return the bar from the upgrade's end to the target's end. It is green only if nothing failed."""
     phase = get_str(device, "phase")
     until = _parse_time(get_str(device, "since")) if phase in ROLLOUT_ENDED_PHASES else now

@@ -29,6 +29,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.history.model import HistoryEntry, HistoryGap, StateOrigin, clean_text
+from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
@@ -244,7 +245,11 @@ class HistoryRecorder:
     def _handle_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> float:
         """Return the time until the next read. A notification does not shorten it after a rejected login."""
         self._report_failure(name, followed, error)
-        if followed.listening and isinstance(error, ConfigBlocked) and error.readiness.reason == "DeviceNotFound":
+        if (
+            followed.listening
+            and isinstance(error, ConfigBlocked)
+            and error.readiness.reason == ConfigReason.DEVICE_NOT_FOUND
+        ):
             followed.listening.cancel()
         if _is_lasting(error):
             followed.login_at_s = self._worker.clock.boot_s() + POLL_S

@@ -84,7 +84,9 @@ async def _is_other_chassis(client: KubeClient, former: NamespacedName, device: 
     """Return True if the former device exists, and is another chassis than `device`."""
     before, after = [await client.find(DEVICE.path(former.namespace, name)) for name in (former.name, device)]
     if after is None:
-        raise ConfigBlocked("DeviceNotFound", f"the device {device} does not exist yet", retry_s=CLUSTER_RETRY_S)
+        raise ConfigBlocked(
+            ConfigReason.DEVICE_NOT_FOUND, f"the device {device} does not exist yet", retry_s=CLUSTER_RETRY_S
+        )
     field = "physicalIdentity" if get_str(after, "spec", "physicalIdentity") else "address"
     return before is not None and get_str(before, "spec", field) != get_str(after, "spec", field)
 
