@@ -30,7 +30,10 @@ async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list
 
 
 def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
-    """Return the object with the `location` of each value that was refused or did not come back, if the checkout has that value."""
+    """Return the object with `location` (file and line) added to each drift entry that was refused or unverified.
+
+    An entry gets it only if the checkout in `directory` has that value.
+    """
     config = view_config(obj)
     status, drift = config.status, config.status.drift
     if drift is None or not drift.entries or status.observed_generation != config.metadata.generation:
@@ -50,7 +53,7 @@ def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
 
 
 def format_enforcing(summary: JsonObject) -> str:
-    """Say whether a device is written to; "" for the summary of another kind."""
+    """Return "yes" or "no" for whether a device is enforced, and "" for the summary of another kind."""
     if get_str(summary, "kind") not in DRIVER_BY_CONFIG_KIND:
         return ""
     return "yes" if get_bool(summary, "enforced") else "no"

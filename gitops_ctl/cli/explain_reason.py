@@ -79,7 +79,7 @@ def _to_json(item: ReasonMeaning) -> JsonObject:
 
 
 def _format_meaning(item: ReasonMeaning) -> Iterator[str]:
-    """Wrap the texts, because a table would cut them off at the edge of the terminal."""
+    """Yield the labelled lines of one meaning, wrapped to the terminal. A table would cut them off."""
     width = max(_MIN_WIDTH, min(shutil.get_terminal_size((_MAX_WIDTH, 0)).columns, _MAX_WIDTH))
     yield ""
     rows = (("where", item.where), ("meaning", item.meaning), ("action", item.action), ("see", ", ".join(item.see)))

@@ -1,4 +1,7 @@
-"""The configuration history in a backup. It is on the worker's volume, so only the machine of the system reaches it."""
+"""Add the configuration history to a backup, and restore it.
+
+The history is on the worker's volume, so this works only on the machine that runs the system.
+"""
 
 import os
 import tempfile
@@ -39,7 +42,7 @@ def add_history(backup: Backup, system: SystemDirectory | None) -> Backup:
 
 
 def restore_history(backup: Backup, system: SystemDirectory) -> None:
-    """Put the entries on the workers' volumes. Call it before the workers start; raises GitopsError."""
+    """Import the backup's history into the workers' volumes. Call it before they start; raises GitopsError."""
     with _act_as_owner(system.path):
         for pack in backup.history:
             path = system.get_history_path(pack.tips[0][0].namespace)

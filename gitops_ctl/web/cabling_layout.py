@@ -115,7 +115,10 @@ def _split_into_parts(links: Links, devices: Collection[Key]) -> list[set[Key]]:
 
 
 def _find_center(links: Links, part: Set[Key]) -> Key:
-    """Return the device with the least sum of distances. Each round extends all reaches by one cable, as bit masks."""
+    """Return the device with the least sum of distances to all others in its part of the network.
+
+    The devices that each one reaches are a bit mask, which grows by one cable in each round.
+    """
     keys = sort_keys(part)
     reach = {key: 1 << number for number, key in enumerate(keys)}
     distances = dict.fromkeys(keys, 0)
@@ -152,7 +155,7 @@ class _Drawing:
         self.picture = CablingPicture()
 
     def place(self, devices: Set[Key], *, column: int, top: int) -> tuple[list[_Target], int]:
-        """Place devices of this and later columns. Return what stands in this column, and the next free height."""
+        """Place the devices of this and later columns. Return the boxes in this column, and the next free y."""
         if column == _MAX_COLUMNS:
             self.picture.too_far += len(devices)
             frame = self._place_frame(sort_keys(devices), column, top)
@@ -185,7 +188,10 @@ class _Drawing:
         return _ROW_GAP + column * (self._width + _GUTTER)
 
     def _place_part(self, heads: Sequence[Key], rest: Set[Key], column: int, top: int) -> int:
-        """Place the first column of a part beside what hangs on it, and return the next free height."""
+        """Place `heads` in this column and the `rest` of their part to the right, and draw their cables.
+
+        Return the next free y position.
+        """
         targets, bottom = self.place(rest, column=column + 1, top=top) if rest else ([], top)
         height = len(heads) * (self._height + _ROW_GAP)
         indent = min(max(0, (bottom - top - height) // 2), _MAX_INDENT)
@@ -212,7 +218,7 @@ class _Drawing:
         return boxes
 
     def _place_frame(self, devices: Sequence[Key], column: int, top: int) -> Box:
-        """Place devices in lines, as words are."""
+        """Place devices in a frame from left to right, wrapping into rows, and return the frame."""
         left = self._get_left(column)
         limit = max(_PAGE_WIDTH, left + 3 * (self._width + _GAP) + _GAP)
         x, y, right = left + _GAP, top + _GAP, left

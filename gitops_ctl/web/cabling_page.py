@@ -56,7 +56,7 @@ class DrawnDevice:
 
 
 async def build_cabling_page(request: PageRequest) -> Values:
-    """Draw the devices that match the search, with their uplinks."""
+    """Return the values of the cabling page: a picture of the devices that match the search, with their uplinks."""
     rows, _ = await request.reader.read_devices(request.state)
     commit, devices = request.state.commits.find_running()
     waves = await _list_waves(request, devices)
@@ -106,13 +106,13 @@ def _has_own_problem(row: DeviceRow | None) -> bool:
 
 
 def _shorten(name: str) -> str:
-    """Keep both ends, because the names of devices differ at either."""
+    """Shorten a long name in the middle, because the names of devices differ at either end."""
     half = (_MAX_NAME_LENGTH - 1) // 2
     return name if len(name) <= _MAX_NAME_LENGTH else f"{name[:half]}…{name[-half:]}"
 
 
 async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> list[DrawnWave]:
-    """Return the devices that are done, stopped and being written, and then the forecast for the others."""
+    """Group the devices of the running commit: done, stopped, being written, and the forecast waves of the others."""
     snapshot = request.state.snapshot
     enforced = [item for item in devices if get_bool(snapshot.config_summaries[item.key], "enforced")]
 
@@ -140,7 +140,7 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
 
 
 async def _build_fleet(request: PageRequest, config: Key) -> PacedFleet | None:
-    """Return what decides about the waves of a configuration; None if the viewer may not see its Sync."""
+    """Return the inputs for a forecast of a configuration's waves; None if the viewer may not see its Sync."""
     snapshot = request.state.snapshot
     sync = get_owning_sync(snapshot.configs[config])
     if sync is None or (obj := snapshot.get_objects(resources.SYNC).get(sync)) is None:

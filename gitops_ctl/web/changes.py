@@ -43,13 +43,13 @@ class ShownConfiguration:
 
 
 def show_diff(diff: DeviceDiff) -> ShownChange:
-    """Return both forms of a diff."""
+    """Format a device's diff in the keys of the data and, if its platform has them, as IOS commands."""
     has_commands = diff.data.dialect is None or diff.data.dialect.shows_commands
     return ShownChange(tuple(format_diff(diff)), tuple(format_commands(diff.data)) if has_commands else ())
 
 
 def show_configuration(obj: JsonObject, *, now: datetime) -> ShownConfiguration:
-    """Describe a whole IOSXEConfig."""
+    """Format what a write would send to a device, and the whole configuration that Git declares for it."""
     try:
         pending = show_diff(read_observation(parse_config(obj), now=now))
     except Refused as error:  # a newer version wrote it; the rest of the page still holds

@@ -39,7 +39,7 @@ class CommitChanges:
 
 @dataclass(frozen=True, slots=True)
 class CommitContent:
-    """`later` are the accepted commits after this one. Without `changes`, `notice` says how to get them."""
+    """The changes of a commit, and the accepted commits after it (`later`). If `changes` is None, `notice` says why."""
 
     changes: CommitChanges | None = None
     later: frozenset[str] = frozenset()
@@ -47,7 +47,7 @@ class CommitContent:
 
 
 class CommitChangesReader:
-    """Reads commits, and keeps the last few. It blocks, so call it in a thread."""
+    """Reads what a commit changed from a checkout, and caches the last few. It blocks, so call it in a thread."""
 
     def __init__(self, directories: Sequence[Path]) -> None:
         self._directories = directories

@@ -18,7 +18,10 @@ _COMMIT_ID: Final = re.compile(r"[0-9a-f]{7,64}")
 
 
 async def build_commit(request: PageRequest) -> Values:
-    """Raises NotFound if no source has the commit, and Forbidden if the user may not list sources."""
+    """Return the values of a commit's page: its signer, its changes, and how far it got on each device.
+
+    Raises NotFound if no source has the commit, and Forbidden if the user may not list sources.
+    """
     key, row = await _find_commit(request)
     state, item = request.state, request.get_summary(resources.GIT_SOURCE, key)
     content = await request.reader.read_commit_content(request.get_object(resources.GIT_SOURCE, key), row.commit)
@@ -55,7 +58,10 @@ def _list_causes(
 
 
 async def _find_commit(request: PageRequest) -> tuple[Key, CommitRow]:
-    """Several sources may follow one repository, so the one in the query, or that of its devices, comes first."""
+    """Return the source and the row of the commit that the page's path names; raises NotFound or Forbidden.
+
+    Several sources may follow one repository. The one in the query comes first, and then that of the commit's devices.
+    """
     snapshot, commit = request.state.snapshot, request.key[1].lower()
     if resources.GIT_SOURCE in snapshot.forbidden:
         raise Forbidden("you may not list gitsources", hint="see the note above")

@@ -27,14 +27,14 @@ _COLORS: Final = {
 
 @lru_cache(maxsize=256)
 def explain_reason(reason: str) -> str:
-    """Return the first sentence on the reason of a write. The history of a device keeps no message."""
+    """Return the first sentence of the manual's explanation of a reason, for records that keep no message."""
     meanings = load_meanings().get(reason, ())
     meaning = next((item.meaning for item in meanings if "IOSXEConfig" in item.where), "")
     return meaning.partition(". ")[0].removesuffix(".").replace("`", "")
 
 
 def get_stage_color(stage: CommitStage | None) -> str:
-    """Return the `ready` of a badge."""
+    """Return the color of a stage's badge: `True`, `False`, `Unknown` or `neutral`."""
     return _COLORS[stage] if stage else "neutral"
 
 
@@ -58,7 +58,7 @@ class CommitDevice:
         return self.progress.stage if self.progress else None
 
     def describe(self) -> str:
-        """Say why it is at its stage. The advice of a halt is left to the page of the device that failed."""
+        """Say why the device is at its stage. The advice of a halt is left to the page of the device that failed."""
         if self.progress is None:
             return self.note
         message = (
@@ -77,7 +77,7 @@ class TrackedCommit:
 
     @property
     def ready(self) -> str:
-        """The color of the verdict. To be accepted is no success while a device has failed, or waits."""
+        """The color of the commit's badge. It is not green while a device fails or waits, or files are stale."""
         is_open = any(get_stage_color(stage) in ("False", "Unknown") for stage, _ in self.stages)
         return "neutral" if (is_open or self.row.is_stale) and self.row.ready == "True" else self.row.ready
 
@@ -99,7 +99,7 @@ def count_stages(stages: Iterable[CommitStage | None]) -> tuple[tuple[CommitStag
 
 
 class CommitTracker:
-    """Joins commits with the IOSXEConfigs of one snapshot."""
+    """Finds how far each commit got on the devices, from the configurations in one snapshot."""
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._snapshot = snapshot
@@ -119,7 +119,7 @@ class CommitTracker:
         return {(owner.namespace, owner.source) for owner in owners if owner is not None}
 
     def track(self, source: Key, row: CommitRow) -> TrackedCommit:
-        """Count the devices whose status has a record of the commit. That needs no checkout."""
+        """Return the commit with the number of devices at each stage. It reads only their status, and no checkout."""
         keys = self._find_recorded(source, row.commits)
         return TrackedCommit(
             source, row, count_stages(assess_progress(self._configs[key], commits=row.commits).stage for key in keys)

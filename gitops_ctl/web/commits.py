@@ -114,7 +114,7 @@ def read_subjects(directories: Sequence[Path], sources: Iterable[JsonObject], co
 
 
 class CommitReader:
-    """Reads histories, and keeps the last one of each source. It blocks, so call it in a thread."""
+    """Reads the commits of each GitSource from a checkout, and caches them. It blocks, so call it in a thread."""
 
     def __init__(self, directories: Sequence[Path]) -> None:
         self._directories = directories

@@ -44,7 +44,10 @@ class DeviceGroups:
 def read_device_groups(
     directories: Sequence[Path], sources: Iterable[tuple[JsonObject, Sequence[JsonObject]]]
 ) -> DeviceGroups:
-    """Return the groups of the devices of each source, which comes with its configurations. This blocks."""
+    """Read the groups of each device from the checkouts. `sources` pairs each GitSource with its configurations.
+
+    This blocks.
+    """
     groups: dict[Key, tuple[str, ...]] = {}
     notice = ""
     for source, configs in sources:
@@ -76,7 +79,7 @@ def _read_commit(store: ObjectStore, commit: str, configs: Sequence[JsonObject])
 
 
 def _find_projects(files: ListedFiles, paths: Sequence[str], configs: Sequence[JsonObject]) -> set[str]:
-    """Return the directories of the data. A configuration names its own, relative to its resolved file."""
+    """Return the directories of the raw data. Each configuration names its own, relative to its resolved file."""
     by_name = {f"{get_key(config)[1]}.yaml": config for config in configs}
     roots: set[str] = set()
     for path in paths:

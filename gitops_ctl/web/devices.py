@@ -30,7 +30,7 @@ class DeviceRow:
 
     @cached_property
     def status(self) -> JsonObject:
-        """`ready`, `state` and `message` of the worst part.
+        """The summary of the device's worst configuration, or of its CiscoDevice if that has failed.
 
         The phase of a CiscoDevice tells whether it can be upgraded or run Pods, so only its errors count here.
         """
@@ -78,12 +78,12 @@ class DeviceRow:
 
     @cached_property
     def last_read(self) -> JsonObject:
-        """The configuration with the newest facts about the device."""
+        """The summary of the configuration that was compared with the device most recently."""
         return max(self.configs, key=lambda config: get_str(config, "lastDeviceCheck"), default=EMPTY)
 
     @property
     def last_check(self) -> str:
-        """The time by which every configuration had been compared."""
+        """The oldest time among the last checks of the device's configurations; empty if one was never checked."""
         return min((get_str(config, "lastDeviceCheck") for config in self.configs), default="")
 
     @property
@@ -147,7 +147,7 @@ def build_device_rows(snapshot: Snapshot) -> dict[Key, DeviceRow]:
 
 
 def parse_order(text: str) -> str:
-    """Return a column, with `-` in front for the reverse order. Anything else gives the default."""
+    """Return `text` if it names a sortable column, with `-` in front for the reverse order; otherwise the default."""
     return text if text.removeprefix("-") in _SORT_KEYS else DEFAULT_ORDER
 
 

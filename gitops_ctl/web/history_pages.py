@@ -122,7 +122,10 @@ async def build_comparison(request: PageRequest) -> Values:
 async def _open_device(
     request: PageRequest, name: str, devices: Mapping[str, Key], scratch: Path
 ) -> tuple[HistoryRepository, ComparedSide]:
-    """A link names a device with its namespace, and a person as the list of the form does."""
+    """Open the history of the named device, and return it with the device's side of the comparison.
+
+    A link names a device with its namespace, and the form may name it without.
+    """
     key = devices.get(name) or next((key for key in devices.values() if "/".join(key) == name), None)
     if key is None:
         raise NotFound(f"there is no device {name[:253]} that you may see", hint="choose one from the list")

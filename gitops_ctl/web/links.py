@@ -1,4 +1,4 @@
-"""Addresses within the view, and the check of an address that leaves it."""
+"""Build the addresses of the view's pages, choose its tabs, and check external addresses before they become links."""
 
 from dataclasses import dataclass
 from typing import Final

@@ -53,7 +53,7 @@ def select_page(rows: Sequence[T], query: Mapping[str, str], describe: Callable[
 
 @dataclass(frozen=True, slots=True)
 class PageRequest:
-    """`key` is the object in the path, if there is one."""
+    """The inputs of one page: the cluster's state, the query, and in `key` the object that the path names, if any."""
 
     reader: ViewReader
     state: ClusterState

@@ -64,7 +64,7 @@ async def _build_overview(request: PageRequest) -> Values:
 
 
 def _group_waits(waits: Sequence[Wait]) -> list[Sequence[Wait]]:
-    """Give one row to many devices that wait for the same reason, as all do in a large change."""
+    """Return the rows of waits. More than a few devices with the same reason and commit share one row."""
     groups: dict[object, list[Wait]] = {}
     for number, wait in enumerate(waits):
         is_device = get_str(wait.item, "kind") in resources.DEVICE_CONFIGS
@@ -219,7 +219,10 @@ async def _build_rollout(request: PageRequest) -> Values:
 
 
 def _name_rollout_wait(target: TargetExplanation, waits: Sequence[Wait]) -> TargetExplanation:
-    """A device is explained as if its rollout could run, so "nothing blocks it" would mislead while that waits."""
+    """Return the target with the rollout's own wait as its cause, if nothing else blocks the device.
+
+    A device is explained as if its rollout could run, so "nothing blocks it" would mislead while that waits.
+    """
     if not waits or target.unmet is None or target.unmet.reason != NEXT_RECONCILE:
         return target
     return replace(target, unmet=UnmetCondition(waits[0].reason, "the whole rollout waits; see above"))
@@ -237,7 +240,7 @@ async def _build_cards(title: str, kinds: Sequence[Resource], request: PageReque
 
 @dataclass(frozen=True, slots=True)
 class WebPage:
-    """A page.
+    """One page of the view: its path, its template, and the function that collects the template's values.
 
     Attributes:
         kinds: those that it shows. It says so if the user may not list one.

@@ -135,7 +135,7 @@ class _GroupCache:
 
 
 class ViewReader:
-    """The cluster and the checkouts, as the user sees them."""
+    """Reads the cluster and the checkouts for the pages, with one user's permissions, and caches the results."""
 
     def __init__(self, client: KubeClient, options: ViewOptions) -> None:
         self.client, self.options = client, options
@@ -175,7 +175,7 @@ class ViewReader:
         return await asyncio.shield(self._reading)
 
     def _keep_reading(self, reading: asyncio.Task[ClusterState]) -> None:
-        """After a failure nothing is kept, so the next request waits for a reading and gets its error."""
+        """Cache the state of a finished reading. A failure clears the cache, so the next request sees the error."""
         has_failed = reading.cancelled() or reading.exception() is not None
         self._state = None if has_failed else (self.client.clock.boot_s(), reading.result())
 
@@ -215,7 +215,10 @@ class ViewReader:
             return await asyncio.to_thread(lambda: [changes.show(spec) for spec in specs])
 
     async def read_configuration(self, config: JsonObject) -> ShownConfiguration:
-        """Describe an IOSXEConfig. A snapshot lacks its data, so it is listed again: that needs no other permission.
+        """Fetch a whole configuration, and format its data and its pending changes for a page.
+
+        A snapshot lacks the data. The object is listed by its name, which needs no permission beyond that of the
+        snapshot.
 
         Raises:
             GitopsError: it is gone, or cannot be read.

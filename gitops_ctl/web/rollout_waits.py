@@ -46,7 +46,10 @@ def list_rollout_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
 
 
 def _find_first_unmet(obj: JsonObject, item: JsonObject, snapshot: Snapshot) -> UnmetCondition | None:
-    """Explain the rollout from the snapshot alone. That decides its approval and its controls, not its admission."""
+    """Return the first condition that a rollout waits for, or None.
+
+    Only the snapshot is read. That is enough for its approval and its controls, but not for the admission of devices.
+    """
     namespace, devices = get_key(item)[0], snapshot.get_objects(resources.DEVICE)
     keys = ((namespace, get_str(target, "device")) for target in get_objects(item, "devices"))
     targets = [decode_device(devices[key]) for key in keys if key in devices]

@@ -156,7 +156,7 @@ async def _serve_asset(name: str, _request: web.Request) -> web.Response:
 
 
 async def _serve_page(links: Links, page: WebPage, request: web.Request) -> web.Response:
-    """Render a page. An error is a page too, which keeps reloading, so the view recovers by itself."""
+    """Render a page, or an error page if that fails. The error page reloads itself, so the view recovers."""
     reader = request[_READER]
     key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))
     state: ClusterState | None = None

@@ -111,7 +111,7 @@ class Snapshot:
 
     @cached_property
     def links(self) -> Mapping[Key, Set[Key]]:
-        """The devices to which each device is cabled, as the manager sees them when it plans waves."""
+        """The neighbors of each device, as the manager sees them when it plans waves."""
         return {key: frozenset(peers) for key, peers in build_cabling(self.places, self.hostnames).links.items()}
 
     @cached_property

@@ -68,7 +68,7 @@ def summarize_device(obj: JsonObject) -> JsonObject:
 
 
 def mark_drift(summary: JsonObject) -> JsonObject:
-    """Mark a configuration that only reports its differences. That is neither settled nor a failure."""
+    """Return the summary with `ready` set to `Drifted` if it has differences that are only reported."""
     has_drift = get_int(summary, "differenceCount") or get_int(summary, "changeCount")
     is_reported = get_str(summary, "ready") == "True" or (
         get_str(summary, "mode") == "report" and get_str(summary, "phase") == "Drifted"

@@ -54,7 +54,11 @@ def _clean_text(value: object) -> object:
 
 
 def _format_change_line(line: str) -> object:
-    """Clean a line of a device diff. Where the diff has named or hidden a secret, redacting again would garble that."""
+    """Prepare a line of a device diff for a template.
+
+    A line in which the diff has already named or hidden a secret is only escaped, because redacting it again would
+    garble it.
+    """
     from markupsafe import escape  # noqa: PLC0415 - only pages need it
 
     from gitops_ctl.documents.nac.model import KEPT_SECRET  # noqa: PLC0415

@@ -85,7 +85,7 @@ def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
 
 
 def _build_rejection_wait(item: JsonObject, base: str) -> Wait:
-    """`recover` takes the last good commit, so each step says which commit is which."""
+    """Return the wait for a rejected commit, with steps to revert or ratify it. `base` is the last good one."""
     rejected = get_object(item, "rejected")
     commit, signer = get_str(rejected, "commit"), get_str(rejected, "person") or get_str(rejected, "key")
     text = f"Undo `{commit[:12]}` with a signed commit that returns to the last good one, `{base[:12]}`, and push:"
@@ -159,7 +159,10 @@ def _list_condition_waits(item: JsonObject) -> Iterator[Wait]:
 
 
 def _list_config_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
-    """Each task shows once: that of a pause is with its Sync, and that of a halt with the device that failed."""
+    """Yield the wait of a device configuration, unless it is ready or only partly compared.
+
+    Each task shows once. So the steps of a pause are left to its Sync, and those of a halt to the device that failed.
+    """
     if get_str(item, "ready") in ("True", PARTIAL):
         return
     verdict = judge_device(snapshot.objects[get_str(item, "kind")][get_key(item)], now=snapshot.now)
@@ -173,7 +176,10 @@ def _list_config_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
 
 
 def _list_device_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
-    """Only a failed device waits: without a node worker, a device that is merely configured never becomes Ready."""
+    """Yield a wait for a CiscoDevice that has failed.
+
+    One that is merely not Ready gets none: without a node worker, a configured device never becomes Ready.
+    """
     if get_str(item, "ready") == "False":
         step = build_cluster_step("Correct what the message names. To check the installation:", "doctor", namespace="")
         yield _build_wait(item, step, is_failure=True)

@@ -88,7 +88,7 @@ def read_identities(path: Path, *, ask_passphrase: Callable[[], str]) -> list[An
 
 
 def encrypt_backup(backup: Backup, key: Sequence[Any] | str) -> bytes:
-    """Return the file's content, for recipients or a passphrase.
+    """Compress and encrypt a backup, for a list of recipients or with a passphrase.
 
     Raises:
         Refused: BACKUP_INCOMPLETE, a restore would refuse it for its size.
@@ -101,10 +101,10 @@ def encrypt_backup(backup: Backup, key: Sequence[Any] | str) -> bytes:
 
 
 def read_file(path: Path) -> bytes:
-    """Return the content of a backup. Another file is told by its first bytes and its size.
+    """Return the encrypted content of a backup file, after checking its first bytes and its size.
 
     Raises:
-        Refused: BACKUP_UNREADABLE.
+        Refused: BACKUP_UNREADABLE, it is no backup.
     """
     with path.open("rb") as stream:
         needs_passphrase(start := stream.read(len(_MAGIC)), subject=str(path))
@@ -180,7 +180,7 @@ def _check_objects(backup: Backup, subject: str) -> None:
 
 
 def _check_history(backup: Backup, subject: str) -> None:
-    """The names become paths."""
+    """Refuse a history with an invalid device name or namespace, because these names become paths."""
     for pack in backup.history:
         namespaces = {device.namespace for device, _ in pack.tips}
         has_names = all(map(is_dns_label, namespaces)) and all(is_subdomain(device.name) for device, _ in pack.tips)

@@ -40,7 +40,7 @@ def get_sync_accounts(admission: JsonObject) -> frozenset[str]:
 
 
 async def fetch_installation(client: KubeClient) -> Installation:
-    """Read the installation of a cluster."""
+    """Read the manager's namespace, its Lease and the ConfigMap of the admission policies."""
     namespace = get_str(await client.find(_BINDING) or EMPTY, "spec", "paramRef", "namespace") or SYSTEM_NAMESPACE
     lease = await client.find(LEASE.path(namespace, MANAGER_LEASE))
     return Installation(namespace, lease or EMPTY, await client.find(CONFIG_MAP.path(namespace, ADMISSION)) or EMPTY)

@@ -16,7 +16,7 @@ _WAIT: Final = "gitops-ctl.dev/former-duration"
 
 
 async def stop_manager(client: KubeClient, namespace: str, *, holder: str) -> None:
-    """Take the Lease, and wait until no manager can still act under it."""
+    """Take the manager's Lease as `holder`, without expiry, and wait until no manager can still act under it."""
     path = LEASE.path(namespace, MANAGER_LEASE)
 
     async def take() -> JsonObject:
@@ -42,6 +42,6 @@ async def stop_manager(client: KubeClient, namespace: str, *, holder: str) -> No
 
 
 async def start_manager(client: KubeClient, namespace: str) -> None:
-    """Release the Lease."""
+    """Release the manager's Lease, so that a manager can take it and start."""
     patch: JsonObject = {"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}
     await client.patch_merge(LEASE.path(namespace, MANAGER_LEASE), patch, manager=FIELD_MANAGER)

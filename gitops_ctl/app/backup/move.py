@@ -21,7 +21,7 @@ _POLL_S: Final = 0.5
 
 
 def require_movable(backup: Backup) -> None:
-    """Raise Refused unless nothing would be lost or cut short."""
+    """Raise Refused if the backup has gaps, or if a rollout or a migration is unfinished."""
     if backup.gaps:
         message = f"a backup would lack {'; '.join(backup.gaps)}. Nothing was stopped"
         raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE)

@@ -48,7 +48,7 @@ _OBSERVATIONS: Final = ("conditions", "observedGeneration", "lastHandledReconcil
 
 @dataclass(frozen=True, slots=True, repr=False)
 class RestoreStep:
-    """One object of the backup. `live` is the one of that name in the new installation."""
+    """What a restore does with one saved object. `live` is the object of that name in the new installation."""
 
     action: Action
     saved: JsonObject
@@ -151,7 +151,7 @@ def build_status(saved: JsonObject, backup: Backup, *, generation: int) -> JsonO
 
 
 def _renumber(value: Any, *, old: int, new: int) -> Any:
-    """Keep the records about the current spec current, and all others in the past."""
+    """Return a copy in which each `generation` that equals `old` becomes `new`, and any other becomes 0."""
     if isinstance(value, list):
         return [_renumber(item, old=old, new=new) for item in value]
     if not isinstance(value, dict):
@@ -171,7 +171,10 @@ def _select(obj: JsonObject, *names: str) -> JsonObject:
 
 
 def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
-    """Keep ownership, CLI blocks, failures and halts. That the device had the spec must be shown again."""
+    """Return the status to restore for a device configuration, with a grant that holds its writes.
+
+    Ownership, CLI blocks, failures and halts are kept. A success is dropped, so the device must be compared again.
+    """
     kept = _omit(status, "phase", "plan", "drift", "families", "lastDeviceCheck", "attempt", "outcome", "undo")
     outcome, grant = get_object(status, "outcome"), get_object(status, "grant")
     has_failed = get_str(outcome, "result") in ("Failed", "RolledBack")

@@ -173,7 +173,10 @@ def _is_left_by_restore(live: JsonObject) -> bool:
 
 
 async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonObject]]) -> JsonObject:
-    """Each API server reads the account lists through its own cache."""
+    """Run a write, and repeat it for a while if it is denied.
+
+    Each API server caches the account lists of admission, so it may not know the restorer yet.
+    """
     deadline_s = client.clock.boot_s() + _ADMISSION_LAG_S
     while True:
         try:
@@ -188,7 +191,7 @@ async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonOb
 
 @asynccontextmanager
 async def _admit_restorer(client: KubeClient, namespace: str, *, accounts: Sequence[str]) -> AsyncIterator[None]:
-    """List the site's accounts for good, and the user while the block runs."""
+    """Let the user write status while the block runs, and add the Sync accounts to admission permanently."""
     path = CONFIG_MAP.path(namespace, ADMISSION)
     if await client.find(path) is None:
         yield  # the chart was installed without admission policies

@@ -91,7 +91,7 @@ class SupportBundle:
                 await self._read_pod_logs(installation, manager)
 
     async def _read_transcripts(self, client: KubeClient, fetch_transcript: TranscriptFetcher) -> None:
-        """Ask the workers about each device with a recent write that failed."""
+        """Fetch the transcripts of the first devices whose recent writes include one that did not succeed."""
 
         async def read(namespace: str, device: str) -> None:
             with self._note_failure(f"the transcript of {namespace}/{device}"):
@@ -177,7 +177,7 @@ class SupportBundle:
 
 
 def _replace_transcript(text: str, anonymizer: Anonymizer) -> Iterator[str]:
-    """A transcript has lines of text, and between them XML documents that are indented by two blanks."""
+    """Yield the lines of a transcript, anonymized. Parts that are indented by two blanks are treated as XML."""
     for part in _TRANSCRIPT_PART.finditer(text):
         if part["xml"]:
             yield from (f"  {line}" for line in anonymizer.replace_xml(re.sub("(?m)^  ", "", part[0]).strip()))

@@ -1,4 +1,4 @@
-"""What a check of `doctor` gets, and what it finds."""
+"""The inputs and the findings that all checks of `doctor` share."""
 
 import enum
 from dataclasses import dataclass
@@ -13,7 +13,7 @@ from gitops_ctl.kube.resources import Resource
 
 
 class CheckOutcome(enum.StrEnum):
-    """From best to worst."""
+    """The result of one check. The members are ordered from best to worst."""
 
     OK = "OK"
     WARNING = "Warning"
@@ -51,7 +51,7 @@ class CheckedInstallation:
     deployment: JsonObject | None
 
     async def list_objects(self, resource: Resource, *, labels: str | None = None) -> list[JsonObject]:
-        """List a kind in `namespace`. A missing CRD is the finding of another check."""
+        """List the objects of a kind in `namespace`. A missing CRD gives none, because another check reports it."""
         try:
             return list((await self.client.list_all(resource.path(self.namespace), label_selector=labels)).items)
         except KindNotServed:

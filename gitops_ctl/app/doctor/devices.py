@@ -93,7 +93,10 @@ async def _check_fleet_policy(installation: CheckedInstallation) -> DoctorFindin
 
 
 async def check_secrets(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Parse the Secrets as the worker does. No message has a value."""
+    """Yield a finding for each missing or unusable Secret of a device, a controller or a configuration.
+
+    The Secrets are parsed as the worker parses them. No finding quotes a value.
+    """
     known: dict[tuple[str, str], ObservedSecret | None] = {}
 
     async def read(obj: JsonObject, name: str) -> ObservedSecret | None:

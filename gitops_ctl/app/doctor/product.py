@@ -31,7 +31,7 @@ _WAITING_FIXES: Final = dict.fromkeys(
 
 
 async def check_kubernetes(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check the version."""
+    """Yield a finding if Kubernetes is older than the oldest supported version."""
     version = get_str(await installation.client.get("/version"), "gitVersion")
     if tuple(map(int, re.findall(r"\d+", version)[:2])) < OLDEST_KUBERNETES:
         oldest = ".".join(map(str, OLDEST_KUBERNETES))
@@ -108,7 +108,7 @@ async def check_manager(installation: CheckedInstallation) -> AsyncIterator[Doct
 
 
 async def check_deployment(installation: CheckedInstallation, deployment: JsonObject) -> AsyncIterator[DoctorFinding]:
-    """Find out why a Deployment lacks Pods, or loses them."""
+    """Yield a finding for each cause that keeps the Pods of a Deployment from running."""
     subject, namespace = format_subject(deployment), get_str(deployment, "metadata", "namespace")
     selector = ",".join(
         f"{key}={value}" for key, value in get_object(deployment, "spec", "selector", "matchLabels").items()

@@ -28,7 +28,7 @@ async def check_sources(installation: CheckedInstallation) -> AsyncIterator[Doct
 
 
 async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check the ServiceAccount of each Sync, and then its result."""
+    """Check that the manager may act as the ServiceAccount of each Sync, and that the Sync is Ready."""
     client = installation.client
     admission = await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) or EMPTY
     listed = get_sync_accounts(admission)

@@ -71,7 +71,7 @@ _LONGEST_WAIT_S: Final = 1e9
 
 @dataclass(frozen=True, slots=True)
 class FollowRequest:
-    """The changes from `base` to `commit`. An empty `base` stands for the commit's first parent."""
+    """What to follow: the changes from `base` to `commit`. An empty `base` stands for the commit's first parent."""
 
     checkout: Checkout
     commit: str
@@ -152,7 +152,7 @@ class CommitFollower:
         rotated = await self._find_unsent_secrets(scopes)
 
         def is_doubtful(step: FollowStep) -> bool:
-            """Return True for a stage that may be from before the manager or the worker saw this commit."""
+            """Return True for a failed or blocked device whose status may be older than this commit."""
             return step.is_device and (step.stage is CommitStage.BLOCKED or (keeps_spec and step.stage.is_failure))
 
         def may_clear(steps: Sequence[FollowStep]) -> bool:
@@ -221,7 +221,7 @@ class CommitFollower:
             self._report_progress(self._estimator.describe(steps, self._configs, self._fleet))
 
     async def _request_reconcile(self, kind: Resource, key: NamespacedName) -> None:
-        """Skip the wait for the next poll. No IOSXEConfig is asked, because that would repeat a failed write."""
+        """Ask a GitSource or a Sync to reconcile now, and note which request it had handled before."""
         body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self._token}}}
         with suppress(Forbidden):  # someone who may only read waits for the poll
             obj = await self._client.patch_merge(kind.path(*key), body, manager=CLI_MANAGER)
@@ -229,7 +229,7 @@ class CommitFollower:
             self._tokens[kind.path(*key)] = status.last_handled_reconcile_at or ""
 
     def _is_fresh(self, kind: Resource, obj: GitSource | Sync) -> bool:
-        """Return True once our request, or one that replaced it, was handled."""
+        """Return True once the object has handled our reconcile request, or a later one that replaced it."""
         before = self._tokens.get(kind.path(obj.metadata.namespace, obj.metadata.name))
         handled = obj.status.last_handled_reconcile_at or ""
         requested = obj.metadata.annotations.get(ANNOTATION_REQUESTED_AT, "")
@@ -376,7 +376,7 @@ class CommitFollower:
 
 
 class ProgressEstimator:
-    """The time left is that of a typical write so far, times the waves that remain."""
+    """Builds the progress line of `follow`. The time left is the median write so far, times the remaining waves."""
 
     def __init__(self, started_s: float) -> None:
         self._writing_since_s: dict[NamespacedName, float] = {}
@@ -386,7 +386,7 @@ class ProgressEstimator:
         self._shown_done = 0
 
     def observe(self, steps: Sequence[FollowStep], now_s: float) -> bool:
-        """Time the writes that have ended. Return True if a new line is due."""
+        """Record how long each finished write took. Return True if a new progress line should be printed."""
         stages = {NamespacedName(step.namespace, step.name): step.stage for step in steps if step.is_device}
         done = {key for key, stage in stages.items() if stage.is_final}
         for key in done - (done if self._done is None else self._done):
@@ -404,7 +404,7 @@ class ProgressEstimator:
     def describe(
         self, steps: Sequence[FollowStep], configs: Mapping[NamespacedName, JsonObject], fleet: PacedFleet | None
     ) -> str:
-        """Return the line. It has no estimate before the first write has ended, or after a failure."""
+        """Return the progress line. It has no estimate before the first write has ended, or after a failure."""
         devices = [step for step in steps if step.is_device]
         left = [NamespacedName(step.namespace, step.name) for step in devices if not step.stage.is_final]
         writing = sum(step.stage is CommitStage.WRITING for step in devices)
@@ -421,7 +421,7 @@ class ProgressEstimator:
 
 
 def _get_settle_s(*steps: FollowStep) -> float:
-    """Return how long doubtful steps must last before they count."""
+    """Return for how many seconds a blocked step must stay unchanged before it counts as the result."""
     is_missing = any(step.reason == GrantReason.DEVICE_NOT_FOUND for step in steps)
     return _MISSING_DEVICE_SETTLE_S if is_missing else _SETTLE_S
 

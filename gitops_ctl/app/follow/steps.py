@@ -84,7 +84,7 @@ class FollowStep:
 
 @dataclass(frozen=True, slots=True)
 class FollowedCommit:
-    """The commit. `is_ancestor` is False if the checkout lacks one of the two commits."""
+    """The followed commit, with a test of ancestry that is False if the checkout lacks either commit."""
 
     id: str
     is_ancestor: Callable[[str, str], bool]
@@ -169,7 +169,7 @@ def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, i
 
 
 def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
-    """Return a device's step. After a failure, the next commands are those of the device's verdict."""
+    """Turn a device's progress into a step, with the commands that a person can run next."""
     message, advice = progress.message, []
     if progress.stage is CommitStage.SUPERSEDED or (progress.is_replaced and progress.stage.is_failure):
         advice = ["follow the later commit"]
@@ -188,7 +188,10 @@ def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
 
 
 def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:
-    """Mark the steps that wait for a window. Call it if none opens in time."""
+    """Return the steps with `awaits_window` set on those that wait for a closed window.
+
+    Call it only if no window opens before the timeout.
+    """
     reason = ErrorCode.WINDOW_CLOSED.reason
     return [replace(step, awaits_window=(step.stage, step.reason) == (CommitStage.WAITING, reason)) for step in steps]
 

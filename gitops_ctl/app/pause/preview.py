@@ -45,7 +45,7 @@ IsReleased = Callable[[NamespacedName | None, NamespacedName], bool]
 
 @dataclass(slots=True)
 class ResumePreview:
-    """The lines to show, and the devices on which a change by hand is reverted."""
+    """What a resume would write: the lines to show, and the devices whose differences from Git it overwrites."""
 
     lines: list[str] = field(default_factory=list)
     reverted: list[str] = field(default_factory=list)
@@ -76,7 +76,7 @@ async def preview_resume(
 async def _build_preview(
     client: "KubeClient", namespace: str, syncs: Iterable[NamespacedName], is_released: IsReleased
 ) -> ResumePreview:
-    """Have the newest commit applied and the enforced devices compared again. Either may be newer than their status."""
+    """Have the newest commit applied and the released devices compared, and describe what would be written."""
     preview = ResumePreview([line for sync in syncs if (line := await _apply_newest_commit(client, sync))])
     unsent: set[str] = set()
 
@@ -104,7 +104,10 @@ async def _build_preview(
 
 
 async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str:
-    """Return a warning if the Sync may lack a commit. Such a commit may keep a change that is otherwise reverted."""
+    """Ask the source to fetch and the Sync to apply. Return a warning if the Sync may still lack a commit, else "".
+
+    Such a commit may keep a change by hand that the preview shows as reverted.
+    """
     sync, token = await client.get(SYNC.path(*key)), REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
     source = GIT_SOURCE.path(key.namespace, view_as(Sync, sync).spec.source_ref.name)
     if await client.find(source) is None:
@@ -166,7 +169,7 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
 
 
 async def _add_others(client: "KubeClient", preview: ResumePreview, namespace: str, is_released: IsReleased) -> None:
-    """Network controllers and rollouts show their own details, so they are only named."""
+    """Add a line for each network controller and rollout that is released. Their own commands show the details."""
     for config in await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace)):
         key, view = NamespacedName.from_object(config), view_as(NetworkControllerConfig, config)
         controller = NamespacedName(key.namespace, view.spec.controller_ref.name)

@@ -1,4 +1,4 @@
-"""Add pauses to the annotation of a Sync, end them, and list them."""
+"""Add pauses to the annotation of a Sync, and end them."""
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress

@@ -73,7 +73,7 @@ async def list_owners(
 
 
 async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
-    """Read only metadata, which keeps this quick for a large fleet."""
+    """List what can be paused in a namespace, with the owning Syncs. It reads only metadata, to stay quick."""
     hidden: list[str] = []
     kinds = (*_TARGETS, *_WRITERS)
     listed = await asyncio.gather(*(list_owners(client, kind, namespace, hidden) for kind in kinds))

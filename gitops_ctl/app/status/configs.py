@@ -44,7 +44,7 @@ _EXPLAINED_FIELDS: Final = (
 
 
 def summarize_config(obj: JsonObject, *, now: datetime | None = None) -> JsonObject:
-    """Return the stable form of one object in `status`. With `now`, a check that is too old does not count."""
+    """Return the JSON summary of a device configuration for `status`. With `now`, an old check makes it Stale."""
     verdict = judge_device(obj, now=now)
     if any(step.needs_file for step in verdict.steps[:1]):  # only `explain` looks the file up
         namespace, name = NamespacedName.from_object(obj)
@@ -71,13 +71,13 @@ def _describe_write(obj: JsonObject) -> JsonObject:
 
 
 def is_config_pending(summary: JsonObject) -> bool:
-    """Return True for an IOSXEConfig that is paused, or whose change is progressing unattended."""
+    """Return True for the summary of a configuration that is paused, or whose change proceeds without a person."""
     is_unknown = get_str(summary, "kind") in DRIVER_BY_CONFIG_KIND and get_str(summary, "ready") == "Unknown"
     return is_unknown and get_str(summary, "reason") != DerivedReason.STALE
 
 
 def explain_config(obj: JsonObject, verdict: DeviceVerdict | None = None) -> JsonObject:
-    """Return what `explain` adds for an IOSXEConfig."""
+    """Return the facts that `explain` shows for a device configuration: its verdict, differences and status."""
     summary = summarize_config_state(obj, verdict or judge_device(obj, now=None))
     live, written = LiveConfig(obj), _describe_write(obj)
     status = get_json(live.status)

@@ -41,14 +41,17 @@ async def list_controller_summaries(client: "KubeClient", *, namespace: str) -> 
 
 
 def summarize_controller(obj: JsonObject) -> JsonObject:
-    """Return the stable form of a NetworkController in `status`."""
+    """Return the JSON summary of a NetworkController for `status`."""
     ready = _assess_readiness(obj, pending=_NO_STATUS)
     spec = {name: get_str(obj, "spec", name) for name in ("type", "endpoint")}
     return {**_summarize(obj, ready), **spec, "controllerVersion": get_str(obj, "status", "controllerVersion")}
 
 
 def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) -> JsonObject:
-    """Return the stable form of a config in `status`. Without a worker its own status is stale, so that is said."""
+    """Return the JSON summary of a NetworkControllerConfig for `status`.
+
+    If its controller has no worker, its own status is stale, so the summary has the controller's readiness instead.
+    """
     name, status = get_str(obj, "spec", "controllerRef", "name"), get_object(obj, "status")
     missing = f"no worker has reported; is there a NetworkController {name}?"
     ready = _assess_readiness(obj, pending="the worker has not reported yet" if controller else missing)
@@ -66,7 +69,7 @@ def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) 
 
 
 def is_controller_pending(summary: JsonObject) -> bool:
-    """Return True for an object of either kind that is paused, or that is progressing unattended."""
+    """Return True for the summary of a controller or its config that is paused, or proceeds without a person."""
     is_ours = any(get_str(summary, "kind") == kind.gvk.kind for kind in _KINDS)
     return is_ours and get_str(summary, "ready") == "Unknown" and get_str(summary, "reason") != "Pending"
 
@@ -84,7 +87,7 @@ def format_controller_details(summary: JsonObject) -> Iterator[str]:
 
 
 def explain_controller_object(obj: JsonObject) -> JsonObject:
-    """Return what `explain` adds for an object of either kind."""
+    """Return the status fields that `explain` shows for a NetworkController or a NetworkControllerConfig."""
     status = get_object(obj, "status")
     return {name: status[name] for name in (*_SCALAR_FIELDS, "driftCount", *_LIST_FIELDS) if name in status}
 

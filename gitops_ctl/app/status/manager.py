@@ -18,7 +18,7 @@ _REMEDY: Final = "start a local system with `gitops-ctl up`, or find the cause w
 
 
 async def fetch_manager_hint(client: "KubeClient", summaries: Sequence[JsonObject]) -> str:
-    """Return a warning about the manager, or an empty string."""
+    """Return a warning if no manager seems to be running, or an empty string."""
     try:
         lease = await client.find(_LEASE_PATH)
     except GitopsError:  # a tenant may not read it, and a hint must not fail the command
@@ -37,7 +37,7 @@ def build_manager_hint(lease: JsonObject | None, summaries: Sequence[JsonObject]
 
 
 def describe_manager_absence(lease: JsonObject, *, now: datetime) -> str:
-    """Say that no manager holds the Lease, or return an empty string."""
+    """Return why no manager is running according to its Lease, or an empty string if one is."""
     if not (holder := get_str(lease, "spec", "holderIdentity")):
         return "no manager is running"
     if holder == MOVED_HOLDER:

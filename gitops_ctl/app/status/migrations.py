@@ -75,7 +75,7 @@ def summarize_operation(obj: JsonObject) -> JsonObject:
 
 
 def _describe_target(spec: JsonObject) -> str:
-    """Return a migration's mode. For maintenance the mode says nothing, so return what it works toward."""
+    """Return the goal of a TalosOperation: a Kubernetes version, the names of patches, or a kube-proxy mode."""
     names = [get_str(patch, "name") for patch in get_objects(spec, "machineConfig", "patches")]
     if version := get_str(spec, "kubernetes", "version"):
         return f"Kubernetes {version}"

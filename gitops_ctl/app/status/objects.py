@@ -75,7 +75,7 @@ def summarize_pauses(sync: JsonObject, now: datetime) -> list[JsonObject]:
 
 
 def describe_targets(pause: Pause) -> str:
-    """Name what a pause covers."""
+    """Return the devices that a pause covers as text, such as `all devices but access-1`."""
     if pause.names:
         return format_list(sorted(pause.names))
     return f"all devices but {format_list(sorted(pause.resumed))}" if pause.resumed else "all devices"

@@ -60,7 +60,7 @@ def summarize_model(obj: JsonObject) -> JsonObject:
 
 
 def source_summary(obj: JsonObject) -> JsonObject:
-    """Return the stable JSON summary of one source."""
+    """Return the JSON summary of a TopologySource for `status`."""
     status = get_object(obj, "status")
     ready, valid = get_ready_condition(obj), get_condition(status, "Valid") or EMPTY
     message = get_str(valid, "message") if not is_true(status, "Ready") else ""

@@ -146,7 +146,7 @@ async def _collect(config: ClusterConfig, *, move: bool, yes: bool) -> Backup:
 
 
 def _describe_saved_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
-    """Yield what a backup has of the history."""
+    """Yield a line that says whose history the backup has, or why it has none."""
     if count := count_devices(backup):
         yield f"  the history of {count} devices"
     elif system is None and backup.list_kind("CiscoDevice"):
@@ -235,7 +235,10 @@ def _choose_decryption_key(
 
 
 def _describe_backup(request: _RestoreRequest) -> Iterator[str]:
-    """Anyone with a public key can make a file, so this shows what the restored installation would trust."""
+    """Yield the origin of a backup, and the root and accepted commit of each GitSource in it.
+
+    Anyone with a public key can make a file, so the user must see what the restored installation would trust.
+    """
     backup = request.backup
     yield f"Backup of {backup.server}, made at {backup.created} by gitops-ctl {backup.version}"
     yield f"  {request.digest}"
@@ -294,7 +297,7 @@ async def _confirm_and_apply(client: KubeClient, request: _RestoreRequest, plan:
 
 
 def _describe_restored_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
-    """Yield what a restore does with the history."""
+    """Yield the lines that say whether the backup's history is restored."""
     if not (count := count_devices(backup)):
         return
     if system is None:
@@ -306,7 +309,7 @@ def _describe_restored_history(backup: Backup, system: SystemDirectory | None) -
 
 
 def _read_passphrase(file: BinaryIO | None, *, prompt: str = "Passphrase", confirm: bool = False) -> str:
-    """Return the first line of the file, or ask.
+    """Return the passphrase from the first line of `file`, or prompt for it if there is no file.
 
     Raises:
         Refused: USAGE, there is no terminal, or the line is empty.

@@ -182,7 +182,10 @@ def _report_outcome(obj: JsonObject, ref: ObjectRef) -> int:
 
 
 def _is_writing(config: JsonObject) -> bool:
-    """Return True during a write and the wait for its slot. A worker can acknowledge a request before the write has ended."""
+    """Return True while a configuration is being written, or waits for its slot.
+
+    A worker can acknowledge a request before the write has ended.
+    """
     phase, reason = get_str(config, "status", "phase"), get_str(get_ready_condition(config), "reason")
     return phase in ("Applying", "Verifying") or reason in ("SlotPending", "Progressing", "TaskRunning")
 

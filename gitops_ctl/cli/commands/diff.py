@@ -182,7 +182,7 @@ async def _apply_declared_spec(request: DiffRequest, sync: Sync, *, objects: Seq
 async def _find_live_diagnostics(
     client: KubeClient, settings: DiffOptions, sync: Sync, document_set: DocumentSet
 ) -> tuple[LiveDiagnostic, ...]:
-    """Return what this cluster's controllers would report. Remote clusters are skipped."""
+    """Return what the scheduling controllers would report about the documents; nothing for a remote cluster."""
     if sync.spec.kube_config_secret_ref is not None:
         return ()
     namespace = sync.spec.target_namespace or ""
@@ -240,7 +240,7 @@ def build_checkout_loader(directory: Path, *, revision: str, decrypts: bool = Fa
 
 
 def build_checkout_render(directory: Path, *, revision: str, audit: "CheckoutAudit | None" = None) -> RenderLoader:
-    """Like `build_checkout_loader`, for Syncs that render or decrypt."""
+    """Return a loader that renders or decrypts a Sync's documents from the work tree, or from `revision`."""
     validator, load_plain = DocumentValidator(), build_checkout_loader(directory, revision=revision, decrypts=True)
 
     @functools.cache

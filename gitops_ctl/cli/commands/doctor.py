@@ -95,7 +95,10 @@ async def _run_checks(path: Path | None, target: ClusterTarget, bundle: SupportB
 
 
 def _find_system_at(url: str) -> SystemDirectory | None:
-    """A server is also found while it is stopped, and by the names in its colleagues' kubeconfigs."""
+    """Return the local system whose API server has this URL, or None.
+
+    A server is also found while it is stopped, and by the names in the kubeconfigs that it gave out.
+    """
     system = find_system()
     if not os.access(system.path, os.R_OK):
         return None
@@ -107,7 +110,7 @@ def _find_system_at(url: str) -> SystemDirectory | None:
 
 
 async def _check_system(system: SystemDirectory) -> Findings:
-    """A check that could not run is left out; another one then says why."""
+    """Run the checks of a local system. A check that cannot run is left out, and another one says why."""
     is_readable = os.access(system.path, os.R_OK)
     is_made = {"service": system.is_server, "store": is_readable and system.state() is not None}
     findings: dict[str, list[DoctorFinding]] = {

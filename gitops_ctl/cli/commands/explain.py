@@ -261,7 +261,7 @@ def _resolve_namespace(object_id: ObjectId, *, is_namespaced: bool, namespace: s
 def _describe_origin(
     directory: Path, *, object_id: ObjectId, details: JsonObject, policy_path: str
 ) -> dict[str, JsonValue]:
-    """Return the file, commit, signer and rule, if `directory` contains the accepted revision."""
+    """Return the file, commit, signer and rule of an object from the checkout, or why they are unavailable."""
     try:
         with open_checkout(directory) as checkout:
             return _describe_history(checkout, object_id=object_id, details=details, policy_path=policy_path)

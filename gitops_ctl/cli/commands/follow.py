@@ -102,7 +102,7 @@ async def _follow(target: ClusterTarget, request: FollowRequest, *, err: bool) -
 
 
 def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:
-    """Print a stage. For a checkout that `onboard` set up, the source and its Sync are both "repository", as in `status`."""
+    """Print the stage of one object. In a checkout of `onboard`, a source or a Sync is called "repository"."""
     name = step.name if step.is_device else f"{'repository' if is_onboarded else step.kind} {step.name}"
     if step.stage is CommitStage.WRITING:
         step = replace(step, reason="", message="")

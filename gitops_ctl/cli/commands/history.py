@@ -121,7 +121,10 @@ def _parse_devices(devices: Sequence[str]) -> list[str]:
 def _ask(
     job: Callable[[HistoryReader], Awaitable[HistoryAnswer]], *, location: str, directory: Path, target: ClusterTarget
 ) -> HistoryAnswer:
-    """Ask the network worker, unless `--history` names what to read or there is no system to connect to."""
+    """Run a history query through the network worker.
+
+    The stored history is read directly if `--history` names it, or if the cluster is unreachable.
+    """
     locations = [location] if location else list_locations(directory, target.kubeconfig)
     try:
         if not location:
@@ -146,7 +149,7 @@ def _read_subjects(directory: Path, changes: Sequence[DeviceChange]) -> dict[str
 
 
 def _group(changes: Sequence[DeviceChange]) -> list[list[DeviceChange]]:
-    """Join the entries that one commit made on one day, and likewise the first reads."""
+    """Group the entries for the table: those of one commit on one day share a row, and so do first reads."""
     groups: dict[object, list[DeviceChange]] = {}
     for change in changes:
         entry, origin = change.entry, change.entry.origin
@@ -203,7 +206,7 @@ def _format_coverage_json(answer: HistoryAnswer) -> JsonObject:
 
 
 def _report_coverage(answer: HistoryAnswer, *, cut: str) -> int:
-    """Say on stderr what the answer may lack, and return the exit code."""
+    """Print on stderr what the answer may lack. Return the exit code: 2 if it is incomplete, else 0."""
     lines = [gap.describe() for gap in answer.gaps[:_SHOWN_GAPS]]
     if len(answer.gaps) > _SHOWN_GAPS:
         lines.append(f"{len(answer.gaps) - _SHOWN_GAPS} more devices could not be read; `-o json` lists all")

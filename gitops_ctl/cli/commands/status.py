@@ -129,7 +129,7 @@ def build_worker_hint(target: ClusterTarget) -> str:
 
 
 def warn_of_edited_data(directory: Path) -> None:
-    """Say so if a checkout that `onboard` set up has edits that the devices were not compared with."""
+    """Print a warning if the checkout, set up by `onboard`, has data edits that its resolved files lack."""
     if read_checkout_cluster(directory) is None:
         return
     from gitops_ctl.app.projects.stale import find_stale_in_checkout  # noqa: PLC0415 - slow to import
@@ -141,7 +141,7 @@ def warn_of_edited_data(directory: Path) -> None:
 
 
 def _find_running_check(item: JsonObject) -> JsonObject:
-    """Return the fields that replace those of a Ready source while its resolved files are being checked."""
+    """Return the fields that show a Ready source as Unknown while its resolved files are checked; else nothing."""
     check = get_condition(item, RESOLVED_FILES_STALE) or EMPTY
     if get_str(item, "ready") != "True" or get_str(check, "reason") != CHECKING_RESOLVED_FILES:
         return EMPTY

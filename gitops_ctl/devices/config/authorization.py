@@ -170,8 +170,8 @@ def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> Decl
 def _list_device_access(config: Document, provenance: Provenance) -> frozenset[str]:
     """Return the digests of the access settings that Git declares for the configuration's device.
 
-    It is empty if a document of that device is held, or is applied at most once. Such a document does not say what the
-    cluster must have.
+    The set is empty if a document of that device is held, or is applied at most once. Such a document does not say what
+    the cluster must have.
     """
     devices = provenance.authority.writes.list_devices(config)
     modes = {get_str(device.tree, "metadata", "annotations", ANNOTATION_APPLY) for device in devices}

@@ -84,7 +84,10 @@ class ConfigController(ManagedController):
         return reserved | {state.device for state in states if holds_slot(state)}
 
     def is_held_by_writes(self, device: NamespacedName) -> bool:
-        """Return True if an upgrade of the device has to wait for a write. Without a plan, any disruptive one counts."""
+        """Return True if an upgrade of the device has to wait for a configuration write.
+
+        Before the grants are first planned, it waits for any write that can disturb traffic.
+        """
         if self._reconciler.last_plan is not None and self.informer.cache:
             return is_held_by_writes(device, *self._reconciler.last_plan)
         return any(holds_disruptive_slot(config.state) for _, config in self.informer.cache.items())

@@ -191,7 +191,7 @@ class ConfigState:
 
     @property
     def may_be_harmless(self) -> bool:
-        """True if there is no plan yet, and the worker can be trusted to use a `harmlessOnly` slot for no other."""
+        """True if the object has no plan yet, and its worker is known to obey a slot that is `harmlessOnly`."""
         return self.plan is None and self.outcome is None and self.obeys_slot_terms
 
     @property
@@ -296,9 +296,9 @@ class Pace(NamedTuple):
     limit: int
 
     def narrow(self, successes: int) -> "Pace":
-        """Return the pace of a commit that has succeeded on this many devices.
+        """Return the pace with its limit lowered to one more than the number of devices on which the commit succeeded.
 
-        The limit is one more than the successes: 1, 2, 4 and 8 after 0, 1, 3 and 7 successes.
+        So the waves double: the limit is 1, 2, 4 and 8 after 0, 1, 3 and 7 successes.
         """
         return Pace(self.sync, min(self.limit, 1 + successes))
 

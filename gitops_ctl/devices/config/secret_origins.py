@@ -48,7 +48,7 @@ class SecretOrigins:
         return SecretOrigins((*self.values, *values), (*self.places, *places))
 
     def list_placed(self, running: Payload, driver: str, profile: DeviceProfile) -> list[str]:
-        """Return the values that a configuration has at the places."""
+        """Return the values that a running configuration has in the keys that are filled from Secrets."""
         trees = [places.render(profile) for places in self.places if places.driver == driver]
         if not trees:
             return []
@@ -56,7 +56,7 @@ class SecretOrigins:
         return [value for tree in trees for value in list_placed_values(tree, observed)]
 
     def build_mask(self, key: bytes, running: Payload, driver: str, profile: DeviceProfile) -> SecretMask:
-        """Return a mask that knows the values, and what this configuration has at the places."""
+        """Return a mask for the known secret values, and for what `running` has in the keys that come from Secrets."""
         mask = SecretMask(key)
         mask.add_referenced(self.values)
         mask.add_placed(self.list_placed(running, driver, profile))

@@ -31,7 +31,9 @@ class ChangedSpecs:
 
 
 def load_changed_specs(store: ObjectStore, old: str, new: str, *, cache: DocumentCache | None = None) -> ChangedSpecs:
-    """Compare two commits. `old` is empty if `new` has no parent. `cache` receives the parsed files, for other readers.
+    """Return the files and device configurations that differ between two commits.
+
+    `old` is empty if `new` has no parent. `cache` receives the parsed files, for other readers.
 
     Raises:
         NotFound, Refused: an object is missing or malformed.
@@ -84,10 +86,10 @@ def _read_if_named(store: ObjectStore, path: str, entry: TreeEntry, resources: C
 
 
 def load_syncs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
-    """Yield the Syncs in one side of a changed file."""
+    """Yield the Sync documents in one version of a file; none if `entry` is None."""
     return _load_documents(store, path, entry, (SYNC,))
 
 
 def load_devices(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
-    """Yield the CiscoDevices in one side of a changed file."""
+    """Yield the CiscoDevice documents in one version of a file; none if `entry` is None."""
     return _load_documents(store, path, entry, (DEVICE,))

@@ -34,7 +34,7 @@ def _parse_below(path: str, parent: YangNode) -> Trail | None:
 
 
 def remove_node(root: ConfigNode, trail: Trail) -> None:
-    """Remove the last node of a path, and those that hold nothing else. Defaults do not count: they are not listed."""
+    """Remove the last node of `trail` from the tree, and each node above it that then holds only defaults."""
     if (child := root.children.get(trail[0].node_id)) is None:
         return
     if trail[1:]:
@@ -57,7 +57,7 @@ def copy_tree(node: ConfigNode) -> ConfigNode:
 
 
 def read_data(tables: TableSet, root: ConfigNode, table_keys: Iterable[str]) -> dict[str, Any]:
-    """Return the data of these top-level keys."""
+    """Convert a YANG tree back into Network as Code data, for these top-level keys."""
     reader = TableReader()
     values = {
         table.key: reader.read(table.variants, table.shape, (), (root,)) for table in map(tables.load, table_keys)
@@ -67,7 +67,10 @@ def read_data(tables: TableSet, root: ConfigNode, table_keys: Iterable[str]) -> 
 
 @lru_cache(maxsize=4096)
 def list_path_keys(path: str, value: str, profile: DeviceProfile) -> tuple[DataKey, ...]:
-    """Return the keys of the data that write a node: those that only select it, such as `action`, and then its own."""
+    """Return the keys of the data that produce the YANG node at `path`; none if no key does.
+
+    Keys that only select the node, such as `action`, come before its own key.
+    """
     if not (trail := parse_trail(path, profile)):
         return ()
     root, dialect, tables = ConfigNode(profile.schema), profile.dialect, profile.dialect.tables

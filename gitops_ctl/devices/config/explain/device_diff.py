@@ -97,7 +97,7 @@ def compare_fleets(
     valid_files: Collection[str] = (),
     with_trees: bool = True,
 ) -> list[DeviceDiff]:
-    """Return the objects that differ, by namespace and name. Each is what `compare_specs` returns.
+    """Pair the configurations of two revisions, and return the diff of each pair that differs, sorted by name.
 
     Args:
         valid_files: those of `after` that the mapping tables are known to accept.
@@ -189,7 +189,7 @@ class _FleetComparer:
     _known: dict[tuple[DeviceProfile, bytes], _ContentDiff] = field(default_factory=dict)
 
     def compare(self, old: DeviceSpec, new: DeviceSpec) -> _ContentDiff:
-        """Return what `_compare_content` returns."""
+        """Return how two configurations differ, and reuse the result of an earlier pair with the same change."""
         with suppress(Refused):
             if parts := self._narrow(old, new):
                 inputs = new.profile, msgspec.json.encode([(part.configuration, part.secrets) for part in parts])
@@ -199,7 +199,10 @@ class _FleetComparer:
         return self._trim(_compare_content(old, new))
 
     def _narrow(self, old: DeviceSpec, new: DeviceSpec) -> tuple[DeviceSpec, DeviceSpec] | None:
-        """Leave out the keys that have no part in the result. An error in one of them would be the result."""
+        """Return both specs with only the top-level keys that affect their diff.
+
+        Return None if the whole configurations must be compared, for example because another key has an error.
+        """
         before, after = old.configuration, new.configuration
         keys = before.keys() | after.keys()
         changed = {key for key in keys if canonical_json(before.get(key)) != canonical_json(after.get(key))}
@@ -253,7 +256,9 @@ def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], 
 
 
 def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
-    """Return None if the two cannot differ. A secret from a Secret differs if it comes from another Secret or key.
+    """Render both configurations into YANG trees, or return None if their inputs are the same.
+
+    A value from a Secret counts as different if it comes from another Secret or key.
 
     Raises:
         InvalidConfiguration: one of the two cannot be mapped.
@@ -308,7 +313,10 @@ def _describe_cli(old: DeviceSpec, new: DeviceSpec) -> Iterable[str]:
 
 
 def list_spec_differences(live: JsonObject, desired: JsonObject) -> Iterator[tuple[str, JsonValue, JsonValue]]:
-    """Yield (path, old, new). Below `source.inline` it is a key of the data; unmappable data is redacted."""
+    """Yield (path, old, new) for each difference in the data and the CLI blocks of two configurations.
+
+    Below `source.inline`, the path ends in a key of the data. CLI text and data that cannot be mapped are redacted.
+    """
     old, new = read_device_spec(live), read_device_spec(desired)
     if canonical_json(old.configuration) != canonical_json(new.configuration):
         changes = fold_entries(compare_specs(old, new).data.changes)

@@ -71,7 +71,7 @@ class DeviceSpec:
 
     @property
     def content_digest(self) -> str:
-        """Identifies what a comparison with the device depends on."""
+        """The digest of the device's name, the data, the Secret references and the CLI blocks."""
         return digest(
             [self.device, self.configuration, dict(self.secrets), [list(block) for block in self.cli.items()]]
         )

@@ -41,7 +41,7 @@ UNVERIFIED_NOTE: Final = "unverified: it was written and did not come back, and 
 
 @dataclass(frozen=True)
 class DriftReader:
-    """Reads entries of `status.drift` and `status.rewritten`.
+    """Translates entries of `status.drift` and `status.rewritten` from YANG paths into keys of the data.
 
     Attributes:
         secrets: `secret/key` by pointer.
@@ -78,7 +78,7 @@ class DriftReader:
         return (DataStep(text if text.isprintable() else format_text(text)),)
 
     def describe_entry(self, stored: JsonObject) -> DataChange:
-        """Return one entry as it is, with its key."""
+        """Convert one drift entry into a change in the keys of the data, without regard to the other entries."""
         entry = view_as(DriftEntry, stored)
         operation: Operation = entry.operation
         old, new = entry.observed or "", entry.desired or ""
@@ -101,7 +101,7 @@ class DriftReader:
         return DataChange(operation, key, old, new, note)
 
     def compare(self, stored: Sequence[JsonObject]) -> DataDiff:
-        """Return what a write changes. Every entry is part of a change, or is one."""
+        """Return the changes in the data that a write of these drift entries makes. No entry is left out."""
         entries = [view_as(DriftEntry, item) for item in stored]
         trails = [self._find_trail(entry) for entry in entries]
         applied = [(entry, trail) for entry, trail in zip(entries, trails, strict=True) if trail]
@@ -121,7 +121,10 @@ class DriftReader:
         return DataDiff(before, after, (*changes.values(), *others), self.profile.dialect)
 
     def _find_trail(self, entry: DriftEntry) -> Trail:
-        """Return the nodes of an entry; none if it is no difference, or if it does not tell its place and values."""
+        """Return the YANG nodes on an entry's path; none if the entry cannot be applied to a tree.
+
+        That is so for a move, an unverified or resent value, and an entry whose value or path is truncated or redacted.
+        """
         path, values = entry.path, (entry.observed or "", entry.desired or "")
         if entry.unverified or entry.resent or entry.operation == "move":
             return ()
@@ -137,7 +140,10 @@ class DriftReader:
         return next((changes[key] for key in keys if key in changes), None)
 
     def _show_declared(self, change: DataChange) -> DataChange:
-        """A flag that the data turns off has no node after the write."""
+        """Show the removal of a flag as an update to `false` if the data declares that.
+
+        A flag that is off has no YANG node.
+        """
         declared = self._declared.find(change.steps)
         is_off = change.operation == "remove" and declared is not None and declared.items == ("false",)
         return replace(change, operation="update", new="false") if is_off else change

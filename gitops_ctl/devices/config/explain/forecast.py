@@ -41,7 +41,10 @@ class PlannedWrite:
 
 
 def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
-    """Yield the obstacles of the change itself. Those of earlier differences are in the notes of the diff."""
+    """Yield each blocker and consent that this change will probably wait for.
+
+    Those that come from earlier differences on the device are in the notes of the diff instead.
+    """
     old, new, changes = write.old, write.new, write.diff.changes
     blocks = [text for name, text in new.cli.items() if old is None or old.cli.get(name) != text]
     if not changes and not blocks:

@@ -1,4 +1,4 @@
-"""The commands that lead on from each state of a device. `verdict` decides which state it is. No I/O."""
+"""Build the commands that a person can run next for a device. `verdict` decides which of them apply. No I/O."""
 
 from typing import Final
 
@@ -17,7 +17,7 @@ _CONSENT_COMMANDS: Final[dict[ConsentType, str]] = {
 
 
 def build_enforce_step(name: str) -> NextStep:
-    """Return the step that has a device written which is only compared so far."""
+    """Return the step that turns on enforcing for a device that is only compared so far."""
     return build_checkout_step("To write what Git has, from now on:", "commit", "--enforce", name)
 
 

@@ -55,7 +55,10 @@ _CONSENT_RISKS: Final = {
 def read_observation(
     config: IOSXEConfig, locate: Callable[[str], str] = lambda _pointer: "", *, now: datetime | None = None
 ) -> DeviceDiff:
-    """Return what a write would send, as of the last read. Without a current read of this spec, that is an error."""
+    """Return what a write would send to the device, according to the last comparison in the status.
+
+    If this spec has no current comparison, the diff's `error` says why.
+    """
     empty = DeviceDiff(config.metadata.namespace, config.metadata.name, config.spec.device_ref.name)
     status, drift = config.status, config.status.drift or DriftStatus()
     if config.spec.drift_policy == "pause":
@@ -157,7 +160,10 @@ def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
 
 
 def add_comparison(diff: DeviceDiff, live: JsonObject | None, *, now: datetime) -> DeviceDiff:
-    """Return the diff with what `live`, the object in the cluster, says will be written, or with why that is not known."""
+    """Complete the diff of a change that turns on enforcing with the differences that the device already has.
+
+    They come from the status of `live`. If they are not known, a note says why. Any other diff is returned as it is.
+    """
     if not diff.enforced:
         return diff
     notes = tuple(note for note in diff.notes if note != UNKNOWN_WRITE_NOTE)

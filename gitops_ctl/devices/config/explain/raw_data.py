@@ -20,7 +20,7 @@ from gitops_ctl.documents.nac.writer import format_yaml
 
 @dataclass(frozen=True, slots=True, repr=False)
 class _EnvTag:
-    """`format_yaml` writes the repr of a value that is not a string."""
+    """An `!env KEY` reference. `format_yaml` writes its repr, so the tag is not quoted."""
 
     key: str
 
@@ -31,10 +31,11 @@ class _EnvTag:
 def import_resolvable(
     observed: ConfigNode, profile: DeviceProfile, *, env_secrets: bool = False, mask: SecretMask | None = None
 ) -> ImportResult:
-    """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped.
+    """Convert a device's YANG tree into data that a resolved file may hold. It removes nodes from `observed`.
 
+    Text that is unreadable or looks like a template is left out and listed as unmapped. So are other keys in which
+    `mask` finds the value of a Secret.
     Secrets stay on the device, and so do the entries that a secret names. With `env_secrets`, both get placeholders.
-    Other keys in which `mask` finds the value of a Secret are removed too.
     """
     named = () if env_secrets else tuple(_remove_secret_entries(observed, ""))
     imported = _import_readable(observed, profile, mask)
@@ -46,7 +47,10 @@ def import_resolvable(
 
 
 def _declare_unset_flags(value: Any, defaults: JsonObject) -> None:
-    """Write `false` where the module has a default. Otherwise resolving would shut down each port that is up."""
+    """Set each absent flag to `false` if the module has a default for it.
+
+    Otherwise resolving would apply the default, and for example shut down each port that is up.
+    """
     for item in value if isinstance(value, list) else [value]:
         for key, default in defaults.items() if isinstance(item, dict) else ():
             if isinstance(default, bool):
@@ -122,7 +126,7 @@ def format_raw_data(device: str, imported: ImportResult, profile: DeviceProfile)
 
 
 def build_raw_value(value: Any) -> Any:
-    """Return a part of an import that has no secrets, as a data file has to spell it."""
+    """Return an imported value without secrets for a data file, with `${` and `%{` escaped."""
     return _convert(value, "", {})
 
 

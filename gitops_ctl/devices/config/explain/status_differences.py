@@ -18,7 +18,11 @@ _NOTE_FIELDS = ("phase", "plan", "grant", "cli", "unsaved")
 
 
 def describe_write(obj: JsonObject) -> JsonObject:
-    """Return `differences`, the entries with their `key`; `changes`, the lines of `nac diff --observed`; and `notes`."""
+    """Return what a write would send to the device, as JSON.
+
+    `differences` has the drift entries, each with its `key` in the data. `changes` has the lines of `nac diff
+    --observed`, and `notes` what else the write does or waits for.
+    """
     live, reader = LiveConfig(obj), DriftReader.from_object(obj)
     entries, notes = list(map(get_json, live.drift.entries)), _list_notes(live)
     if is_present(live.last_plan) and not is_present(live.plan):
@@ -40,7 +44,10 @@ def describe_write(obj: JsonObject) -> JsonObject:
 
 
 def name_kept_values(obj: JsonObject) -> JsonObject:
-    """Return `rewritten` with the `key` of each entry, and the keys of the paths in `retained`."""
+    """Return the values that the device keeps in another form (`rewritten`) or keeps after their removal from Git.
+
+    Each is named by its key in the data. The second list is `retainedKeys`. An empty list is left out.
+    """
     status, reader = view_config(obj).status, DriftReader.from_object(obj)
     rewritten = [{**entry, "key": reader.describe_entry(entry).key} for entry in map(get_json, status.rewritten)]
     retained = [format_key(reader.name_place(path)) for path in status.retained]

@@ -75,7 +75,10 @@ def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
 
 
 def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tuple[list[str], list[str]]]:
-    """Return (devices, lines) with each line in one group only. Groups with notes come first, then larger ones."""
+    """Group the lines of all diffs by the devices that share them, and return (devices, lines) for each group.
+
+    Groups with notes come first, then larger ones. In the form `cli`, only devices with equal diffs share a group.
+    """
     names = name_devices(diffs)
     if form == "cli":
         # A command has its meaning from the lines above it, so only equal results are folded.

@@ -98,7 +98,7 @@ def is_stale(live: LiveConfig, now: datetime) -> bool:
 
 
 def find_stale_files(source_status: JsonObject) -> JsonObject:
-    """Return the condition which says that the data of the accepted commit was edited without resolving it, if so."""
+    """Return a GitSource's condition that its resolved files do not match their data; empty if they do."""
     condition = get_condition(source_status, RESOLVED_FILES_STALE) or EMPTY
     return condition if get_str(condition, "status") == "True" else EMPTY
 
@@ -126,7 +126,7 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     reason, is_reconciling = grant.reason, is_true(get_json(live.status), "Reconciling")
     if reason in WARNING_REASONS:
         return DeviceVerdict("False", reason, grant.message, grant.since or "")
-    by_worker = DeviceVerdict(ready.status or "Unknown", ready.reason, ready.message, ready.last_transition_time)
+    by_worker = DeviceVerdict(str(ready.status) or "Unknown", ready.reason, ready.message, ready.last_transition_time)
     if reason == GrantReason.PLAN_PENDING and ready.status == "False" and not is_reconciling:
         return by_worker  # the worker says why it has no plan
     if grant.state == "Waiting" or reason == GrantReason.PAUSED:

@@ -40,7 +40,7 @@ class PendingChange:
 
 @dataclass(frozen=True, slots=True)
 class PacedFleet:
-    """What decides about the waves of one Sync.
+    """The inputs for a forecast of the waves in which the devices of one Sync are written.
 
     Attributes:
         setting: its `spec.devicesAtOnce`; 0 or empty if it has none.
@@ -99,9 +99,10 @@ async def fetch_paced_fleet(
     warn: Callable[[str], None],
     on_device: Callable[[JsonObject], None] = lambda _device: None,
 ) -> PacedFleet | None:
-    """Return the fleet of these live configurations; None if they have several Syncs.
+    """Read from the cluster what a forecast of waves needs for these configurations.
 
-    A forecast is no reason to fail. What cannot be read is passed to `warn`, and the result is then None too.
+    Return None unless exactly one Sync owns them. What cannot be read is passed to `warn`, and is no error; the result
+    is then None too, or lacks the limit of the fleet policy.
     `on_device` gets each CiscoDevice that is listed, so that the caller need not read it again.
     """
 
@@ -134,7 +135,7 @@ async def fetch_paced_fleet(
 
 
 async def fetch_policy_limit(client: "KubeClient", devices: Collection[DeviceState]) -> int:
-    """Return `PacedFleet.policy_limit`.
+    """Return how many devices the fleet policy allows at once; 0 if no administrator has written one.
 
     Raises:
         Forbidden, Refused: the user may not read the fleet policy, or it is invalid.

@@ -66,11 +66,15 @@ class DataEditor:
         self._accepted: list[DataKey] = []
 
     def plan_adoption(self, before: StoredState) -> DataEdit:
-        """Declare what changed on the device from `before` to the target."""
+        """Return the edit that writes into the data what changed on the device from `before` to the target state."""
         return self._plan(before, [])
 
     def plan_restore(self, latest: StoredState) -> DataEdit:
-        """Take back what has changed since the target, and whatever else the data declares differently."""
+        """Return the edit that brings the data back to the target state.
+
+        It covers what has changed on the device from the target to `latest`, and whatever else the data declares
+        differently.
+        """
         device, target = self._device, self._target
         desired = render_configuration(device.configuration, target.profile, secret_pointers=device.secret_pointers)
         changes = compute_plan(desired, target.parse(), Ownership()).changes
@@ -120,7 +124,7 @@ class DataEditor:
             self._try_keys(keys[len(keys) // 2 :])
 
     def _accept(self, keys: Sequence[DataKey]) -> str:
-        """Add the keys to the edit, or return why that is not possible."""
+        """Add the keys to the edit and return "", or return why they cannot be added."""
         files = dict(self._edit.files)
         try:
             for key in keys:
@@ -206,7 +210,7 @@ class DataEditor:
 
 
 def _read_data(file: str, text: bytes) -> Sequence[Any]:
-    """Return no documents for a template, or for a file that the editor cannot read."""
+    """Return the YAML documents of a data file; none for a template, or for a file that the editor cannot read."""
     with suppress(SpliceRefused):
         return read_documents(text) if file.endswith((".yaml", ".yml")) else ()
     return ()
@@ -225,7 +229,10 @@ def _list_differences(old: DataNode | None, new: DataNode | None, declared: Data
 
 
 def _is_met(data: DataNode, key: DataKey, wanted: DataNode | None, *, before: DataNode) -> bool:
-    """A flag that was on and is off has no node on the device, so `false` stands for its absence."""
+    """Return True if `data` has the wanted value at `key`, or lacks the key if `wanted` is None.
+
+    A flag that is off has no node on the device, so a change from `true` to `false` counts as lacking it.
+    """
     if wanted is None:
         now, earlier = data.find(key), before.find(key)
         return now is None or (now.items == ("false",) and earlier is not None and earlier.items == ("true",))
@@ -239,7 +246,7 @@ def _is_hidden(node: DataNode) -> bool:
 
 
 def _is_part(change: DataChange, key: DataKey) -> bool:
-    """An entry that is added for a key brings its names and its defaults."""
+    """Return True if a change is at, above or below `key`, or is in an entry that was added for it."""
     return any(steps and steps[: len(key)] == key[: len(steps)] for steps in (change.steps, change.entry))
 
 

@@ -57,7 +57,7 @@ class StateOrigin:
 
 @dataclass(frozen=True, slots=True)
 class HistoryEntry:
-    """`id` is the Git commit, and `at` the time at which the worker read this state.
+    """One recorded configuration of a device. `id` is its Git commit, and `at` the time at which it was read.
 
     `is_first` marks the first read of a worker with a new volume, which may follow the entries of an earlier one.
     """
@@ -78,7 +78,7 @@ class HistoryEntry:
 
 @dataclass(frozen=True, slots=True)
 class DeviceChange:
-    """An entry of a device. A recent change by hand has its first `lines`, of `line_count` in all."""
+    """A history entry with its device. A recent change by hand has its first `lines`, of `line_count` in all."""
 
     device: NamespacedName
     entry: HistoryEntry
@@ -96,7 +96,7 @@ class LineMatch:
 
 @dataclass(frozen=True, slots=True)
 class HistoryGap:
-    """Why an answer may lack something about a device. Without a device, it may do so about any."""
+    """The reason why an answer may be incomplete for one device, or for any if `device` is None."""
 
     device: NamespacedName | None
     reason: str
@@ -145,7 +145,7 @@ def clean_text(text: str) -> str:
 
 
 def format_message(device: str, origin: StateOrigin, *, is_first: bool) -> str:
-    """Return a subject for people, and the origin as trailers."""
+    """Return the commit message of a history entry: a subject for people, and the origin as trailers."""
     pairs = [(_USER_TRAILER, user) for user in origin.users]
     pairs += [(name, getattr(origin, field)) for field, name in _TRAILERS.items()]
     trailers = "".join(f"{name}: {clean_text(value)}\n" for name, value in pairs if value)
@@ -153,7 +153,7 @@ def format_message(device: str, origin: StateOrigin, *, is_first: bool) -> str:
 
 
 def parse_message(message: str) -> StateOrigin:
-    """Read the trailers of `format_message`."""
+    """Return the origin that the trailers of a history entry's commit message record."""
     pairs = [(name, clean_text(value)) for name, _, value in (line.partition(": ") for line in message.split("\n")[2:])]
     values = {_TRAILERS["driver"]: DEFAULT_DRIVER, **dict(pairs)}
     users = tuple(value for name, value in pairs if name == _USER_TRAILER)

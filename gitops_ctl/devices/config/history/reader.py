@@ -124,7 +124,11 @@ class HistoryReader:
         return answers
 
     async def _ask_workers(self, query: HistoryQuery) -> list[HistoryAnswer]:
-        """A request goes to the worker of the device that it names. The first answer tells how many workers there are."""
+        """Send a query to every network worker of each namespace, and return their answers.
+
+        A request goes to the worker of the device that it names, so each worker is reached by a made-up name in its
+        share. The first answer tells how many workers there are.
+        """
         answers = []
         for namespace in await self._list_namespaces():
             answers.append(first := await self._ask_worker(namespace, "history", query))

@@ -14,7 +14,7 @@ from gitops_ctl.devices.worker.secret_reader import SecretReader
 
 
 class HistoryRemote:
-    """One remote. Its Secret is read for each push, so that a new credential needs no restart."""
+    """Pushes the history to one Git server. Its Secret is read for each push, so a new credential needs no restart."""
 
     def __init__(self, repository: HistoryRepository, url: GitUrl, secrets: SecretReader) -> None:
         self._repository, self._url, self._secrets = repository, url, secrets
@@ -51,7 +51,7 @@ class HistoryRemote:
 
 
 def _build_credentials(data: Mapping[str, bytes]) -> Credentials | None:
-    """The keys are those of a GitSource's Secret."""
+    """Return the Git credentials in a Secret's data, or None. The keys are those of a GitSource's Secret."""
     username, password, token, identity = (
         data.get(key, b"").decode(errors="replace") for key in ("username", "password", "bearerToken", "identity")
     )

@@ -50,7 +50,10 @@ MIN_FREE_BYTES: Final = 128 * 2**20
 
 
 def format_branch(device: NamespacedName) -> str:
-    """Git refuses a name that ends in `.lock`. No name of an object has an underscore."""
+    """Return the name of a device's history branch.
+
+    `.lock` becomes `_lock`, because Git refuses a name that ends in it. No name of an object has an underscore.
+    """
     return f"{BRANCH_PREFIX}{device.namespace}/{device.name}".replace(".lock", "_lock")
 
 
@@ -75,7 +78,7 @@ class HistoryRepository:
         at: datetime,
         mask_again: Callable[[bytes], bytes] = bytes,
     ) -> HistoryEntry | None:
-        """Add an entry, unless the last one has this content.
+        """Add an entry and return it, or return None if the last entry has this content.
 
         `mask_again` masks stored content as `content` was. A value that has become a secret is no change of the device.
         """
@@ -117,7 +120,7 @@ class HistoryRepository:
                 self._continue_from(repository, device, tip)
 
     def continue_from(self, device: NamespacedName, base: str) -> str:
-        """Move the entries that `base` lacks onto it, and return the new tip. `base` is the tip of the remote.
+        """Rebase the device's entries onto `base`, the tip of the remote, and return the new tip.
 
         If the remote was rewritten, its entries take the place of the own ones, whose secrets must not come back.
         """
@@ -274,7 +277,7 @@ def _format_ref(device: NamespacedName) -> str:
 
 
 def _find_tip(repository: pygit2.Repository, device: NamespacedName) -> pygit2.Commit | None:
-    """In a clone, the branch of the remote is the one that a fetch moves."""
+    """Return the newest commit of a device's branch, or None. In a clone, the branch that a fetch moves comes first."""
     for name in (f"refs/remotes/origin/{format_branch(device)}", _format_ref(device)):
         if (reference := repository.references.get(name)) is not None:
             return reference.peel(pygit2.Commit)

@@ -40,7 +40,7 @@ class StoredState:
         return build_data_tree(self.profile.dialect.tables, self.imported.configuration)
 
     def parse(self) -> ConfigNode:
-        """Return a new tree, because an import removes nodes from the one that it gets."""
+        """Parse the stored configuration into a YANG tree. Each call gives a new one, because an import changes it."""
         driver = load_driver(self.entry.origin.driver)
         return driver.parse(driver.decode(self.content), SecretMask(b""), self.profile)
 

@@ -35,7 +35,7 @@ def parse_header(part: str) -> tuple[str, int]:
 
 
 def join_parts(parts: Sequence[str]) -> HistoryAnswer:
-    """Return the answer of `split_answer`; raises BlockedError."""
+    """Decode the answer from the parts that `split_answer` made; raises BlockedError if they are damaged."""
     try:
         data = zlib.decompress(base64.b64decode("".join(part.partition("\n")[2] for part in parts)))
         return msgspec.msgpack.decode(data, type=HistoryAnswer)

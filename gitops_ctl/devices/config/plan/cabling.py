@@ -24,7 +24,7 @@ _Links = Mapping[NamespacedName, Set[NamespacedName]]
 
 
 class _Place(NamedTuple):
-    """What the cabling needs to know of a device."""
+    """What the cabling needs to know of a device: its names, its redundancy domain and its neighbors."""
 
     key: NamespacedName
     hostname: str
@@ -83,7 +83,7 @@ class Cabling:
         return len(self._paths.get(device, ()))
 
     def is_known(self, device: NamespacedName) -> bool:
-        """Return False if the device's neighbors were not read whole, or if none of them shows its place."""
+        """Return True if the device's neighbors were read completely, and it has a link that can carry traffic."""
         return self.count_neighbors(device) > 0 and self._devices[device].neighbors is not None
 
     def may_join(self, members: Set[NamespacedName], busy: Set[NamespacedName]) -> bool:

@@ -51,9 +51,9 @@ class KeyClaims:
                 holders |= dict.fromkeys(claim.keys, claim)
 
     def list_sibling_keys(self, config: ConfigState) -> tuple[str, ...]:
-        """Return the keys that the object leaves to others instead of removing them from the device.
+        """Return the top-level keys that other objects of the device have, which this one must not remove from it.
 
-        One that reports takes a key only in the commit that moves it.
+        An object in report mode counts only if its spec is from the same commit, which then moves the key.
         """
         own = self._claims.get(config.key)
         if own is None:

@@ -364,7 +364,7 @@ class _GrantPlanner:
         )
 
     def _admit_again(self, config: ConfigState) -> GrantDecision:
-        """Admit a repair or a retry. Without a slot it stays Granted, so that the worker keeps asking."""
+        """Give a slot to a repair or a retry. Without a free one it stays Granted, so that the worker keeps asking."""
         if shortage := self._take_slot(config):
             return GrantDecision(
                 "Granted", GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED, shortage
@@ -374,7 +374,7 @@ class _GrantPlanner:
         )
 
     def _take_slot(self, config: ConfigState, successes: int | None = None) -> str:
-        """Give a slot to the object and to the rest of its group, or return why it has to wait."""
+        """Give a slot to the object and to the rest of its group. Return why it has to wait, or "" on success."""
         if self._slots.is_taken(config):
             return ""
         others = [] if config.is_settled else self._groups.list_others(config)
@@ -430,6 +430,9 @@ def _has_slot(decision: GrantDecision | None) -> bool:
 
 
 def _is_writing_under_grant(config: ConfigState) -> bool:
-    """Return True if the grant must stay, even for a new spec, because its write has to end in a known state first."""
+    """Return True if the worker is writing under a grant that permits a write or an undo.
+
+    That grant must stay, even for a new spec, until the write has ended in a known state.
+    """
     grant = config.grant
     return config.is_writing and grant is not None and (grant.state == "Granted" or grant.reason == GrantReason.UNDO)

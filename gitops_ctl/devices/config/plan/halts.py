@@ -19,7 +19,7 @@ _MAX_HARM_LENGTH: Final = 256
 
 
 def build_halt(config: ConfigState, failure: Outcome | ApplyRecord, commit: str) -> Halt:
-    """Describe a failure of this object on a commit."""
+    """Return the halt that stops the other devices of `commit` after this object's write has failed."""
     # A repair that fails on a device that has had the commit says nothing against that commit.
     is_harmful = failure.reason in HARM_REASONS and config.applied_commit != commit
     loss = failure.message.partition("; ")[0] if isinstance(failure, Outcome) else ""
@@ -114,7 +114,7 @@ def _get_held(config: ConfigState) -> Halt | None:
 
 
 def _get_ended(config: ConfigState) -> Halt | None:
-    """Return the stored halt of an object that now has the change that failed."""
+    """Return the halt in an object's grant if the object has since succeeded with the failed change, which ends it."""
     grant, outcome = config.current_grant, config.outcome
     if grant is None or grant.halt is None or outcome is None or not config.is_settled:
         return None
@@ -128,7 +128,7 @@ def _get_ended(config: ConfigState) -> Halt | None:
 
 
 def _find_unrecorded(config: ConfigState) -> Halt | None:
-    """Return a failure whose spec was replaced before any grant could follow it, for example during the rollback."""
+    """Return the halt for a failed write whose spec was replaced before any grant recorded the failure, or None."""
     write, grant = config.failed_write, config.grant
     if write is None or write.commit is None or grant is None or grant.reason in SETTLED_REASONS:
         return None

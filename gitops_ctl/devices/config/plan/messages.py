@@ -47,7 +47,7 @@ def format_consent(consent: str, digest: str, config: ConfigState, declaration: 
 
 
 def describe_blocker(config: ConfigState, device: DeviceState) -> str:
-    """Return what would refuse the plan even with its consents, which are not asked for until it is gone."""
+    """Return the first blocker of the object's plan as text, or "". No consent is asked for while there is one."""
     blockers = config.plan.blockers or () if config.plan else ()
     found = (
         item
@@ -58,7 +58,7 @@ def describe_blocker(config: ConfigState, device: DeviceState) -> str:
 
 
 def describe_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig, retried: ConfigState | None) -> str:
-    """Say which failure stops an object, and the ways on."""
+    """Return the message of a halted object: which failure stops it, and the commands to go on."""
     result = "rolled back" if halt.result == "RolledBack" else "failed"
     cause = halt.reason if halt.harm in (None, halt.reason) else f"{halt.reason}: {halt.harm}"
     undone = ", so this device went back" if config.undo is not None and config.undo.result == "Undone" else ""

@@ -77,5 +77,5 @@ def _is_notice(config: ConfigState, grant: Grant) -> bool:
 
 
 def _get_terms(grant: Grant) -> tuple[object, ...]:
-    """Return what a grant tells the worker, or keeps for the planner, whatever its state."""
+    """Return the fields of a grant that matter in any state, such as consents and the halt. No change of them waits."""
     return grant.consents, grant.secrets, grant.allow_unconfirmed_writes, grant.sibling_keys, grant.halt, grant.restore

@@ -31,7 +31,7 @@ def compute_limit(setting: int | str, devices: int) -> int:
 
 
 class Pacer:
-    """The devices that are being changed, by Sync, and those among them whose change can disturb traffic."""
+    """Counts the devices that are being changed in each Sync, and decides whether another one may start."""
 
     def __init__(self, build_cabling: Callable[[], Cabling]) -> None:
         self._build_cabling = build_cabling
@@ -95,5 +95,8 @@ def forecast_waves(
 
 
 def rank_by_cabling(cabling: Cabling, device: NamespacedName) -> tuple[bool, int, NamespacedName]:
-    """Put the edge of the network first, so that the canary is no core, and devices with unknown neighbors last."""
+    """Return a sort key that puts devices with few neighbors first, and those with unknown neighbors last.
+
+    So the canary is at the edge of the network, and is no core.
+    """
     return not cabling.is_known(device), cabling.count_neighbors(device), device

@@ -46,7 +46,10 @@ class SlotTable:
         self._pacer.occupy(config.device, self._fleet.paces.get(config.key), is_harmless=self.is_harmless_only(config))
 
     def take_for_undo(self, config: ConfigState) -> bool:
-        """Give a slot to take a change back. It counts as disruptive, so it waits for the device's neighbors."""
+        """Give the object a slot for an undo, and return False if there is no room.
+
+        An undo counts as disruptive, so it waits for the device's neighbors.
+        """
         pace = self._fleet.paces.get(config.key)
         if pace is not None and not self._pacer.has_room({config.device: False}, pace):
             return False
@@ -83,7 +86,7 @@ class SlotTable:
         return ""
 
     def rank(self, config: ConfigState) -> Rank:
-        """Order changes so that the least critical device comes first."""
+        """Return a sort key that puts the least critical device first."""
         policy, labels = self._fleet.policy, self._get_device(config).labels
         is_protected = policy is not None and bool(get_protection(policy, labels))
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
@@ -132,7 +135,10 @@ class _WriteBudgets:
                 self._used[scope] += len(scope.list_holders([occupant]))
 
     def admit(self, devices: Sequence[tuple[NamespacedName, Labels]], *, has_limits: bool = True) -> bool:
-        """Count all the devices if there is room for all, and otherwise none. Without limits, they need only be idle."""
+        """Count all the devices and return True if the budgets have room for all; otherwise count none.
+
+        Without `has_limits`, it is enough that none of them is counted already.
+        """
         before = (dict(self._busy), dict(self._used)) if len(devices) > 1 else (self._busy, self._used)
         for device, labels in devices:
             if device in self._busy or (has_limits and not self._has_capacity(labels)):

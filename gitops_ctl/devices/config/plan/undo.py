@@ -46,7 +46,7 @@ class FleetUndo:
         self.ready: list[tuple[ConfigState, GrantDecision]] = []
 
     def decide(self, decided: Mapping[NamespacedName, GrantDecision | None]) -> dict[NamespacedName, GrantDecision]:
-        """Return what replaces the decisions that were made without regard to an undo."""
+        """Return the decisions for the devices that are to undo a harmful commit. They replace those in `decided`."""
         decisions: dict[NamespacedName, GrantDecision] = {}
         for commit, wave in self._waves.items():
             if any(config.undo is not None and config.undo.result == "Failed" for config in wave):

@@ -87,7 +87,10 @@ class CommitWaves:
             self._get_by_commit(config.grant.commit).has_active_write = True
 
     def _find_origin(self, config: ConfigState) -> Grant | DeclaredConfig | None:
-        """Return what names the commit of the live spec. A generation stays in the wave that its grant first had."""
+        """Return the grant or else the declaration that names the commit of the live spec; None if neither does.
+
+        The grant comes first, so that a generation stays in the wave that it first had.
+        """
         grant = config.current_grant
         if grant is not None and grant.commit is not None:
             return grant

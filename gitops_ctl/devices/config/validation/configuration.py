@@ -56,7 +56,10 @@ def check_mapping(
     mistyped: Severity = "error",
     validator: "RepeatedValidator | None" = None,
 ) -> list[ObjectDiagnostic]:
-    """Return the errors and warnings of the mapping tables. `mistyped` is for a secret that cannot be of its type."""
+    """Validate a configuration against the mapping tables, and return the errors and warnings.
+
+    `mistyped` is the severity for a secret that cannot be of its declared type.
+    """
     validate = validator.validate if validator else validate_configuration
     return [
         ObjectDiagnostic(
@@ -71,7 +74,7 @@ def check_mapping(
 
 
 def check_release(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagnostic]:
-    """Yield a warning if another release stands in for the declared one."""
+    """Yield a warning if the declared release is not known, so that the data is checked against another one."""
     if profile.release_note:
         hint = f"the known releases are {', '.join(profile.releases)}; the device may take other keys than that one"
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, profile.release_note, pointer, hint, "warning")

@@ -1,4 +1,4 @@
-"""Registers the rules for device configurations. Import it in every process that checks or compares documents.
+"""The document rules for device configurations, which `check` and the Syncs apply.
 
 The mapping engine is imported with the first IOSXEConfig, so that other repositories do not pay for it.
 """

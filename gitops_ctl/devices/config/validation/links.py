@@ -154,7 +154,7 @@ def _find_cabled(devices: dict[str, _Device], cables: Iterable[Cable]) -> Iterat
 
 
 def _find_point_to_point(owners: dict[str, list[_Owner]]) -> Iterator[tuple[_End, _End]]:
-    """Yield the ends of each link that a small subnet implies.
+    """Yield the two ends of each link that a subnet of at most four addresses implies.
 
     The other end is found by its address, because its mask may be the mistake. A loopback is no end.
     """

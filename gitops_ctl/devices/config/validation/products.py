@@ -24,13 +24,13 @@ def get_product_driver(product: str) -> str:
 
 
 def build_product_profile(product: str) -> DeviceProfile:
-    """Return the profile of all releases for a top-level key."""
+    """Return the profile that accepts the keys of every release, for a top-level key such as `iosxe`."""
     return build_profile(get_product_driver(product))
 
 
 @cache
 def load_product_model(product: str) -> ProductModel:
-    """Load all that resolving needs of one driver."""
+    """Load the module rules and the types from the mapping tables that resolving needs for a key such as `iosxe`."""
     driver = get_product_driver(product)
     module = load_capability(driver, NAC) if supports(driver, NAC.name) else DeviceModule(product)
     dialect = build_profile(driver).dialect
@@ -38,7 +38,7 @@ def load_product_model(product: str) -> ProductModel:
 
 
 def find_module_defaults(product: str) -> JsonObject:
-    """Return the defaults of the newest module."""
+    """Return the default values of the newest Network as Code module for a product; empty for an unknown product."""
     return load_product_model(product).module.select_rules("").defaults if product in KIND_BY_PRODUCT else {}
 
 

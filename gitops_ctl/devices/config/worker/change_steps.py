@@ -40,7 +40,7 @@ class ReversePlanner:
         return plan_reverse(old, assume(self._parse(now), plan.ownership, plan.desired), plan.edit)
 
     def compare(self, before: Payload | None, now: Payload | None) -> EditNode:
-        """Return the edit for the differences that two reads show."""
+        """Return the edit from `now` back to `before`, for only the differences that the two reads show."""
         return plan_reverse(self._parse(before), self._parse(now), self._plan.edit)
 
 

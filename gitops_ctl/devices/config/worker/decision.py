@@ -70,7 +70,7 @@ class DecisionInputs:
 
     @property
     def is_due(self) -> bool:
-        """True if a write was requested, now or before the wait for a slot began."""
+        """True if a user asked for a write now, or if the worker is already waiting for a slot for this generation."""
         asked = ("Ready", ConfigReason.SLOT_PENDING, self.plan.generation)
         conditions = ((item.type, item.reason, item.observed_generation) for item in self.status.conditions)
         return self.is_requested or asked in conditions
@@ -230,7 +230,7 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
 
 
 def _find_backoff(inputs: DecisionInputs) -> ConfigDecision | None:
-    """Return the decision not to repair drift now, because something keeps changing the device back."""
+    """Return the decision to postpone a repair because something keeps changing the device back; None to repair now."""
     drift = inputs.status.drift
     if drift and drift.change_digest == inputs.declared_digest and (drift.change_resends or 0) >= MAX_RESENDS:
         message = (
@@ -280,7 +280,10 @@ def _count_changes(plan: PublishedPlan) -> str:
 
 
 def find_write_blocker(mode: TransactionMode, driver: str, *, allows_unconfirmed: bool) -> PlanBlocker | None:
-    """Return why a device does not take a write that it could not roll back."""
+    """Return the blocker for a write that the device could not roll back; None if its opt-in allows that.
+
+    A device without a writable datastore is always blocked.
+    """
     if mode is TransactionMode.READ_ONLY:
         message = "the device offers neither a candidate nor a writable running datastore"
         return build_blocker(TransactionReason.NOT_WRITABLE.value, message)

@@ -38,10 +38,10 @@ _STATE_RETRY_S: Final = 10.0
 
 @dataclass(slots=True)
 class ChassisCheck:
-    """The last time at which the serial number of a device was right, so that an unchanged device costs one request.
+    """Remembers that a device's serial number was verified, so that it need not be read at every check.
 
-    Another chassis means another address, host key or configuration (the read includes the hostname), or a time
-    without an answer. Each of them ends the check, and so do its age, a new spec and a request.
+    The result holds while the address, the host key and the configuration (which has the hostname) stay the same. It
+    also ends after `RECHECK_S`, after a failed contact, with a new spec and with a request.
     """
 
     _seen: tuple[SshEndpoint, str, str] | None = field(default=None, repr=False)
@@ -53,7 +53,7 @@ class ChassisCheck:
         return self._seen == (endpoint, identity, digest) and now_s < self._expires_s
 
     def note_write(self) -> None:
-        """The next read differs because of our own write, before which the serial number was checked."""
+        """Accept whatever configuration the next read shows, because our own write is about to change it."""
         self._seen = self._seen and (*self._seen[:2], "")
 
     def record(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> None:
@@ -65,7 +65,7 @@ class ChassisCheck:
 
 @dataclass(slots=True)
 class DeviceAccess:
-    """A CiscoDevice with usable credentials."""
+    """Reads from one device for the length of `access_device`, and verifies that it is the declared chassis."""
 
     deps: ConfigWorkerDependencies
     driver: ConfigDriver
@@ -82,9 +82,10 @@ class DeviceAccess:
             return await self.keeper.read(lambda client: read_running(self.driver, client, self.endpoint, subtree))
 
     async def read_state(self, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
-        """Run requests that leave running as it is, and may be repeated; raises ConfigBlocked.
+        """Run `read` in a session with the device, and return its result; raises ConfigBlocked.
 
-        A login or a session that fails for a moment is tried again, because the check of a neighbor has one chance.
+        `read` must leave the running configuration as it is, because it is repeated if the login or the session fails
+        for a moment. The check of a neighbor would otherwise have only one chance.
         """
 
         def note_retry(cause: str) -> None:
@@ -105,9 +106,10 @@ class DeviceAccess:
                         raise
 
     async def read_management_path(self) -> ManagementPath:
-        """Read the whole configuration, because a reference can lead anywhere; raises ConfigBlocked.
+        """Return the parts of the configuration that the worker needs to reach the device; raises ConfigBlocked.
 
-        This precedes each change of a login, so it also loads a next password that was stored a moment ago.
+        It reads the whole configuration, because a reference can lead anywhere. It precedes each change of a login, so
+        it also loads a next password that was stored a moment ago.
         """
         running = await self.read(self.driver.select_all())
         loaded = self.context.credentials
@@ -119,7 +121,10 @@ class DeviceAccess:
         return await asyncio.to_thread(find, running.payload, endpoint.address, endpoint.login.username)
 
     async def identify(self, observation: RunningConfig, check: ChassisCheck) -> None:
-        """Raise ConfigBlocked if a read came from another chassis. A device without an identity is only read."""
+        """Verify the chassis after a read, unless `check` still vouches for it; raises ConfigBlocked.
+
+        A device without `physicalIdentity` is not verified, and can only be read.
+        """
         text = b"" if observation.payload is None else self.driver.encode(observation.payload)
         seen = self.endpoint, self.physical_identity, digest_bytes(text), self.deps.worker.clock.boot_s()
         if self.physical_identity and not check.holds(*seen):
@@ -164,9 +169,10 @@ class DeviceAccess:
 async def access_device(
     deps: ConfigWorkerDependencies, key: NamespacedName, *, driver_name: str = "", is_exclusive: bool = True
 ) -> AsyncIterator[DeviceAccess]:
-    """If `is_exclusive`, wait until nothing else in this worker talks to the device, and keep it that way for the block.
+    """Yield the access to a device, with its driver and its credentials.
 
-    With a `driver_name`, the device must have that driver.
+    If `is_exclusive`, wait until nothing else in this worker talks to the device, and keep it so for the block. With a
+    `driver_name`, the device must have that driver.
 
     Raises:
         ConfigBlocked: the device is gone, is being upgraded, or has no usable credentials.

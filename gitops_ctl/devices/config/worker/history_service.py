@@ -17,7 +17,7 @@ _KEPT_ANSWERS: Final = 4
 
 
 class HistoryService:
-    """Reads the repository for one query at a time, so that queries take little from the writes to devices.
+    """Answers history queries from the worker's repository, one at a time, so that they do not slow the writes.
 
     `list_devices` returns the names of the worker's devices that have a configuration.
     """

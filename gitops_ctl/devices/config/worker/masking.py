@@ -39,7 +39,7 @@ log = structlog.get_logger(__name__)
 
 
 class MaskKeyFile:
-    """The key in one directory. It is read once, and `load` is thread-safe."""
+    """The file with the key for the fingerprints of secrets. It is read once, and `load` is thread-safe."""
 
     def __init__(self, directory: Path) -> None:
         self._path = directory / KEY_FILE
@@ -55,7 +55,7 @@ class MaskKeyFile:
         return self.adopt(b"")
 
     def adopt(self, key: bytes) -> bytes:
-        """Store `key` unless the volume has one or it is not valid, and return what `load` does."""
+        """Return the volume's key. If it has none, store `key` first, or a new one if `key` is not valid."""
         with self._lock:
             self._key = self._key or _read_or_create(self._path, key)
             return self._key
@@ -144,7 +144,10 @@ class KnownSecretFiles:
         self._lock = threading.Lock()
 
     def update(self, device: str, current: Iterable[str], *, key: bytes) -> list[str]:
-        """Add the current values, and return all that are known. A failure of the volume costs only former values."""
+        """Add a device's current secret values, and return them with its former ones.
+
+        If the volume fails, only the former values are lost.
+        """
         values, mask = list(dict.fromkeys(current)), SecretMask(key)
         with self._lock:
             known = self._read(device, mask)

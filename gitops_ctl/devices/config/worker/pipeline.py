@@ -266,7 +266,10 @@ class ConfigPipeline:
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
     async def _verify(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
-        """Store the outcome of a write together with the read after it, if that finds the device in sync."""
+        """Compare the device again after a write, and store the outcome. Return the seconds until the next reconcile.
+
+        If the device is in sync, one status write records both the outcome and the comparison.
+        """
         store = self._store
         if store.stored_attempt:
             # The next reconcile meets whatever goes wrong here again, and reports it.

@@ -149,7 +149,7 @@ class ConfigPlanner:
         return self._profile.schema.name
 
     async def move_ownership(self, old: DeviceProfile) -> str:
-        """Return the stored ownership, which has the forms of `old`, in those of the profile that was rendered for."""
+        """Convert the stored ownership from the YANG forms of `old` to those of the profile that was rendered last."""
         if blocker := next(iter(self.unread_secrets.values()), None):
             # An entry that a Secret names is found in the record only by that name.
             raise ConfigBlocked(blocker.reason, blocker.message)
@@ -191,7 +191,7 @@ class ConfigPlanner:
         return replace(comparison, plan=plan, changes=hide(comparison.changes), unverified=hide(comparison.unverified))
 
     def may_risk_access(self, comparison: DeviceComparison) -> bool:
-        """Return True if the management path decides whether the change needs a consent."""
+        """Return True if the change has no rollback or changes a login, so that its management path must be checked."""
         return comparison.lacks_rollback or any(map(self._driver.is_login_change, comparison.changes))
 
     async def publish(self, comparison: DeviceComparison, management: ManagementPath | None) -> PublishedPlan:
@@ -270,7 +270,7 @@ class ConfigPlanner:
         return await self._run(lambda: _encode_within_limit(steps.settle(payload)))
 
     async def adopt(self, plan: PlanSummary) -> str:
-        """Return the ownership of a device that already has the plan's configuration."""
+        """Return the ownership record to store for a device that already has the plan's configuration."""
         ownership = (self._store.status.ownership or "") if plan.adopted is None else plan.adopted
         _require_within_limit(len(ownership))
         return ownership

@@ -57,7 +57,7 @@ class ConfigReader:
         self._watched.put((config.kind, NamespacedName.from_object(obj)), packed, weight=len(data))
 
     def expect(self, key: NamespacedName, version: str) -> None:
-        """Return nothing older than `version` from now on. After "", the next read asks the API server."""
+        """Make later reads return nothing older than `version`. After "", the next read asks the API server."""
         self._known[key] = version
 
     def note_reply(self, key: NamespacedName, obj: JsonObject | None) -> None:

@@ -104,7 +104,10 @@ class ConfigReconciler:
 
 
 async def _keeps_waiting(store: ConfigStore, schedule: ConfigSchedule) -> bool:
-    """Return False if a new grant calls for a read of the device. Otherwise show that grant's reason in status."""
+    """Return True if the object can wait until it is due, and False if a new grant calls for a read now.
+
+    An object that waits for a grant gets the reason of the newest one in its status.
+    """
     grant = store.status.grant
     if schedule.lacks_rollback and schedule.opt_in != read_opt_in(grant, store.generation):
         schedule.unusable_secrets = None

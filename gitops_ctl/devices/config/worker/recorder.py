@@ -106,7 +106,7 @@ class _FollowedDevice:
 
 
 class HistoryRecorder:
-    """Follows the devices that it is told to. `on_change` is called after a change that the worker did not make."""
+    """Records the history of each device that `follow` names. It calls `on_change` after a change by someone else."""
 
     def __init__(
         self,
@@ -157,7 +157,7 @@ class HistoryRecorder:
         return followed.changed_by if (followed := self._devices.get(name)) else None
 
     def note_in_sync(self, name: str) -> None:
-        """Forget who changed the device last. If it could not be read before, it can now, so do not wait for that."""
+        """Note that a device is in sync: forget who changed it last, and read it at once if its last read failed."""
         if (followed := self._devices.get(name)) is not None:
             followed.changed_by = None
             if followed.problem is not None and followed.problem[0] != _NOT_STORED:
@@ -165,12 +165,12 @@ class HistoryRecorder:
                 self.retry(name)
 
     def note_write(self, name: str, write: WriteRecord) -> None:
-        """Take the next state that is read for the result of this write."""
+        """Credit the next configuration that is read from the device to this write."""
         if (followed := self._devices.get(name)) is not None:
             followed.write = write
 
     async def record(self, device: DeviceAccess) -> None:
-        """Store the state that a device has now."""
+        """Read the device, and add its configuration to the history. A failure is logged and retried, never raised."""
         if (followed := self._devices.get(name := device.context.key.name)) is None:
             return
         try:
@@ -243,7 +243,10 @@ class HistoryRecorder:
         return interval_s
 
     def _handle_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> float:
-        """Return the time until the next read. A notification does not shorten it after a rejected login."""
+        """Record a failed read, and return the seconds until the next one.
+
+        After a rejected login that is `POLL_S`, and no notification shortens it.
+        """
         self._report_failure(name, followed, error)
         if (
             followed.listening
@@ -337,7 +340,10 @@ class HistoryRecorder:
         return entry
 
     async def _subscribe(self, device: DeviceAccess, followed: _FollowedDevice) -> None:
-        """Subscribe before the read, so that no change falls between the two."""
+        """Subscribe to the device's change notifications, if there is room.
+
+        This comes before the read, so that no change falls between the two.
+        """
         name, now_s = device.context.key.name, self._worker.clock.boot_s()
         is_full = len(self._subscribed) >= self._history.max_subscriptions
         if is_full or name in self._subscribed or now_s < followed.subscribe_at_s:
@@ -383,7 +389,10 @@ class HistoryRecorder:
         followed.reader.trigger()
 
     async def _push(self) -> float | None:
-        """Push one device. One that fails goes to the end, so that it does not hold up the others."""
+        """Push the history of one device, and return 0 while there may be more to push.
+
+        A device whose push fails goes to the end of the queue. With nothing to push, replaced entries are purged.
+        """
         if self._history.push is None:
             return None
         if (name := next(iter(self._unpushed), None)) is None:
@@ -410,7 +419,7 @@ class HistoryRecorder:
 
 
 def _is_lasting(error: Exception) -> bool:
-    """A rejected login is not tried again soon, or the device would lock the account."""
+    """Return True for an error that is not retried soon. Repeating a rejected login could lock the account."""
     if isinstance(error, ConfigBlocked):
         return error.retry_s == LOGIN_RETRY_S
     return isinstance(error, GitopsError) and not isinstance(error, TransientError)

@@ -70,7 +70,7 @@ def is_retry_postponed(write: FinishedWrite, status: IOSXEConfigStatus) -> bool:
 
 
 def digest_declared(changes: Iterable[Change]) -> str:
-    """Identify what a plan sets and what the device has instead.
+    """Return a digest of the values that a plan sets and of those that they replace; "" if it sets none.
 
     A removal is left out, because it is no drift if it is undone. So is a secret, whose values all look the same.
     """
@@ -83,7 +83,7 @@ def digest_declared(changes: Iterable[Change]) -> str:
 
 
 def _count_blocked(status: IOSXEConfigStatus, record: WriteRecord) -> int:
-    """Count the tries since this generation last had a result. An undo has tries of its own."""
+    """Count the newest history entries in a row that are `Blocked` for this generation. Undos are counted apart."""
     wanted = (record.generation, record.trigger == "Undo", "Blocked")
     tries = takewhile(lambda item: (item.generation, item.trigger == "Undo", item.result) == wanted, status.history)
     return sum(1 for _ in tries)

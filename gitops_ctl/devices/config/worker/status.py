@@ -132,7 +132,10 @@ def set_differences(
     keys: Collection[str],
     resends: Sequence[tuple[ResendCause, Change]] = (),
 ) -> IOSXEConfigStatus:
-    """List the differences, the values `kept` in another form, and each key's state. Call it after the phase is set."""
+    """Return the status with `drift`, `rewritten` and `families` from a comparison. Call it after the phase is set.
+
+    `kept` has the values that the device keeps in another form, and `keys` the top-level keys of the spec.
+    """
     changes = (*planned, *unverified)
     counts = Counter(change.key for change in changes)
     differing = _FAMILY_STATES.get(status.phase or "", "Pending")
@@ -156,7 +159,7 @@ def format_profile(profile: DeviceProfile) -> dict[str, str | None]:
 
 
 def set_last_users(status: IOSXEConfigStatus, users: Sequence[str] | None) -> IOSXEConfigStatus:
-    """Name whom the device reported for its last change. None keeps the names, as after a restart."""
+    """Return the status with the users who last changed the device. None keeps the stored ones, as after a restart."""
     names = truncate(", ".join(users or ()), limit=MAX_USERS_LENGTH) or None
     if users is None or status.drift is None or status.drift.last_changed_by == names:
         return status
@@ -166,7 +169,10 @@ def set_last_users(status: IOSXEConfigStatus, users: Sequence[str] | None) -> IO
 def set_unsent_outcome(
     status: IOSXEConfigStatus, result: UnsentResult, readiness: Readiness, generation: int, now: datetime
 ) -> IOSXEConfigStatus:
-    """Tell the manager why nothing was sent, unless the generation already has a result from the device."""
+    """Return the status with an outcome that says why nothing was sent.
+
+    It stays unchanged during a write, or if the generation already has a result from the device.
+    """
     if status.attempt or is_settled(status, generation) or find_failure(status, generation):
         return status
     message = truncate(readiness.message, limit=MAX_MESSAGE_LENGTH)
@@ -255,7 +261,7 @@ def set_undo_result(
     message: str,
     now: datetime,
 ) -> IOSXEConfigStatus:
-    """Answer the manager's request for an undo."""
+    """Return the status with the result of an undo in `undo`, where the manager reads it."""
     message = truncate(message, limit=MAX_MESSAGE_LENGTH)
     undo = UndoStatus(generation=generation, result=result, message=message, at=to_rfc3339(now))
     return status.model_copy(update={"undo": undo})
@@ -285,9 +291,10 @@ def _record_undo(status: IOSXEConfigStatus, write: FinishedWrite, now: datetime)
 
 
 def _spend_slot(success: Outcome) -> Outcome:
-    """Tell the manager that this worker obeys `singleUse` and `harmlessOnly`.
+    """Mark a successful outcome with `spentGeneration`, which says that this worker obeys the terms of a slot.
 
-    The mark names the generation, because an older worker would leave a flag in place when it writes its own outcome.
+    Those are `singleUse` and `harmlessOnly`. The mark names the generation, because an older worker would leave a flag
+    in place when it writes its own outcome.
     """
     return success.model_copy(update={"spent_generation": success.generation})
 

@@ -85,7 +85,7 @@ class ConfigStore:
 
     @property
     def reference(self) -> str:
-        """The object as a command names it."""
+        """The object's name and namespace as arguments of a command, such as `access-1 -n campus`."""
         return f"{self.key.name} -n {self.key.namespace}"
 
     @property
@@ -101,7 +101,7 @@ class ConfigStore:
 
     @property
     def is_retry_requested(self) -> bool:
-        """True if that request also asks to send a failed write again."""
+        """True if an unhandled `requested-at` annotation also asks to send a failed write again."""
         return self.is_requested and not self._first_request.startswith(REQUEST_WITHOUT_RETRY)
 
     @property
@@ -170,7 +170,10 @@ class ConfigStore:
         await self.update(self.build_report(status, readiness), exclusive=exclusive)
 
     async def report_unread(self, status: IOSXEConfigStatus, readiness: Readiness) -> None:
-        """Write why the device was not compared. A request after a new secret stays open, because it is still unsent."""
+        """Write a status that says why the device was not compared.
+
+        A request from `gitops-ctl secret` is not marked as handled, because the new value is still unsent.
+        """
         if self._first_request.startswith(REQUEST_FOR_SECRET):
             await self.update(self.apply_readiness(status, readiness))
         else:
@@ -183,7 +186,7 @@ class ConfigStore:
             self._timer = asyncio.create_task(self._write_late())
 
     def keep_step(self, attempt: str) -> bool:
-        """Keep a step on the volume until the next `update`. Returns False if that fails."""
+        """Store a step of a write on the volume until the next `update`. Return False if that fails."""
         self._has_step_file = True
         return self._deps.steps.write(self.key.name, attempt, uid=self.uid, after=self.stored_attempt)
 

@@ -38,7 +38,7 @@ _WATCH_LAG_S: Final = 2.0
 
 
 class Takeovers:
-    """Keeps the records of the objects that were deleted last, by UID."""
+    """Keeps the ownership and CLI state of recently deleted configurations, for the objects of renamed devices."""
 
     def __init__(self) -> None:
         self._deleted: LruCache[str, JsonObject] = LruCache(_KEPT_BYTES)
@@ -52,10 +52,10 @@ class Takeovers:
     async def fetch_status(
         self, client: KubeClient, former: NamespacedName, uid: str, status: IOSXEConfigStatus, *, device: str
     ) -> IOSXEConfigStatus:
-        """Return `status` with the record of the former object, or unchanged if that is lost.
+        """Return `status` with the ownership and CLI state of the former object, or unchanged if those are lost.
 
-        The record of a chassis that is still managed goes to no other. Anyone who may edit the file can name it, and
-        the next write would restore its values on `device`.
+        They are not taken from a device that still exists as another chassis. Anyone who may edit the file can name the
+        former object, and the next write would restore its values on `device`.
 
         Raises:
             ConfigBlocked: the former object is still being written, or `device` does not exist yet.

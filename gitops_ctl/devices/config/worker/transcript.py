@@ -36,7 +36,7 @@ class _Entry(NamedTuple):
 
 
 class Transcript:
-    """What one call of a transaction did with one device. It holds secrets until `format` masks them."""
+    """Collects the steps, requests and replies of one transaction. It holds secrets until `format` masks them."""
 
     def __init__(self, device: str, clock: Clock) -> None:
         self._device = device
@@ -87,7 +87,10 @@ class Transcript:
 
 
 def bound_transcript(text: str) -> str:
-    """Return printable lines within MAX_TRANSCRIPT_BYTES. Entries are dropped from the middle; the end has the failure."""
+    """Return a transcript without unprintable characters, cut to MAX_TRANSCRIPT_BYTES.
+
+    Entries are dropped from the middle, because the end has the failure.
+    """
     text = "".join(character for character in text if character.isprintable() or character == "\n")
     if len(text.encode()) <= MAX_TRANSCRIPT_BYTES:
         return text

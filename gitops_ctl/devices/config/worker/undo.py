@@ -36,7 +36,7 @@ class UndoRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     applied_hash: str | None
 
     def build_write(self) -> WriteRecord:
-        """Return the record of the write that goes back."""
+        """Return the write record for the undo: that of the change, with creations and removals swapped."""
         counts = self.write.counts
         counts = counts | {"create": counts["remove"], "remove": counts["create"]}
         return msgspec.structs.replace(self.write, trigger="Undo", counts=counts)

@@ -114,7 +114,7 @@ class DeviceWriter:
         self.postponed_check: NetworkCheck | None = None
 
     def _build_context(self) -> TransactionContext:
-        """Return the transaction's dependencies. To keep them would form a cycle, and so keep the trees in memory."""
+        """Build the transaction's context. It is not kept, because that cycle would keep the YANG trees in memory."""
         device, record = self._device, self._record
         return TransactionContext(
             driver=device.driver,
@@ -238,7 +238,10 @@ class DeviceWriter:
         return await self._finish(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
 
     async def _start_check(self, planned: DeviceComparison, mask: SecretMask) -> NetworkCheck | None:
-        """Read the network before the write. A check that only reports must never keep the write from being sent."""
+        """Read the network before the write, and return the check to finish after it; None if there is to be none.
+
+        If the network cannot be read, a check that only reports is dropped, and any other raises ConfigBlocked.
+        """
         store, impact = self._store, self._device.driver.assess_impact(planned.changes)
         settings = store.spec.checks or NetworkChecks()
         if self._record.group and settings.mode != "skip":

@@ -64,7 +64,7 @@ class NetworkCheck:
         return self.settings.mode != "skip" and (bool(self.settings.expect) or not self.impact.is_harmless)
 
     async def read_before(self, session: ConfigSession) -> str:
-        """Remember what is up. Return what could not be read, or ""."""
+        """Read the network before the write, and keep the result. Return what could not be read, or ""."""
         settings = self.settings
         reading = await read_with_expected(session, settings.expect, self.clock)
         self._before = reading.value

@@ -142,7 +142,10 @@ class NetworkComparison:
         return max(len(settings.addresses) if settings else 0, bool(interface.local_address))
 
     def _compare_prefixes(self, old: HealthEntry, new: HealthEntry) -> Iterator[str]:
-        """Describe a BGP session that has lost all its prefixes. Fewer are no loss: a policy may filter them."""
+        """Describe a BGP session that has lost all its received or sent prefixes.
+
+        Fewer prefixes are no loss, because a policy may filter them.
+        """
         if old.received and not new.received and not self._excuses.is_ignored(old):
             yield f"{old.label}: {old.received} {old.family} prefixes received, now none"
         if old.sent and not new.sent and not self._excuses.is_ignored(old) and old.sent > self.withdrawn:

@@ -33,7 +33,10 @@ log = structlog.get_logger(__name__)
 
 
 class ManagedNeighbors:
-    """The devices of this worker that one device sees by CDP or LLDP."""
+    """Reads the managed neighbors of one device before and after its change, and finds what they have lost.
+
+    These are the devices of this worker that it sees by CDP or LLDP.
+    """
 
     def __init__(self, deps: ConfigWorkerDependencies, device: NamespacedName) -> None:
         self._deps = deps
@@ -96,7 +99,10 @@ class ManagedNeighbors:
         ]
 
     async def list_losses(self, own: NetworkComparison) -> list[str]:
-        """Describe what the neighbors have lost. The device's own check has passed: what it lacks was meant to go."""
+        """Read the neighbors again, and describe what they have lost.
+
+        Call it once the device's own check, `own`, has passed. What the device itself lacks was then meant to go.
+        """
         names = sorted(filter(self._is_untouched, self._find_devices(own.after.entries) & self._before.keys()))
         losses: list[str] = []
         for name, reading in (await self._read_all(names)).items():
@@ -137,7 +143,7 @@ class ManagedNeighbors:
         return NetworkComparison(before._replace(entries=entries), after, ChangeImpact(), excuses).list_losses()
 
     def _list_failed_ports(self, before: NetworkState, after: NetworkState) -> set[str]:
-        """Return the ports of a neighbor that have no link now and lead elsewhere. No change of this device does that."""
+        """Return a neighbor's ports that are down and lead elsewhere. No change of this device causes that."""
         ours = _list_ports_to(self._device.name, before)
         down = {entry.name for entry in after.entries if entry.type == "Interface" and not entry.is_up}
         bundles = {entry.name for entry in before.entries if entry.type == "LACP"}
@@ -196,7 +202,10 @@ def _list_addresses(state: NetworkState) -> set[str]:
 
 
 def _may_be_among(address: str, known: Set[str]) -> bool:
-    """Return True if a session does not show whether it is with the device that has the known addresses."""
+    """Return True if a session's address is too vague to rule out the device that has the `known` addresses.
+
+    That is so if it is missing, is link-local, or is of an IP version in which no address is known.
+    """
     return not address or address.startswith("fe80:") or all((":" in other) != (":" in address) for other in known)
 
 

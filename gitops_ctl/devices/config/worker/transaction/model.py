@@ -26,7 +26,7 @@ class TransactionStep(StrEnum):
 
 
 class GroupStage(IntEnum):
-    """How far a member of a group is. No member goes on before all have the same stage."""
+    """How far a member of a group has got in its transaction. No member goes on before all have the same stage."""
 
     NONE = 0
     READY = 1
@@ -224,7 +224,7 @@ class TransactionOptions:
 
 @dataclass(frozen=True, slots=True)
 class TransactionOutcome:
-    """The end of one call. No field but `running` holds a secret."""
+    """The result of one run or recovery of a transaction. No field but `running` holds a secret."""
 
     result: TransactionResult
     reason: TransactionReason

@@ -65,7 +65,7 @@ class ChangeProver:
         return await state.take_snapshot(await self._run_in_new_session(read, retries, shorten_if_cut_off))
 
     async def read_all(self) -> Payload | None:
-        """Return the whole configuration, for a caller that has lost the first session."""
+        """Log in again and return the whole configuration, for a caller that has lost the first session."""
         read = partial(self._read, self._state.driver.select_all())
         return await self._run_in_new_session(read, self._state.plan_retries("log in and read"))
 

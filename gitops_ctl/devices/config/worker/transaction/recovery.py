@@ -62,7 +62,10 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
 
 
 def _is_urgent(state: TransactionState) -> bool:
-    """Return True if a failure now would decide the outcome. In the other steps a later call does as well."""
+    """Return True if a failed login or read should be retried at once, because waiting would decide the outcome.
+
+    That is so while a rollback timer runs for a commit or a rollback, and while CLI blocks are sent.
+    """
     if state.attempt.step in (TransactionStep.COMMITTING, TransactionStep.ROLLING_BACK):
         return state.attempt.mode.has_rollback_timer
     return state.attempt.step is TransactionStep.SENDING_CLI
@@ -95,7 +98,10 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
 
 
 async def _settle(state: TransactionState, session: ConfigSession) -> TransactionOutcome | DatastoreSnapshot:
-    """Return the running configuration if it has the change permanently, and otherwise the outcome."""
+    """Lock and read the device, and end the interrupted attempt by what it has.
+
+    Return the running configuration if it has the change permanently, and otherwise the outcome.
+    """
     has_candidate = session.mode.has_candidate
     holder = await _take_lock(state, session)
     # Read after the lock: once our earlier session is gone, none of its requests can still take effect.
@@ -119,7 +125,10 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
 
 
 async def _take_lock(state: TransactionState, session: ConfigSession) -> int:
-    """Return the session that holds the lock instead, or 0. One that stands in the way of a confirm is waited for."""
+    """Try to lock the datastore. Return the ID of the session that holds the lock instead, or 0.
+
+    Another session's lock is waited for only if the commit may still be confirmed.
+    """
     attempt, retries = state.attempt, state.plan_retries("lock")
     may_confirm = attempt.step is TransactionStep.COMMITTING and attempt.persist_id and not attempt.unchecked
     while True:
@@ -296,7 +305,10 @@ def _wait_for_timer(state: TransactionState, reason: TransactionReason, detail: 
 
 
 def _wait(state: TransactionState, reason: TransactionReason, message: str) -> TransactionOutcome:
-    """Ask for another try. A failed attempt keeps its record, so that it is settled once the device is back."""
+    """Return the outcome `Pending`, or `Failed` once the wait is long overdue.
+
+    Both keep the record, so that the attempt is settled once the device is back.
+    """
     if state.compute_overdue_s() < state.options.margin_s + _GIVE_UP_S:
         return state.keep_attempt(state.build_outcome(TransactionResult.PENDING, reason, message))
     outcome = state.build_outcome(

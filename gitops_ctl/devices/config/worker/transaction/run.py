@@ -77,7 +77,10 @@ _MISSING_TIMER: Final = {
 
 
 def compute_extension_s(check: ChangeCheck | None, read_s: float) -> int:
-    """Return what the timer needs for a check, and for two tries of reads that took `read_s` before the change."""
+    """Return the seconds to add to the rollback timer: for the network check, and for two reads if they are slow.
+
+    `read_s` is how long the reads took before the change.
+    """
     check_s = check.settle_s + check.grace_s if check else 0
     return max(check_s, min(check_s + 2 * round(read_s), MAX_EXTENSION_S)) if read_s > _SLOW_READ_S else check_s
 

@@ -31,7 +31,7 @@ _MAX_REVERSALS: Final = 3
 
 
 class ChangeFailed(Exception):
-    """The change cannot stay."""
+    """The change was refused or failed a check, so it has to be rolled back. `cause` says why."""
 
     def __init__(self, cause: TransactionReason, detail: str) -> None:
         super().__init__(detail)
@@ -81,7 +81,7 @@ class EditSender:
                 self._stages.append(await self._state.read_all(self._session))
 
     async def _write(self, edit: Payload) -> NetconfRefused | None:
-        """Bring one edit into running. Return the refusal if the device's command parser may be what refused it."""
+        """Bring one edit into running. Return None on success, or the device's refusal to change running."""
         state, clock = self._state, self._state.context.clock
         if self._mode.has_candidate:
             await self._edit_candidate(edit)

@@ -150,7 +150,7 @@ class TransactionState:
         return self._attempt is not None and self._attempt.step is not TransactionStep.EDITING
 
     def begin(self, attempt: Attempt) -> None:
-        """Set the fields that every record of this transaction has. Nothing is stored yet."""
+        """Start from `attempt` as the record in memory, and set the timer for it. Nothing is stored yet."""
         self._attempt = attempt
         self.timer_s = self.options.confirm_timeout_s + attempt.check_s
 
@@ -185,7 +185,7 @@ class TransactionState:
             self.note_suppressed(action, error)
 
     def plan_retries(self, action: str, until_s: float | None = None) -> Retries:
-        """Return the tries of one action. By default they end at `compute_confirm_by_s`."""
+        """Return a `Retries` that paces the tries of one action. By default they end at `compute_confirm_by_s`."""
         until_s = self.compute_confirm_by_s() if until_s is None else until_s
         return Retries(self.context.clock, until_s, lambda cause: self.note("trying again", action=action, cause=cause))
 
@@ -279,7 +279,10 @@ class TransactionState:
         return await send()
 
     def find_cause(self, cause: TransactionReason) -> TransactionReason:
-        """Return why a change is rolled back. It is not at fault if waiting for the device has used up the timer."""
+        """Return `cause`, or `DeviceSyncing` if waiting for a busy device has used up the rollback timer.
+
+        The change is then not at fault. A lost management path is never excused.
+        """
         is_late = self.attempt.mode.has_rollback_timer and self.compute_overdue_s() > -self.options.margin_s
         is_excused = self._has_waited and is_late and cause is not TransactionReason.MANAGEMENT_LOST
         return TransactionReason.SYNCING if is_excused else cause
@@ -313,7 +316,7 @@ class TransactionState:
         return TransactionOutcome(result, reason, message, self.mode, **fields)
 
     def keep_attempt(self, outcome: TransactionOutcome, wait_s: float = RETRY_S) -> TransactionOutcome:
-        """Return `outcome` with the record kept, to be recovered after `wait_s`."""
+        """Return `outcome` with the attempt's record attached, so that a recovery runs after `wait_s`."""
         return replace(outcome, attempt=self.attempt, check_at=self.context.clock.wall() + timedelta(seconds=wait_s))
 
     def _list_secrets(self) -> tuple[str, ...]:

@@ -107,7 +107,10 @@ async def confirm_commit(state: TransactionState, session: ConfigSession, **chan
 async def save_and_report(
     state: TransactionState, session: ConfigSession, running: DatastoreSnapshot
 ) -> TransactionOutcome:
-    """Save, in a session that never held a lock, and return the outcome of an applied change."""
+    """Save to startup if the options ask for it, and return the outcome of an applied change.
+
+    `session` must never have held a lock.
+    """
     reason = state.attempt.cause or TransactionReason.APPLIED
     message = state.attempt.detail or "the change is applied and read back"
     if not state.running_locked:
