@@ -142,7 +142,7 @@ class SystemDirectory:
         return sorted(self.devices.glob(f"*/{_HISTORY}"))
 
     def format_command(self, arguments: str) -> str:
-        """Return the command line `gitops-ctl ARGUMENTS`, with --directory unless this is the default system."""
+        """Return the full command line for `arguments`, with --directory unless this is the default system."""
         option = "" if self.path == default_directory() else f" --directory {shlex.quote(str(self.path))}"
         return f"gitops-ctl {arguments}{option}"
 
