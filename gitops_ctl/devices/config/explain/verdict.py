@@ -126,7 +126,8 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     reason, is_reconciling = grant.reason, is_true(get_json(live.status), "Reconciling")
     if reason in WARNING_REASONS:
         return DeviceVerdict("False", reason, grant.message, grant.since or "")
-    by_worker = DeviceVerdict(str(ready.status) or "Unknown", ready.reason, ready.message, ready.last_transition_time)
+    readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
+    by_worker = DeviceVerdict(readiness, ready.reason, ready.message, ready.last_transition_time)
     if reason == GrantReason.PLAN_PENDING and ready.status == "False" and not is_reconciling:
         return by_worker  # the worker says why it has no plan
     if grant.state == "Waiting" or reason == GrantReason.PAUSED:
