@@ -7,4 +7,5 @@ when its kinds are first used. `bootstrap`, `backup`, `sharding` and `notify` se
 do the work of the commands with those names.
 `projects` resolves Network as Code for all domains, and `checks` has the child processes of the manager.
 `checkout` reads and checks a user's checkout for commands, and `onboarding` brings devices into one.
+`changes` builds the commits of `commit` and `device`, and `logins` changes the password of a device.
 """

@@ -43,7 +43,7 @@ def require_authorized(file: Path, content: bytes) -> None:
 
 
 def require_effective(document: DocumentLocation, annotation: str, digest: str, target: ClusterTarget) -> None:
-    """Raise Refused if the IOSXEConfig would not be written with this consent. Says so if it cannot be read."""
+    """Raise Refused if this consent would not let the config be written. Print a note if the cluster is unknown."""
     problem = _check_policy(get_str(document.obj, "spec", "driftPolicy", default="revert"))
     if not problem and (live := _fetch_config(document, target)) is not None:
         problem = _find_problem(live, annotation, digest)

@@ -1,4 +1,4 @@
-"""Edit one document of a checkout in place and print how to sign the change.
+"""Write an edit of one document into a checkout, print its diff, and print how to sign it.
 
 Nothing is committed or sent: users sign with their own Git setup.
 """

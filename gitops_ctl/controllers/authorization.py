@@ -18,8 +18,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.kube.write_holds import fetch_hold
 from gitops_ctl.trust.attribution.declared import (
-    Declaration,
     DeclarationReader,
+    GitDeclaration,
     OwnedObject,
     SyncOwner,
     check_spec,
@@ -93,7 +93,7 @@ class ConfigGranter:
         return hold.message if hold else ""
 
     async def _compare(
-        self, name: ObjectId, config: ConfigState, declared: Declaration, before: ConfigGrant | None
+        self, name: ObjectId, config: ConfigState, declared: GitDeclaration, before: ConfigGrant | None
     ) -> ConfigGrant:
         last = before or ConfigGrant(name=config.name, state="Denied")
         document = declared.document
@@ -112,13 +112,13 @@ class ConfigGranter:
         return await self._add_source(grant, name.namespace, document, declared, last)
 
     async def _add_source(
-        self, grant: ConfigGrant, namespace: str, config: Document, declared: Declaration, last: ConfigGrant
+        self, grant: ConfigGrant, namespace: str, config: Document, declared: GitDeclaration, last: ConfigGrant
     ) -> ConfigGrant:
         ref = get_object(config.tree, "spec", "source", "configMapRef")
         if not ref:
             return grant
         live = await self._client.find(CONFIG_MAP.path(namespace, get_str(ref, "name")))
-        source = await self._reader.read(live) if live else Declaration()
+        source = await self._reader.read(live) if live else GitDeclaration()
         revision, own = source.revision, declared.revision
         if source.document is None or revision is None or own is None or revision.source != own.source:
             return _withhold(grant, f"no Sync of the same GitSource has applied ConfigMap {get_str(ref, 'name')}")
@@ -128,7 +128,7 @@ class ConfigGranter:
         return grant.model_copy(update={"source_digest": last.source_digest if is_held else digest(text)})
 
 
-def _compare_controller(live: JsonObject, declared: Declaration) -> str:
+def _compare_controller(live: JsonObject, declared: GitDeclaration) -> str:
     """Compare a live NetworkController with Git. Return why it stops all writes, or an empty string.
 
     One that Git does not declare belongs to an administrator, and stops nothing.

@@ -1,6 +1,6 @@
 """Find out who could approve a proposal, before anyone signs the approval (ADR 74).
 
-The verifier gives the answer. It is shown an unsigned merge of the proposal, as if one person of the policy had signed it.
+The verifier gives the answer. It is shown an unsigned merge of the proposal, as if a given person had signed it.
 """
 
 from collections.abc import Mapping, Sequence
@@ -73,7 +73,11 @@ def _write_trial(checkout: Checkout, person: TrustedPerson, *, parents: Sequence
 
 
 def _explain_refusals(refusals: Sequence[CommitRefused]) -> Refused:
-    """Report a missing verb before the refusal of an author who approves their own change, which is always there."""
+    """Return the error for a proposal that nobody could approve, from the refusal of each person.
+
+    The author is always refused for approving their own change, so any other cause, such as a missing verb, comes
+    first.
+    """
     error = next((item for item in refusals if item.code is not ErrorCode.REVIEW_REQUIRED), None)
     if error is None:
         hint = "an approver must have signed none of its commits; leave this edit to the author, or propose it alone"

@@ -43,7 +43,7 @@ from gitops_ctl.trust.changes.fast_path import FAST_PATH_CACHE_SIZE, FastPath, F
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
 from gitops_ctl.trust.policy.model import Revocation, TrustPolicy
 from gitops_ctl.trust.ranges import RangeRequest, RangeVerdict, RecoveryRecord, RefusedCommit, Root
-from gitops_ctl.trust.recovery.declaration import Recovery
+from gitops_ctl.trust.recovery.declaration import DeclaredRecovery
 from gitops_ctl.trust.recovery.history import RecoveryCache, follow_recoveries, get_recoveries, get_stored
 from gitops_ctl.trust.recovery.search import (
     RecoverySearch,
@@ -107,9 +107,9 @@ class VerdictCache:
     def done_below(
         self, cache_key: str, merge: str, *, reviews: Mapping[str, ReviewEvidence] | None = None
     ) -> set[str]:
-        """Return the commits already accepted under the unfinished merge.
+        """Return the merged commits that are accepted so far, for a merge that takes several calls to verify.
 
-        The set is reset when the reviews that they may depend on change.
+        The caller adds to the set. It is emptied for another merge, and when the reviews that it may depend on change.
         """
         reviews = reviews or {}
         changed = any(self._reviews.get(name, evidence) != evidence for name, evidence in reviews.items())
@@ -166,7 +166,7 @@ class _RangeVerification:
         return self._build_verdict(ACCEPTED)
 
     def _start(self) -> None:
-        """Check the pinned root, and replace L with a new root if necessary."""
+        """Check the pinned root, and let a new root replace the last accepted commit if necessary."""
         root, request = self._request.root, self._request
         self._follow_recoveries()
         # Disallow effects until the range is re-verified, even if this call fails earlier.
@@ -223,7 +223,7 @@ class _RangeVerification:
 
     @property
     def _has_new_trust_settings(self) -> bool:
-        """True if L was accepted under a different root, verifier version or policy path."""
+        """True if the last accepted commit was accepted under a different root, verifier version or policy path."""
         request = self._request
         same_root = request.accepted_root in (None, request.root.commit) and not self._is_pin_new
         version = request.accepted_verifier_version
@@ -231,7 +231,7 @@ class _RangeVerification:
         return not (same_root and same_rules)
 
     def _is_disconnected(self) -> bool:
-        """Return True if L does not contain the new root, or T does not descend from L."""
+        """Return True if the accepted commit does not contain the new root, or is no ancestor of the tip."""
         assert self._accepted is not None
         root = self._request.root.commit
         # Search only root..T, which is fetched completely. The clone may end just below L.
@@ -290,7 +290,7 @@ class _RangeVerification:
         return f"{restore}, or pin {pin}"
 
     def _reverify_if_needed(self) -> None:
-        """Re-verify root..L if the root, verifier or revocations changed since L was accepted."""
+        """Verify the accepted history again if the root, the verifier or the revocations have changed."""
         assert self._accepted is not None
         policy = self._policies.get(self._accepted)
         if self._has_new_trust_settings or self._key_set_digest != policy.key_set_digest:
@@ -322,7 +322,7 @@ class _RangeVerification:
         self._effects_allowed = True
         self._key_set_digest = policy.key_set_digest
 
-    def _reverify_recovery(self, recovery: Recovery, *, step: MainlineStep, scope: VerificationScope) -> None:
+    def _reverify_recovery(self, recovery: DeclaredRecovery, *, step: MainlineStep, scope: VerificationScope) -> None:
         require_personal_signature(recovery, verifier=self._get_verifier(scope), step=step)
         if self._has_new_trust_settings:  # under which the first skipped commit may be acceptable
             require_rejected_start(self._store, recovery, root=scope.root, new_verifier=self._bind_verifier(scope))
@@ -384,9 +384,9 @@ class _RangeVerification:
         return count
 
     def _is_tag_accepted(self) -> bool:
-        """Return True if this tag object was accepted with L.
+        """Return True if this tag object was accepted together with the last accepted commit.
 
-        It was verified against the previous policy; the policy at L applies only to the next tag.
+        It was verified against the previous policy. The policy of that commit applies only to the next tag.
         """
         request = self._request
         if request.tag is None or request.tag != request.accepted_tag or request.tip != request.accepted:

@@ -118,7 +118,7 @@ class Checkout:
         return self.store.commit(commit).committer_time
 
     def find_ancestor(self, tip: str, *, steps: int, root: str) -> str:
-        """Go back that many first parents, but not beyond the root or the end of a shallow clone."""
+        """Return the commit `steps` first parents below `tip`. The root or a shallow clone ends the walk early."""
         for _ in range(steps):
             parents = self.store.links(tip).parents
             if tip == root or not parents or not self.store.contains(parents[0]):

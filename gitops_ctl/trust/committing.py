@@ -54,7 +54,7 @@ def commit_files(directory: Path, files: Mapping[str, bytes], *, message: str) -
 
 
 def draft_files(checkout: Checkout, parent: str, files: Mapping[str, bytes]) -> str:
-    """Return the tree of `parent` with these files. An empty `parent` stands for no commit."""
+    """Write the tree of `parent` with these files, and return its ID. An empty `parent` means no commit."""
     base = checkout.store.links(parent).tree if parent else EMPTY_TREE
     return write_tree(checkout.store, base, files)
 
@@ -99,10 +99,10 @@ def find_draft_refusal(
 
 
 def find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
-    """Return the policy's entry for the key that Git signs with, or None if that cannot be told.
+    """Return the policy's entry for the key that Git signs with, or None if Git's settings do not identify one key.
 
     Raises:
-        CommitRefused: the policy does not have the key.
+        CommitRefused: Git signs with an SSH key that the policy does not list.
     """
     setting = read_git_config("user.signingkey", directory=checkout.path).removeprefix("key::")
     if read_git_config("gpg.format", directory=checkout.path) != "ssh":
@@ -132,7 +132,7 @@ def sign_tree(checkout: Checkout, tree: str, *, parents: Sequence[str], message:
 
 
 def find_signed_refusal(checkout: Checkout, request: RangeRequest, commit: str) -> CommitRefused | None:
-    """Return why a signed commit on `request.tip` is rejected after all, such as for an expired certificate."""
+    """Return why a signed commit on `request.tip` is rejected, such as for an expired certificate, or None."""
     request = replace(request, tip=commit, now=SystemClock().wall())
     *_, report = report_history(checkout.store, request=request, cache=checkout.build_verdict_cache())
     return report.refused

@@ -21,7 +21,7 @@ def compute_blob_id(data: bytes) -> str:
 
 
 def require_new_content(root: Path, path: str, *, blob: str) -> None:
-    """Reject content that the path already has: the consent's own commit would consume it.
+    """Refuse a consent for content that the path already has in HEAD: the consent's own commit would use it up.
 
     Raises:
         Refused: the content is unchanged, or HEAD cannot be read.
@@ -44,7 +44,7 @@ def require_new_content(root: Path, path: str, *, blob: str) -> None:
 
 
 def _read_head_blob(root: Path, path: str) -> str:
-    """Return the blob id of `path` at HEAD, or "" if there is no commit."""
+    """Return the blob ID of `path` in HEAD; DELETED_BLOB if HEAD lacks the file, and "" if there is no commit."""
     import pygit2  # noqa: PLC0415 - only this command needs Git
 
     from gitops_ctl.core.repository.checkout import find_repository  # noqa: PLC0415

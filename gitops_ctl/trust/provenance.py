@@ -134,13 +134,13 @@ class AcceptedRevisions:
         self._exists = exists
 
     def set_current_check(self, is_current: Callable[[NamespacedName], bool]) -> None:
-        """Set the function behind `request_current`. By default, this process holds every source."""
+        """Set the function that answers `request_current` when managers share the sources. The default is True."""
         self._is_current = is_current
 
     def request_current(self, source: NamespacedName) -> bool:
         """Return True if `get` has the source's newest state. Call this before a revision authorizes anything.
 
-        If another replica holds the source, its revision is read from now on, and the subscribers are notified.
+        If another manager serves the source, the call starts following its revision, and the subscribers are notified.
         """
         return self._is_current(source)
 

@@ -11,7 +11,7 @@ from gitops_ctl.trust.verify.reviews import ReviewEvidence
 
 @dataclass(frozen=True, slots=True)
 class Root:
-    """The root of trust, which the operator pins out of band."""
+    """The commit and policy digest that an operator has pinned. Verification starts there."""
 
     commit: str
     policy_digest: str

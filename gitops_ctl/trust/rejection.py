@@ -43,7 +43,10 @@ def format_rejection(
 
 
 def _describe_later_commits(stalled: StalledRange | None) -> str:
-    """Name what a reset loses besides the rejected commit. Without `stalled`, that was not counted."""
+    """Return a phrase such as ` and 2 later commits`, for what a reset loses besides the rejected commit.
+
+    Without `stalled`, their number is not known.
+    """
     if stalled is None:
         return " and all later commits"
     later = stalled.length - 1

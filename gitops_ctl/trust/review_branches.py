@@ -38,13 +38,13 @@ class ProposedChange:
 
     @property
     def argument(self) -> str:
-        """The name for a command that the user pastes. Anyone who can push chooses it."""
+        """The name, quoted for a command that the user pastes into a shell. Anyone who can push chooses it."""
         return shlex.quote(self.branch if self.name.startswith("-") else self.name)
 
 
 @dataclass(frozen=True, slots=True)
 class ReviewBranches:
-    """Where proposals are kept, and where they land.
+    """Lists, publishes, lands and deletes the proposals of one checkout.
 
     Attributes:
         main: the branch that the controller follows.
@@ -84,7 +84,7 @@ class ReviewBranches:
         return False
 
     def fetch(self) -> None:
-        """Read the remote's main branch and proposals."""
+        """Fetch the main branch and the proposals from the remote, if there is one; raises Refused."""
         if self.remote:
             specs = [f"+refs/heads/{name}:refs/remotes/{self.remote}/{name}" for name in (self.main, f"{PREFIX}*")]
             self._run("fetch", "--quiet", "--prune", "--", self.remote, *specs, hint="check your access to the remote")
@@ -96,7 +96,7 @@ class ReviewBranches:
         return [ProposedChange(name, head) for name, head in heads if not is_ancestor(store, head, tip)]
 
     def find_proposal(self, wanted: str) -> ProposedChange:
-        """Return the proposal with this name or commit ID. Without one, return the only proposal."""
+        """Return the proposal with this name or commit ID, or the only one if `wanted` is empty; raises NotFound."""
         proposals = self.list_proposals()
         if not proposals:
             raise NotFound("no change waits for approval", hint="propose one with `gitops-ctl commit`")
@@ -117,7 +117,7 @@ class ReviewBranches:
         return next(text for number in count(1) if (text := f"{name}-{number}" if number > 1 else name) not in taken)
 
     def publish(self, proposal: ProposedChange) -> None:
-        """Put a proposal where colleagues find it. A local branch is kept only while it is needed."""
+        """Create the branch of a proposal. With a remote, push it, and keep it here only if it is checked out."""
         ref = f"refs/heads/{proposal.branch}"
         is_current = get_branch(self.checkout) == proposal.branch
         if not is_current:
@@ -246,7 +246,7 @@ def find_remote(checkout: Checkout, branch: str) -> str:
 
 
 def _find_main(checkout: Checkout, followed: Sequence[str]) -> str:
-    """Return the branch that a source follows. If that is not known, take the user's own branch for it."""
+    """Return the main branch: one that the controller follows, or else the current one unless it is a proposal."""
     current = get_branch(checkout)
     if followed:
         return current if current in followed else followed[0]

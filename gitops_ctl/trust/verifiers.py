@@ -30,7 +30,7 @@ class ParsedFiles(Protocol):
 
 
 class _EarlierPolicies(PolicyReader):
-    """Reads policies as releases did in which IOSXESoftwareUpgrade in `kinds` matched nothing."""
+    """Reads policies as earlier releases did: IOSXESoftwareUpgrade in the `kinds` of a rule matches nothing."""
 
     def get(self, commit: str) -> TrustPolicy:
         policy = super().get(commit)
@@ -39,7 +39,10 @@ class _EarlierPolicies(PolicyReader):
 
 
 class _CompatibleVerifier(CommitVerifier):
-    """Keeps accepted what an earlier release accepted, when a revocation has history verified again."""
+    """A verifier that retries a rejected commit of the accepted history under the rules of earlier releases.
+
+    A revocation has that history verified again, and what an earlier release accepted must stay accepted.
+    """
 
     def verify(self, commit: str, *, step: MainlineStep) -> VerifiedCommit:
         try:
@@ -102,7 +105,10 @@ def build_scope(
     revoked: tuple[Revocation, ...] = (),
     since: str | None = None,
 ) -> VerificationScope:
-    """Build the scope. First-seen times after `since` are computed first and usually suffice."""
+    """Return the settings for verifying the commits of a request.
+
+    First-seen times are computed for the commits after `since` first, which usually spares walking the rest.
+    """
     ranges: list[Callable[[], frozenset[str]]] = [lambda: graph.above_root]
     if since is not None:
         ranges.insert(0, lambda: frozenset(list_commits_between(store, since, request.tip)))

@@ -19,7 +19,10 @@ def list_resources(store: ObjectStore, tree: str, *, path: str, target_namespace
 
 
 def index_resources(sets: Sequence[tuple[DocumentSet, str]]) -> Resources:
-    """Each set comes with its target namespace. One Sync may apply the CRDs for the objects of another."""
+    """Return the API resource of each object in the document sets. Each set comes with its target namespace.
+
+    The sets are read together, because one Sync may apply the CRDs for the objects of another.
+    """
     documents = [(document, namespace) for found, namespace in sets for document in found.documents]
     catalog = SchemaCatalog(crds={document.id: document for document, _ in documents if is_crd(document)}.values())
     resources = {}

@@ -1,4 +1,4 @@
-"""Read what the cluster knows about a draft: the GitSources of its repository, and the state of the devices that it changes."""
+"""Read what the cluster knows about a draft: the GitSources of its repository, and the state of its devices."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
@@ -29,12 +29,14 @@ _CONCURRENT_READS: Final = 8
 
 @dataclass(frozen=True, slots=True)
 class ClusterView:
-    """The sources that read the checkout, and the IOSXEConfig and CiscoDevice of each object that was asked for.
+    """What the cluster has about a draft: the GitSources of the repository, and the objects of the changed devices.
 
     Attributes:
+        configs, devices: the live configuration and its CiscoDevice, both by the key of the configuration.
         holds: by CiscoDevice, the pause or suspension that keeps it from being written.
         secret_keys: the stored keys of each Secret that was asked for, and that the user may read.
         fleet: what decides about the waves, if several devices were asked for.
+        error: why nothing is known; empty if the cluster was read.
     """
 
     sources: tuple[JsonObject, ...] = ()
@@ -128,7 +130,7 @@ def get_accepted_commit(source: JsonObject) -> str:
 
 
 def find_branches(checkout: Checkout, sources: Sequence[JsonObject]) -> ReviewBranches:
-    """Find the main branch and the remote, with the help of the GitSources that read the repository, if any are known."""
+    """Find the main branch and the remote, by the GitSources that read the repository, if any are known."""
     followed = [branch for source in sources if (branch := get_followed_branch(source))]
     is_local = bool(sources) and all(reads_checkout(source, checkout) for source in sources)
     return ReviewBranches.find(checkout, followed=followed, is_local=is_local)

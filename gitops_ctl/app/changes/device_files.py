@@ -53,7 +53,7 @@ class DeclaredDevice:
         return self.key.name
 
     def require_whole(self) -> tuple[DocumentLocation, ProjectEditor]:
-        """Return the CiscoDevice and the editor; raises Refused if one is missing."""
+        """Return the CiscoDevice and the editor of the data; raises Refused if the repository lacks one."""
         if self.inventory is None or self.data is None:
             hint = f"run `gitops-ctl onboard {self.name}=ADDRESS` with its address, then this command again"
             what = "address" if self.inventory is None else "data"
@@ -82,7 +82,7 @@ class DeviceFiles:
         return [problem for editor in self._projects for problem in editor.project.problems if problem.is_error]
 
     def find_device(self, given: str) -> DeclaredDevice | None:
-        """Return the device with this name, which may be spelt as in the data."""
+        """Return what the repository has of a device, or None. The name may be spelt as in the data."""
         if not (name := build_object_name(given)):
             return None
         wanted = self._namespace
@@ -105,7 +105,7 @@ class DeviceFiles:
         return DeclaredDevice(key, next(iter(found), None), configs, data, entry)
 
     def list_documents(self, text: str) -> Iterator[DocumentLocation]:
-        """Yield the documents of the files that contain a text, as they were before the edits."""
+        """Yield all documents of the files that contain `text` as a whole word, as they were before the edits."""
         word = re.compile(rb"(?<![\w-])%b(?![\w-])" % re.escape(text.encode()))
         for path in self.tree.manifests:
             data = self.tree.files.read_file(path)
@@ -113,7 +113,7 @@ class DeviceFiles:
                 yield from list_documents(Path(path), data)
 
     def read(self, document: DocumentLocation) -> bytes:
-        """Return the file of a document with the edits so far."""
+        """Return the content of a document's file, with the edits so far."""
         return self.edits.get(document.file.as_posix()) or document.text
 
     def set_field(self, document: DocumentLocation, path: tuple[str, ...], value: JsonValue) -> None:
@@ -168,12 +168,12 @@ class DeviceFiles:
 
 
 def is_resolved(config: DocumentLocation) -> bool:
-    """Return True for a configuration that was written from the data."""
+    """Return True for a configuration that was generated from Network as Code data, and not written by hand."""
     return find_source(config.file.as_posix(), config.obj) is not None
 
 
 def plan_opt_ins(tree: RepositoryTree, devices: Iterable[str]) -> dict[str, bytes]:
-    """Return the new content of the files whose CiscoDevices do not have the opt-in yet.
+    """Return the new content of the files that must change to give these devices `allowUnconfirmedWrites`.
 
     Raises:
         NotFound, Refused: no CiscoDevice or several have a name, or its file cannot be edited in place.

@@ -28,7 +28,7 @@ from gitops_ctl.trust.committing import advance_head, write_files
 
 
 @dataclass(frozen=True, slots=True)
-class Draft:
+class CommitDraft:
     """An unsigned commit on `parent` that no branch refers to.
 
     Attributes:
@@ -50,20 +50,20 @@ class Draft:
 
 @dataclass(frozen=True, slots=True)
 class DraftIndex:
-    """A copy of the checkout's index."""
+    """A temporary Git index, in which a draft is staged without touching the user's own."""
 
     checkout: Path
     file: Path
 
     def run(self, *arguments: str, lines: Iterable[str] = ()) -> list[str]:
-        """Run Git on the copy. Input and output are separated by NUL."""
+        """Run Git with this index and `lines` as input, and return its output lines. NUL separates both."""
         data = b"".join(os.fsencode(line) + b"\0" for line in lines)
         output = run_git_on_index(*arguments, directory=self.checkout, index=self.file, data=data)
         return [os.fsdecode(line) for line in output.removesuffix(b"\n").split(b"\0") if line]
 
 
 def require_plain_head(checkout: Checkout) -> str:
-    """Return HEAD, unless a commit on it would have to be a first commit or end a merge."""
+    """Return the commit of HEAD; raises Refused if the repository is bare, has no commit, or is being merged."""
     repository = checkout.repository
     if repository.is_bare or repository.head_is_unborn:
         hint = "start with `gitops-ctl onboard`, or with `gitops-ctl init`"
@@ -101,14 +101,14 @@ def build_draft(
     *,
     resolved: Collection[str],
     rewritten: Mapping[str, bytes | None],
-) -> Iterator[Draft]:
+) -> Iterator[CommitDraft]:
     """Yield a draft of what `git commit -a` takes, with the new data files and the planned resolved files.
 
     Other untracked files stay out, because a checkout often holds device lists and passwords.
 
     Args:
         resolved: the resolved files that exist now.
-        rewritten: see `Draft`.
+        rewritten: see `CommitDraft`.
     """
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-commit-") as directory:
         index = DraftIndex(checkout.path, Path(directory, "index"))
@@ -132,7 +132,9 @@ def build_draft(
         (commit,) = index.run("commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
         planned = {path for update in updates for path in update.plan.changed}
         own = {path: data for path, data in rewritten.items() if path not in planned}
-        yield Draft(parent, tree, commit, edited, tuple(sorted(untracked.difference(needed, rewritten))), own, index)
+        yield CommitDraft(
+            parent, tree, commit, edited, tuple(sorted(untracked.difference(needed, rewritten))), own, index
+        )
 
 
 def _stage(checkout: Checkout, index: DraftIndex, contents: Mapping[str, bytes], removed: Sequence[str]) -> None:
@@ -142,7 +144,7 @@ def _stage(checkout: Checkout, index: DraftIndex, contents: Mapping[str, bytes],
         index.run("update-index", "-z", "--index-info", lines=entries)
 
 
-def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate], draft: Draft) -> None:
+def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate], draft: CommitDraft) -> None:
     """Refuse to overwrite configuration that was typed into a resolved file and is in no commit."""
     for path in (path for update in updates for path in update.plan.changed if path in draft.edited):
         if any(is_edited_by_hand(document.tree) for document in load(files.read_file(path), file=path).documents):
@@ -165,8 +167,8 @@ def _require_tracked(missing: Collection[str]) -> None:
         )
 
 
-def move_head(checkout: Checkout, commit: str, draft: Draft, updates: Sequence[DirectoryUpdate]) -> None:
-    """Make the signed commit of a draft the checkout's own, and write the files that the command has planned."""
+def move_head(checkout: Checkout, commit: str, draft: CommitDraft, updates: Sequence[DirectoryUpdate]) -> None:
+    """Move HEAD to the signed commit of a draft, write the planned files, and update the index."""
     path = checkout.path
     advance_head(checkout, commit, parent=draft.parent, message=checkout.store.commit(commit).subject)
     write_files(path, draft.rewritten)  # first, since resolving may have changed one of these files further

@@ -70,7 +70,11 @@ def list_replaced(changed: ChangedSpecs, namespace: str) -> set[NamespacedName]:
 def build_diffs(
     store: ObjectStore, changed: ChangedSpecs, view: ClusterView, namespace: str, updates: Sequence[DirectoryUpdate]
 ) -> list[DeviceDiff]:
-    """Return the diff of each device, with all that enforcing writes and with its obstacles as notes."""
+    """Return the diff of each changed device.
+
+    That of an enforced device also has the drift that the write will repair, and notes on what will keep it from being
+    written.
+    """
     validated = {path for update in updates for path in update.plan.changed}
     enforced, before = list_enforced(changed, namespace), {spec.id: spec for spec in changed.before}
     devices, replaced = _load_changed_devices(store, changed, namespace), list_replaced(changed, namespace)
@@ -113,7 +117,10 @@ def _describe_waits(key: NamespacedName, spec: DeviceSpec, view: ClusterView) ->
 
 
 def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
-    """Add the save and the option for a missing opt-in. The last status does not know of an opt-in in this commit."""
+    """Yield the notes of a write, adding that it will be saved, and the option for a missing opt-in.
+
+    The note on a missing opt-in comes from the last status, so it is dropped if this commit adds the opt-in.
+    """
     for note in notes:
         if REASON_OPT_IN_MISSING not in note:
             yield note
@@ -137,7 +144,7 @@ def _load_changed_devices(
 
 
 def list_opt_ins(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> list[NamespacedName]:
-    """Return the existing CiscoDevices that the commit lets take writes without a rollback."""
+    """Return the existing CiscoDevices in which the commit turns on `allowUnconfirmedWrites`."""
     before, after = (_load_changed_devices(store, changed, namespace, old=old) for old in (True, False))
     return [key for key in sorted(before) if _is_opted_in(after.get(key)) and not _is_opted_in(before[key])]
 
@@ -150,7 +157,11 @@ def _is_opted_in(device: JsonObject | None) -> bool:
 def add_released_writes(
     diffs: Sequence[DeviceDiff], changed: ChangedSpecs, opt_ins: Sequence[NamespacedName], view: ClusterView
 ) -> list[DeviceDiff]:
-    """Add the writes that were waiting, and that go with a change or that an opt-in or a consent may let through."""
+    """Return the diffs together with the earlier writes that are still waiting, and that this commit may set off.
+
+    Such a write is sent along with a new change of its device, or was waiting for an opt-in or a consent of this
+    commit.
+    """
     by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
     consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
     enforced = list_enforced(changed, "")
@@ -207,7 +218,11 @@ def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli
 
 
 def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject) -> int:
-    """The check waits for the timers of the device's protocols, which only its last check has shown."""
+    """Return about how many seconds a write takes, with its network check if it has one.
+
+    The check waits for the timers of the device's protocols. Unless the data sets that time, the last check has shown
+    it.
+    """
     if change.is_harmless or spec.settings.get("checks.mode") not in ("undo", "undo-fleet"):
         return _WRITE_S
     declared = int(spec.settings.get("checks.settleSeconds", 0))
@@ -216,7 +231,7 @@ def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject)
 
 
 def _apply_draft(fleet: PacedFleet, store: ObjectStore, changed: ChangedSpecs) -> PacedFleet:
-    """Take the setting from the draft, if that changes the Sync."""
+    """Return the fleet with the `devicesAtOnce` of the draft, if the draft changes the file of its Sync."""
     for document in (document for file in changed.files for document in load_syncs(store, file.path, file.new)):
         if document.id.name == fleet.sync.name:
             return replace(fleet, setting=read_devices_at_once(document.tree))

@@ -131,9 +131,10 @@ def list_unused_logins(leaving: Sequence[LiveDevice]) -> dict[str, list[LiveDevi
 
 
 async def tie_logins(client: KubeClient, logins: Mapping[str, Sequence[LiveDevice]], *, is_tied: bool) -> None:
-    """Have each login deleted together with its devices, or take that back.
+    """Make the devices own each login Secret, so that it is deleted with them. `is_tied=False` undoes that.
 
-    The garbage collector deletes it. So it stays while the commit waits for a review, and an interruption loses nothing.
+    The garbage collector deletes it. So it stays while the commit waits for a review, and an interruption loses
+    nothing.
     """
     for name, devices in logins.items():
         kind = {"apiVersion": DEVICE.gvk.api_version, "kind": DEVICE.gvk.kind}
@@ -153,7 +154,7 @@ def copy_in_pauses(pauses: Iterable[Pause], *, old: NamespacedName, new: str) ->
 
 
 def drop_from_pauses(pauses: Iterable[Pause], *, device: NamespacedName) -> Iterator[Pause]:
-    """Yield the pauses without a name. One that named only this device ends."""
+    """Yield the pauses with the name of this device removed. A pause that named only this device is left out."""
     for pause in pauses:
         if pause.namespace not in ("", device.namespace):
             yield pause
@@ -164,7 +165,7 @@ def drop_from_pauses(pauses: Iterable[Pause], *, device: NamespacedName) -> Iter
 
 
 async def wait_for_removal(client: KubeClient, device: LiveDevice) -> bool:
-    """Return True once the controller no longer has a device; False if that takes too long."""
+    """Wait until the controller no longer has a device. Return False if it still has it after 30 seconds."""
     deadline_s = client.clock.boot_s() + _REMOVAL_WAIT_S
     while await client.find(DEVICE.path(*device.key)) is not None:
         if client.clock.boot_s() > deadline_s:

@@ -57,7 +57,7 @@ def _list_config_uses(obj: JsonObject) -> list[SecretUse]:
 
 
 async def store_value(client: "KubeClient", secret: NamespacedName, key: str, value: bytes) -> None:
-    """Set one key, and keep the others.
+    """Store a value under one key of a Secret, which is created if it is missing. The other keys stay.
 
     Raises:
         Refused: USAGE, the Secret has another type, as the login of a device does.

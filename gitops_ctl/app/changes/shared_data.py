@@ -44,7 +44,10 @@ def _list_rules(file: str, kind: str, policy: TrustPolicy) -> list[PolicyRule | 
 def _find_foreign_changes(
     store: ObjectStore, request: RangeRequest, update: DirectoryUpdate, files: Collection[str]
 ) -> Iterator[tuple[str, str]]:
-    """Walk back for as long as one of the files, which have the same rule, was out of date."""
+    """Yield a message and the data file for each earlier change that altered one of `files` without authority.
+
+    The files have the same rule. The search goes back for as long as one of them was out of date.
+    """
     resolve = cache(partial(_resolve, store, update.target, ResolveCache()))
     stale = resolve(request.tip).keys() & files
     if not stale:
@@ -69,12 +72,15 @@ def _find_foreign_changes(
 
 
 def _list_input_changes(history: InputHistoryReader, update: DirectoryUpdate) -> list[tuple[int, str]]:
-    """Return the changes of the data, newest first. A file that was deleted beside an input may have been one."""
+    """Return the step and the path of each change in the directories of the data, newest first.
+
+    Whole directories count, because a deleted file there may have been an input.
+    """
     directories = {path.rpartition("/")[0] for path in update.project.input_files}
     paths = (path for path in history.paths if path.rpartition("/")[0] in directories)
     return sorted(((step, path) for path in paths for step, _ in history.list_new(path)), reverse=True)
 
 
 def _resolve(store: ObjectStore, target: ResolveTarget, known: ResolveCache, commit: str) -> dict[str, bytes]:
-    """Return what the out-of-date files of a commit would become."""
+    """Return the new content of each resolved file that is out of date in a commit, by path."""
     return dict(plan_update(open_commit_tree(store, commit).files, target, known).plan.changed)

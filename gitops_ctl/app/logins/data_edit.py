@@ -24,7 +24,7 @@ from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 
 @dataclass(frozen=True, slots=True)
 class PasswordEdit:
-    """The password of the user `name` on one device.
+    """A planned edit of the data that gives the user `name` on one device a new password.
 
     Attributes:
         model: that user, or the one that a new user is a copy of.
@@ -53,7 +53,7 @@ def resolve_devices(tree: RepositoryTree) -> dict[str, ResolvedDevice]:
 
 
 def find_password_key(device: ResolvedDevice, name: str) -> str:
-    """Return the KEY if the data has `!env KEY` as the password of a user."""
+    """Return KEY if the data has `!env KEY` as the password of the user `name`, or else an empty string."""
     user = find_user(device.kind, device.configuration, name)
     return next((item.key for item in device.secrets if user and item.pointer == user.password_pointer), "")
 
@@ -136,7 +136,7 @@ def _build_changes(reader: YamlReader, document: int, pointer: str, edit: Passwo
 
 
 def _build_addition(reader: YamlReader, document: int, users: str, edit: PasswordEdit) -> YamlEdit:
-    """Add a user to the list at the pointer `users`, with the mappings above it that the file lacks."""
+    """Return the edit that adds a user to the list at the pointer `users`, and any missing mappings above it."""
     entry = build_raw_value(dict(edit.model.entry)) | {"name": edit.name} | edit.fields
     if "order" in entry and str(edit.model.entry["name"]) != edit.name:
         entry["order"] = edit.model.last_order + 1

@@ -25,7 +25,7 @@ _KEY_PREFIX: Final = "DEVICE_LOGIN_"
 
 @dataclass(frozen=True, slots=True)
 class NewLogin:
-    """What the user asks for. An empty `username` keeps the name that each device has."""
+    """The login that the devices are to get. An empty `username` keeps the name that each device has."""
 
     username: str
     password: str = field(repr=False)
@@ -57,7 +57,7 @@ class RotationPlan:
 
 
 class RotationPlanner:
-    """Makes one plan. `configs` has the configuration of each device by the device's name."""
+    """Plans how each device gets a new password. `configs` has the live configurations by device name."""
 
     def __init__(
         self, tree: RepositoryTree, store: LoginStore, configs: Mapping[str, LiveConfig], new: NewLogin
@@ -119,7 +119,10 @@ class RotationPlanner:
     def _find_model(
         self, stored: StoredLogin, device: ResolvedDevice, running: JsonObject
     ) -> tuple[LocalUser, bool] | None:
-        """Return the new user or else the present one, and whether it is from the data."""
+        """Return the local user with the new name, or else the present one, and True if the data declares it.
+
+        A user that only the running configuration has comes with False. The result is None if neither has such a user.
+        """
         for name in (self._new.apply_to(stored).username, stored.login.username):
             for data in (device.configuration, running):
                 if user := find_user(device.kind, data, name):
@@ -127,16 +130,18 @@ class RotationPlanner:
         return None
 
     def _choose_secret(self, device: str) -> str:
-        """Return the Secret that the device's resolved file names, or will name."""
+        """Return the Secret for the device's `!env` values: the one that its resolved file names, or will name."""
         if secret := self._configs[device].secret:
             return secret
         used = {config.secret for config in self._configs.values()} - {""}
         return used.pop() if len(used) == 1 else DEFAULT_SECRET_NAME
 
     def _choose_key(self, encryption: str) -> str:
-        """Return the key that has this form of the password from an earlier run, or else a free one.
+        """Return the `!env` key for the new password in this encryption type, and add its value to the plan.
 
-        A stored value is never changed, so nothing reaches a device before the commit that names its key.
+        A key from an earlier run that has this password is used again; otherwise a free one is taken. A stored value is
+        never
+        changed, so nothing reaches a device before the commit that names its key.
         """
         if encryption not in self._keys:
             stored, password = dict(self._list_stored_values()), self._new.password
@@ -153,7 +158,12 @@ class RotationPlanner:
             yield from ((key, value.decode(errors="replace")) for key, value in own)
 
     def _note_written(self, resolved: Mapping[str, ResolvedDevice], selected: Collection[StoredLogin]) -> None:
-        """An edit of shared data reaches more devices than it was made for. Each must have the next login stored."""
+        """Record in the plan which devices the edited data gives the new password.
+
+        An edit of shared data reaches more devices than it was made for. If one of them is not selected, it would not
+        have the
+        new login stored, so that raises Refused.
+        """
         plan, by_name, others = self._plan, {item.device: item for item in selected}, []
         for name, config in self._configs.items():
             before, after = self._resolved.get(config.name), resolved.get(config.name)

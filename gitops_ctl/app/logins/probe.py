@@ -21,7 +21,7 @@ _PARALLEL: Final = 16
 async def try_logins(
     endpoints: Sequence[SshEndpoint], action: Callable[[NetconfSession], Awaitable[T]]
 ) -> dict[str, T | GitopsError]:
-    """Return the result of `action`, or the error, by device. A device that was not tried is left out.
+    """Log in to each device and run `action`. Return its result or the error for each device that was tried.
 
     The devices are tried one by one until one answers. If that one rejects the login, no other is tried.
     """
@@ -43,7 +43,10 @@ async def try_logins(
 
 
 async def confirm_access(session: NetconfSession) -> None:
-    """Do nothing: a device opens a NETCONF session only for a user whom it has also authorized."""
+    """Do nothing, as the action of `try_logins` that only tests a login.
+
+    A device opens a NETCONF session only for a user whom it has also authorized.
+    """
 
 
 async def read_data(session: NetconfSession) -> JsonObject:

@@ -19,7 +19,7 @@ from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 
 
 class LoginResult(StrEnum):
-    """The state of one device. The values are printed, also as JSON."""
+    """How far one device is with the change of its login. The values are printed in the report."""
 
     CHANGED = "Changed"
     USES_KEY = "UsesKey"
@@ -41,7 +41,7 @@ class LoginResult(StrEnum):
 
 
 class LoginState(NamedTuple):
-    """A result with its cause."""
+    """How far one device is with the change of its login, and why."""
 
     result: LoginResult
     detail: str = ""
@@ -95,7 +95,7 @@ class LiveConfig:
 
     @property
     def is_settled(self) -> bool:
-        """True if the device has had this generation, and nothing is taking it back."""
+        """True if this generation has been applied to the device, and no write or undo is under way."""
         status, outcome = self.status, self.status.outcome
         is_undone = (status.undo and status.undo.generation == self.generation) or self.is_being_undone
         is_applied = outcome and outcome.generation == self.generation and outcome.result in ("Applied", "Unchanged")
@@ -117,7 +117,7 @@ class LiveConfig:
 def judge_write(
     config: LiveConfig, *, user: str, key: str, consented: str, is_opted_in: bool, is_new_user: bool = False
 ) -> LoginState:
-    """Return the state of a device that is to get the password `key`.
+    """Return how far a device is with getting the password that is stored under `key`.
 
     Args:
         consented: the plan digest that the checkout has a consent for.

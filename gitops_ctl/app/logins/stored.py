@@ -56,14 +56,14 @@ class StoredLogin:
         return not any(is_form_of(value, user.encryption, password) for password in passwords)
 
     def build_endpoint(self, login: Login) -> SshEndpoint:
-        """Return the device with another login."""
+        """Return the device's SSH endpoint with `login` in place of the stored one."""
         assert self.endpoint is not None
         return replace(self.endpoint, login=login)
 
 
 @dataclass(slots=True)
 class LoginStore:
-    """The Secrets of a namespace, and the login of each device. A change fails if someone else has made one since."""
+    """The Secrets of a namespace, and each device's login. A write fails if the Secret changed since it was read."""
 
     namespace: str
     secrets: dict[str, ObservedSecret] = field(repr=False)
@@ -89,7 +89,7 @@ class LoginStore:
 
 
 async def fetch_logins(client: "KubeClient", namespace: str) -> LoginStore:
-    """Read the logins of all devices in a namespace, with two lists."""
+    """Read the stored login of every device in a namespace. It takes one list of the Secrets and one of the devices."""
     listed = await client.collect(SECRET.path(namespace), keep=decode_observed_secret)
     secrets = {secret.name: secret for secret in listed.items}
     devices = await client.collect(DEVICE.path(namespace), keep=lambda obj: _read_login(obj, secrets))

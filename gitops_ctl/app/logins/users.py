@@ -8,7 +8,10 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_st
 
 
 class _Layout(NamedTuple):
-    """Where the data of a product has its users and its login methods. `type_keys` has that of each password key."""
+    """Where the data of a product has its users and its login methods.
+
+    `type_keys` maps each key that holds a password to the key with its encryption type.
+    """
 
     users: tuple[str, ...]
     type_keys: Mapping[str, str]
@@ -29,7 +32,7 @@ _LAYOUTS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class LocalUser:
-    """An entry in the list of users.
+    """A user in the configuration of a device, at `index` in the list at `path`.
 
     Attributes:
         password_key: `secret`, or `password` if the user has that. IOS refuses to give a user both.
@@ -58,14 +61,17 @@ class LocalUser:
 
     @property
     def new_encryption(self) -> str:
-        """The type of a new password. A `password` takes no hash, and the device makes type 6 from text itself."""
+        """The encryption type in which a new password of this user is written.
+
+        The key `password` takes no hash, and the device makes type 6 from plain text itself.
+        """
         if self.password_key == "password":  # noqa: S105
             return "7" if self.encryption == "7" else "0"
         return "8" if self.encryption == "8" else "9"
 
 
 def find_user(kind: str, configuration: JsonObject, name: str) -> LocalUser | None:
-    """Return a local user. `kind` is that of the configuration, such as IOSXEConfig."""
+    """Return the local user with this name, or None. `kind` is that of the configuration, such as IOSXEConfig."""
     if (layout := _LAYOUTS.get(kind)) is None:
         return None
     users = get_objects(configuration, *layout.users)

@@ -109,7 +109,11 @@ def allow_outside_window(file: Path, *, name: str, no_check: bool) -> int:
 def _annotate(
     document: DocumentLocation, annotation: str, value: str, meaning: str, *, no_check: bool, advice: str = ""
 ) -> int:
-    """Write a consent annotation. `advice` follows the message that it is there already."""
+    """Write a consent annotation, print how to sign it, and return the exit code.
+
+    Unless `no_check` is set, a consent that the user may not sign is refused. `advice` follows the message that it
+    exists.
+    """
 
     def check(content: bytes) -> None:
         if not no_check:
@@ -131,7 +135,7 @@ class _AnnotationConsent:
         meaning: the text that the user sees before signing, with the fields `{id}` and `{value}`.
         advice: follows the message that the consent is there already.
         register: loads the domain that has the rule for the annotation.
-        subject: for a device configuration, what the digest identifies. The cluster is then asked whether it is current.
+        subject: for a device configuration, what the digest identifies. The cluster is asked whether it is current.
     """
 
     command: str
@@ -178,14 +182,16 @@ _ANNOTATION_CONSENTS: Final = (
         ANNOTATION_ALLOW_DRAIN,
         help="Consent to one drain of the ClusterQueue in FILE.\n\n"
         "DIGEST identifies the change; `plan topology` and `explain queue` print it.",
-        meaning="This consents to one drain of {id} for the change {value}. Workloads that hold quota in it are evicted.",
+        meaning="This consents to one drain of {id} for the change {value}. "
+        "Workloads that hold quota in it are evicted.",
         kind="ClusterQueue",
         register=_register_scheduling,
     ),
     _AnnotationConsent(
         "node-drop",
         ANNOTATION_ALLOW_NODE_DROP,
-        help="Consent to dropping the Node set DIGEST from the TopologySource in FILE.\n\nThis overrides the drop guard.",
+        help="Consent to dropping the Node set DIGEST from the TopologySource in FILE.\n\n"
+        "This overrides the drop guard.",
         meaning="This consents to removing the labels of {id} from the Node set {value}.",
         kind="TopologySource",
         register=_register_scheduling,
@@ -220,7 +226,8 @@ _ANNOTATION_CONSENTS: Final = (
         "halted-change",
         ANNOTATION_ALLOW_HALTED_CHANGE,
         help="Consent to writing a change that failed on another device.\n\n"
-        "DIGEST identifies the halt of the configuration in FILE. If the write succeeds, the other halted devices follow.",
+        "DIGEST identifies the halt of the configuration in FILE. "
+        "If the write succeeds, the other halted devices follow.",
         meaning="This consents to the halted change {value} of {id}, which failed on another device; "
         "if it succeeds here, the other halted devices get it too.",
         subject="halted change",
@@ -229,7 +236,8 @@ _ANNOTATION_CONSENTS: Final = (
         "after-restore",
         ANNOTATION_ALLOW_HALTED_CHANGE,
         help=f"Consent to the first write after a backup was restored.{_PLAN_DIGEST}",
-        meaning="This consents to the plan {value} of {id}, which may repeat what was written after the backup was made.",
+        meaning="This consents to the plan {value} of {id}, "
+        "which may repeat what was written after the backup was made.",
         subject="plan",
     ),
 )

@@ -29,7 +29,7 @@ from gitops_ctl.trust.committing import find_draft_refusal, sign_tree
 from gitops_ctl.trust.history_report import get_subject, report_history
 from gitops_ctl.trust.recovery.declaration import format_trailer
 from gitops_ctl.trust.recovery.revert import RevertPlan, plan_revert
-from gitops_ctl.trust.recovery.stall import Stall, find_stall
+from gitops_ctl.trust.recovery.stall import RecoverableRange, find_stall
 from gitops_ctl.trust.review_branches import ProposedChange, ReviewBranches
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 
@@ -93,7 +93,7 @@ def ratify(*, yes: bool, directory: Path, **history: Any) -> None:
         _commit(checkout, stall, plan, action="Ratify", is_confirmed=yes)
 
 
-def _require_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> Stall:
+def _require_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> RecoverableRange:
     stall = find_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
     if stall is None:
         raise Refused(
@@ -105,7 +105,9 @@ def _require_stall(checkout: Checkout, *, accepted: str, root: str | None, polic
     return stall
 
 
-def _parse_choices(checkout: Checkout, stall: Stall, *, keep: Sequence[str], drop: Sequence[str]) -> Mapping[str, bool]:
+def _parse_choices(
+    checkout: Checkout, stall: RecoverableRange, *, keep: Sequence[str], drop: Sequence[str]
+) -> Mapping[str, bool]:
     chosen: dict[str, bool] = {}
     for text, is_kept in (*((text, True) for text in keep), *((text, False) for text in drop)):
         commit = checkout.commit(text)
@@ -116,7 +118,7 @@ def _parse_choices(checkout: Checkout, stall: Stall, *, keep: Sequence[str], dro
     return chosen
 
 
-def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, is_confirmed: bool) -> None:
+def _commit(checkout: Checkout, stall: RecoverableRange, plan: RevertPlan, *, action: str, is_confirmed: bool) -> None:
     store, tip = checkout.store, stall.request.tip
     lines = [_describe_commit(store, commit, plan) for commit in stall.ahead]
     echo(f"last accepted: {stall.base}", f"{stall.cause.reason} at {stall.cause.commit[:12]}: {stall.cause.message}")
@@ -152,7 +154,7 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
         _land(checkout, stall, plan, commit=commit, trailer=trailer)
 
 
-def _land(checkout: Checkout, stall: Stall, plan: RevertPlan, *, commit: str, trailer: str) -> None:
+def _land(checkout: Checkout, stall: RecoverableRange, plan: RevertPlan, *, commit: str, trailer: str) -> None:
     """Verify the signed recovery, move the branch to it, and say how it gets to the controller."""
     verified = _verify(checkout.store, stall, plan, commit=commit)
     run_git("merge", "--quiet", "--ff-only", commit, directory=checkout.path, hint=_STASH_HINT)
@@ -173,7 +175,7 @@ def _describe_commit(store: ObjectStore, commit: str, plan: RevertPlan) -> str:
     return f"drop {commit[:12]} ({reason}) {subject}" if reason else f"keep {commit[:12]} {subject}"
 
 
-def _verify(store: ObjectStore, stall: Stall, plan: RevertPlan, *, commit: str) -> VerifiedCommit:
+def _verify(store: ObjectStore, stall: RecoverableRange, plan: RevertPlan, *, commit: str) -> VerifiedCommit:
     request = replace(stall.request, tip=commit)
     *_, report = report_history(store, request=request, cache=VerdictCache(), first_seen=stall.first_seen)
     if report.accepted is not None:
@@ -182,12 +184,12 @@ def _verify(store: ObjectStore, stall: Stall, plan: RevertPlan, *, commit: str) 
     raise _build_refusal(store, stall, plan, report.refused)
 
 
-def _build_refusal(store: ObjectStore, stall: Stall, plan: RevertPlan, error: CommitRefused) -> Refused:
+def _build_refusal(store: ObjectStore, stall: RecoverableRange, plan: RevertPlan, error: CommitRefused) -> Refused:
     message = f"nothing was committed, because the recovery would be rejected: {error.message}"
     return Refused(message, code=error.code, hint=_format_hint(store, stall, plan, error))
 
 
-def _format_hint(store: ObjectStore, stall: Stall, plan: RevertPlan, error: CommitRefused) -> str:
+def _format_hint(store: ObjectStore, stall: RecoverableRange, plan: RevertPlan, error: CommitRefused) -> str:
     """Name the kept commits that change the path which the signer may not."""
     options = [
         f"--drop {commit[:12]}"

@@ -149,7 +149,10 @@ def _read_value(key: str, file: BinaryIO | None) -> bytes:
 async def _store_and_announce(
     client: "KubeClient", secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
 ) -> None:
-    """Store the value. A worker may not watch Secrets, so each configuration that is not paused gets a request."""
+    """Store the value, and ask the worker to compare each configuration that uses it and is not paused.
+
+    The worker would not notice the change by itself, because it may not watch Secrets.
+    """
     await store_value(client, secret, key, value)
     paths = [use.path for use in uses if use.drift_policy != "pause"]
     await request_comparisons(client, paths, REQUEST_FOR_SECRET + make_request_token(client.clock))

@@ -1,1 +1,1 @@
-"""`gitops-ctl commit`."""
+"""`gitops-ctl commit`. Start at `flow`, which has the steps that every committing command takes."""

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.app.changes.cluster_view import get_accepted_commit, get_followed_branch
-from gitops_ctl.app.changes.draft import Draft
+from gitops_ctl.app.changes.draft import CommitDraft
 from gitops_ctl.app.changes.shared_data import require_authorized_data
 from gitops_ctl.app.checkout.sources import reads_checkout
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
@@ -51,7 +51,7 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
             )
 
 
-def check_draft(draft: Draft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:
+def check_draft(draft: CommitDraft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:
     """Run `gitops-ctl check` on the draft's files, unless it only edits data, which resolving has validated."""
     validated = {path for update in updates for path in update.project.input_files}
     validated.update(path for update in updates for path in update.plan.changed if path not in draft.edited)
@@ -71,7 +71,7 @@ def check_draft(draft: Draft, updates: Sequence[DirectoryUpdate], changes: Seque
 
 @dataclass(frozen=True, slots=True)
 class TrustCheck:
-    """Verifies a commit on HEAD. `request` is None if the repository has no trust policy."""
+    """Tries a new commit against the trust policy. Without a policy, `request` is None and every check passes."""
 
     checkout: Checkout
     request: RangeRequest | None
@@ -103,7 +103,7 @@ class TrustCheck:
                     "otherwise take it back with `git reset --soft`",
                 )
 
-    def require_accepted_draft(self, draft: Draft, message: str) -> None:
+    def require_accepted_draft(self, draft: CommitDraft, message: str) -> None:
         """Refuse if the commit would be rejected from the key that Git signs with."""
         if self.request is not None:
             refusal = find_draft_refusal(self.checkout, self.request, tree=draft.tree, message=message)
@@ -111,8 +111,11 @@ class TrustCheck:
                 echo(f"note: the commit will wait: {refusal.message}; {refusal.hint}")
             _raise_rejection(refusal)
 
-    def check_authority(self, draft: Draft, updates: Sequence[DirectoryUpdate]) -> None:
-        """Refuse to resolve data from someone without authority, and name the documents that will be held."""
+    def check_authority(self, draft: CommitDraft, updates: Sequence[DirectoryUpdate]) -> None:
+        """Refuse a draft that would carry an unauthorized person's change of the data to a device.
+
+        It also warns of each document that will be held because the user lacks the authority.
+        """
         request, store = self.request, self.checkout.store
         if request is None:
             return
@@ -128,7 +131,7 @@ class TrustCheck:
 
 
 def warn_of_held_documents(checkout: Checkout, request: RangeRequest, *, drafts: Mapping[str, Signer]) -> None:
-    """Name the files of `request.tip` that will have no effect, because a signer lacks the authority."""
+    """Warn of each file of `request.tip` that will have no effect, because a signer lacks the authority."""
     for held in list_held_documents(checkout.store, request, drafts=drafts, cache=checkout.documents):
         echo(f"warning: {held.file} will be held: {held.message}", err=True)
 

@@ -19,7 +19,7 @@ from typing import Final
 
 from gitops_ctl.app.changes.cluster_view import ClusterView, fetch_cluster_view, find_branches, get_accepted_commit
 from gitops_ctl.app.changes.draft import (
-    Draft,
+    CommitDraft,
     build_draft,
     move_head,
     plan_resolved_files,
@@ -119,7 +119,7 @@ def resolve_data(
 ) -> list[DirectoryUpdate]:
     """Return the result of `plan_resolved_files`, and print its problems.
 
-    The command ends if the data has an error, a controller's resolved file is stale, or `enforced` names no known device.
+    The command ends if the data has an error, a controller's file is stale, or an enforced device is unknown.
     """
     updates = plan_resolved_files(checkout, tree, resolved, enforced=enforced)
     report_problems(dict.fromkeys(problem for update in updates for problem in update.problems), checkout.path)
@@ -135,7 +135,9 @@ def resolve_data(
     return updates
 
 
-def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryUpdate], request: CommitRequest) -> str:
+def _commit_draft(
+    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], request: CommitRequest
+) -> str:
     """Run steps 2 to 5 on a draft. Return the signed commit, or "" if the draft changes nothing."""
     changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
     if not changed.files:
@@ -168,12 +170,12 @@ def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryU
 
 def _propose(
     branches: ReviewBranches,
-    draft: Draft,
+    draft: CommitDraft,
     updates: Sequence[DirectoryUpdate],
     request: CommitRequest,
     view: ClusterView,
 ) -> str:
-    """Sign the draft as a proposal, which leaves the main branch as it is."""
+    """Check, ask, sign and publish the draft as a proposal, and return its commit. The main branch stays."""
     checkout, accepted = branches.checkout, _find_accepted(branches.checkout, view)
     require_signing_key(checkout)
     history = check_proposal(branches, draft, updates, policy_path=request.policy_path, accepted=accepted)
@@ -186,7 +188,11 @@ def _propose(
 
 
 def show_change(
-    checkout: Checkout, draft: Draft, changed: ChangedSpecs, updates: Sequence[DirectoryUpdate], target: ClusterTarget
+    checkout: Checkout,
+    draft: CommitDraft,
+    changed: ChangedSpecs,
+    updates: Sequence[DirectoryUpdate],
+    target: ClusterTarget,
 ) -> tuple[list[DeviceDiff], ClusterView]:
     """Print what a draft changes on each device, and in which waves. Return the diffs and what the controller knows."""
     namespace = target.namespace
@@ -213,7 +219,7 @@ def read_cluster(
     wanted: Collection[tuple[NamespacedName, str]],
     secrets: Collection[NamespacedName],
 ) -> ClusterView:
-    """Connect, and return `fetch_cluster_view`. A commit needs no cluster, so a failure only sets the view's `error`."""
+    """Read what the cluster knows about a draft. A commit needs no cluster, so a failure only sets `error`."""
 
     async def read() -> ClusterView:
         async with connect(target) as client:
@@ -238,7 +244,7 @@ def _find_accepted(checkout: Checkout, view: ClusterView) -> str:
 
 
 def require_signing_key(checkout: Checkout) -> None:
-    """Refuse if Git names no key. The trust policy could be asked only after signing."""
+    """Refuse if Git's settings name no signing key. Without one, a draft cannot be tried against the trust policy."""
     settings = ("user.signingkey", "gpg.ssh.defaultKeyCommand")
     if not any(read_git_config(name, directory=checkout.path) for name in settings):
         raise Refused("Git names no key to sign the commit with", code=ErrorCode.USAGE, hint=SIGNING_HINT)

@@ -1,10 +1,10 @@
-"""Print what a draft changes: the diff of each device, the changed files, and the waves in which the devices are written."""
+"""Print what a draft changes: the diff of each device, the changed files, and the waves of the writes."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.app.changes.cluster_view import ClusterView
-from gitops_ctl.app.changes.draft import Draft
+from gitops_ctl.app.changes.draft import CommitDraft
 from gitops_ctl.app.changes.forecast import WaveForecast
 from gitops_ctl.cli.nac.diff_output import print_diffs
 from gitops_ctl.cli.output import echo
@@ -18,7 +18,7 @@ _SHOWN_WAVES: Final = 20
 _IN_SYNC_FILE: Final = "(in sync.yaml, if `onboard` wrote the repository)"
 
 
-def print_review(draft: Draft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> None:
+def print_review(draft: CommitDraft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> None:
     """Print the diffs, the files, and what is not known or will not be written."""
     print_diffs(diffs)
     policies = {(spec.namespace, spec.name): spec.settings["driftPolicy"] for spec in changed.after}
@@ -34,7 +34,7 @@ def print_review(draft: Draft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff
     print_left_out(draft)
 
 
-def print_left_out(draft: Draft) -> None:
+def print_left_out(draft: CommitDraft) -> None:
     """Name the untracked files that are not committed."""
     if draft.left_out:
         echo(f"Untracked files that are not included (`git add` includes one): {format_list(draft.left_out)}")

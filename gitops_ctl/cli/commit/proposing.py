@@ -1,8 +1,8 @@
-"""Try the approval of a proposal before anyone signs it, and hand the proposal to those who can approve it."""
+"""With review on: check that someone could approve a draft, put its commit on a branch, and publish that."""
 
 from collections.abc import Sequence
 
-from gitops_ctl.app.changes.draft import Draft, move_head
+from gitops_ctl.app.changes.draft import CommitDraft, move_head
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.cli.commit.checks import TrustCheck
 from gitops_ctl.cli.commit.publishing import fetch_or_warn
@@ -18,7 +18,7 @@ from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranc
 
 
 def check_proposal(
-    branches: ReviewBranches, draft: Draft, updates: Sequence[DirectoryUpdate], *, policy_path: str, accepted: str
+    branches: ReviewBranches, draft: CommitDraft, updates: Sequence[DirectoryUpdate], *, policy_path: str, accepted: str
 ) -> RangeRequest:
     """Refuse a draft that nobody could approve. Return the range up to where it leaves the main branch.
 
@@ -41,7 +41,7 @@ def check_proposal(
 
 
 def store_proposal(
-    branches: ReviewBranches, commit: str, draft: Draft, updates: Sequence[DirectoryUpdate]
+    branches: ReviewBranches, commit: str, draft: CommitDraft, updates: Sequence[DirectoryUpdate]
 ) -> ProposedChange:
     """Put the signed commit of a draft on a branch other than the main one.
 

@@ -54,7 +54,7 @@ def find_push_arguments(checkout: Checkout, sources: Sequence[JsonObject]) -> tu
 
 
 def describe_next_step(checkout: Checkout, sources: Sequence[JsonObject], *, is_pushed: bool) -> str:
-    """Say whether the commit still has to be pushed or merged."""
+    """Return the sentence that tells the user what to do after a commit: push it, merge it, or only run `follow`."""
     branch = get_branch(checkout)
     own = [source for source in sources if get_followed_branch(source) == branch]
     if sources and not own:

@@ -24,7 +24,7 @@ from gitops_ctl.trust.checkout import Checkout, open_checkout
 
 
 class DeviceEdit(DeviceFiles):
-    """The files that one `device` command edits, with its connection and its commit. No file changes before `commit`."""
+    """The edits of one `device` command, with its connection and its commit. No file changes before `commit`."""
 
     def __init__(self, checkout: Checkout, request: CommitRequest, cluster: ClusterSession) -> None:
         self.request, self.cluster = request, cluster
@@ -54,7 +54,7 @@ class DeviceEdit(DeviceFiles):
             echo(f"The text {name} stays in {format_list(files)}, for example in the description of a port.")
 
     def commit(self, message: str, *, enforced: Collection[str] | None = None) -> str:
-        """Show the change, ask and sign it. `message` is used if the user gave none."""
+        """Show the edits, ask and sign. Return the commit, or "" if nothing changes. `message` is a default."""
         echo("")
         request = replace(self.request, message=self.request.message.strip() or message)
         return commit_change(self.checkout, request, edits=self.edits, enforced=enforced, tree=self.tree)

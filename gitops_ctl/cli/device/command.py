@@ -93,7 +93,7 @@ def retire(change: DeviceEdit, names: tuple[str, ...]) -> None:
 
 
 def _remove_files(change: DeviceEdit, device: DeclaredDevice) -> None:
-    """Remove what a person wrote. Resolving then removes the resolved file."""
+    """Remove a device's data, its CiscoDevice and its hand-written configs. Resolving removes its resolved file."""
     if device.data is not None:
         device.data.remove_device(device.entry)
     for document in (device.inventory, *(item for item in device.configs if not is_resolved(item))):
@@ -102,7 +102,7 @@ def _remove_files(change: DeviceEdit, device: DeclaredDevice) -> None:
 
 
 def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
-    """Add the consent that a Sync needs to delete a large share of its objects."""
+    """Add a prune consent to each Sync that would otherwise refuse to delete so large a share of its objects."""
     for key, sync in {NamespacedName.from_object(item.sync): item.sync for item in leaving if item.sync}.items():
         own = [item for item in leaving if item.sync and NamespacedName.from_object(item.sync) == key]
         objects = [obj for item in own for obj in (item.device, *item.configs.values()) if obj]
@@ -117,7 +117,10 @@ def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> No
 
 
 def _leave_pauses(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
-    """Take the names out of the pauses, but only once they are gone: until then a pause must hold."""
+    """Wait until the controller has removed each device, and then take its name out of the pauses.
+
+    Until then, a pause must hold. If the commit does not land soon, the user is told to run `resume` later.
+    """
 
     async def leave(client: KubeClient, device: LiveDevice) -> bool:
         if not await wait_for_removal(client, device):
@@ -184,7 +187,10 @@ def _require_free_name(change: DeviceEdit, new: str) -> None:
 
 
 def _require_renamable(device: DeclaredDevice, live: LiveDevice) -> None:
-    """Refuse while a change is open: under a new name it would be sent again, past its halt."""
+    """Refuse a device that has an unfinished change or a config of another name, or that the controller lacks.
+
+    Under a new name, an unfinished change would be sent again, even if it was halted.
+    """
     if problem := live.describe_open_change():
         hint = f"settle that first; `gitops-ctl explain {device.name}` gives the next step"
         raise Refused(f"{problem}; nothing was renamed", code=ErrorCode.USAGE, hint=hint)

@@ -130,7 +130,7 @@ def _read_new_login(selected: Sequence[StoredLogin], username: str, file: Binary
 
 
 def _read_password(file: BinaryIO | None, *, has_default: bool) -> str:
-    """Return the password, or "" for the default."""
+    """Read the new password from the file or the terminal, and validate it. "" means that of the unfinished change."""
     if file is not None:
         password = file.read().decode("utf-8-sig", errors="surrogateescape").rstrip("\r\n")
     elif sys.stdin.isatty():

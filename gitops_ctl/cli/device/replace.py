@@ -3,6 +3,9 @@
 The commit makes the controller forget the old chassis, and carries the consents that the first write needs. The login
 with the new host key is stored first, under a name that only the commit refers to. So an interruption at any step
 leaves either the old switch as it was, or the new one with all that it needs.
+
+The data is resolved after each edit whose result the next step needs. The new release must be valid before anything is
+asked. The Secret for missing values is known only once the data refers to them. The consent names the final spec.
 """
 
 import os
@@ -107,7 +110,7 @@ def replace_device(change: DeviceEdit, name: str, **options: Any) -> None:
 
 
 class ChassisReplacement:
-    """One run. Creating it reads the new chassis, and changes nothing."""
+    """One run of `device replace`. Creating it logs in to the new chassis and reads it, and changes nothing."""
 
     def __init__(self, change: DeviceEdit, device: DeclaredDevice, live: LiveDevice, request: ReplaceRequest) -> None:
         self._change, self._device, self._live, self._request = change, device, live, request
@@ -267,7 +270,7 @@ class ChassisReplacement:
             yield from ("", f"The new switch keeps the value that it has for {', '.join(present)}.")
 
     def _keep_address(self) -> Iterator[str]:
-        """Edit the data so that the first write does not take away the address at which the chassis answers."""
+        """Edit the data so that the first write keeps the chassis's present address. Yield a line for each edit."""
         for node, value in list_address_changes(
             build_device_tree(self._resolved), self._chassis, self._endpoint.address
         ):
@@ -305,7 +308,10 @@ class ChassisReplacement:
         ]
 
     def _give_values(self, needed: Sequence[KeptSecret]) -> tuple[str, dict[str, str]]:
-        """Make the data refer to a stored value for each secret. Return where, and the values that are not there yet."""
+        """Make the data refer to a stored value for each needed secret, and ask for the missing values.
+
+        Return the name of the Secret for these values, and by key those that it does not have yet.
+        """
         if not needed:
             return "", {}
         for secret in needed:
@@ -325,7 +331,7 @@ class ChassisReplacement:
         return name, values
 
     def _edit_inventory(self) -> JsonObject:
-        """Give the CiscoDevice the new chassis and a login of its own. Return that login."""
+        """Give the CiscoDevice the new chassis and a login of its own. Return that Secret, not yet stored."""
         change, inventory, endpoint = self._change, self._inventory, self._endpoint
         taken = {*self._live.secret_users, *self._live.secrets}
         login = choose_login_name(self._name, taken)
@@ -344,7 +350,7 @@ class ChassisReplacement:
         return plan_login_secrets([new], {}, namespace=self._device.key.namespace)[0]
 
     def _edit_configs(self) -> None:
-        """Have each configuration made anew, and consent to the first write of exactly its content."""
+        """Edit each config so that the Sync recreates it, and add the consent for writing exactly its content."""
         change = self._change
         for config in self._device.configs:
             declared, live = (view_as(IOSXEConfig, obj) for obj in (config.obj, self._live.configs.get(config.id.name)))

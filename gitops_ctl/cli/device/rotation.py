@@ -54,7 +54,7 @@ _MAX_CONSENT_ROUNDS: Final = 3
 
 @dataclass(frozen=True, slots=True)
 class RotationOptions:
-    """The options of one run. `timeout_s` counts from the last progress of any device."""
+    """The options of `device login`. `timeout_s` counts from the last progress of any device."""
 
     new: NewLogin
     commit: CommitRequest
@@ -63,7 +63,7 @@ class RotationOptions:
 
 
 class LoginRotation:
-    """One run for the selected devices, all of which log in with a password."""
+    """One run of `device login` for the selected devices, all of which log in with a password."""
 
     def __init__(
         self, checkout: Checkout, store: LoginStore, selected: Sequence[StoredLogin], options: RotationOptions
@@ -76,7 +76,7 @@ class LoginRotation:
         self._held: dict[str, LoginState] = {}
 
     def run(self) -> dict[str, LoginState]:
-        """Return the state of each selected device."""
+        """Run the four steps of the change, as far as they get, and return the state of each selected device."""
         target = self._options.commit.target
         run_with_client(target, self._prepare)
         if self._plan.written and self._commit_password():
@@ -110,7 +110,11 @@ class LoginRotation:
         await self._retry_stopped(client)
 
     async def _end_other_change(self, client: "KubeClient") -> None:
-        """Make sure that no device depends on the next login of an earlier run, which this run replaces."""
+        """Settle an earlier, unfinished change to another password, because this run overwrites the stored next login.
+
+        A device that already accepts that password keeps it as its only login. If one may still need it, Refused is
+        raised.
+        """
         others = [
             item
             for item in self._selected.values()
@@ -156,7 +160,7 @@ class LoginRotation:
     # Steps 2 and 3
 
     def _commit_password(self) -> bool:
-        """Commit the data, unless the controller has it. Return False if it will not get it without the user."""
+        """Commit the new password unless the controller has it. Return False if a push or an approval is missing."""
         plan, configs = self._plan, self._configs
         tree = open_work_tree(self._checkout.path)
         edits = plan.files | plan_opt_ins(tree, self._options.unconfirmed)
@@ -167,7 +171,7 @@ class LoginRotation:
         return self._commit(message, edits, enforced, waiting=plan.written)
 
     def _commit_consents(self) -> bool:
-        """Commit a consent for each plan that changes only the password."""
+        """Commit a consent for each plan that changes only the password. Return False as `_commit_password` does."""
         names, files, edits = self._list_devices(LoginResult.NEEDS_CONSENT), self._read_resolved_files(), {}
         for name in names:
             document, plan = files[name], self._configs[name].status.plan
@@ -196,7 +200,7 @@ class LoginRotation:
         return all(reads_checkout(source, self._checkout) for source in sources)
 
     async def _await_writes(self, client: "KubeClient") -> None:
-        """Wait until all plans are known and one needs a consent, or until no device is on its way any more."""
+        """Poll the devices until all plans are known and one needs a consent, no write is left, or time is up."""
         clock, consents = client.clock, self._read_consents()
         progress_s = clock.boot_s()
         while clock.boot_s() - progress_s <= self._options.timeout_s:
@@ -269,7 +273,7 @@ class LoginRotation:
             await self._replace_login(client, item, self._new.apply_to(item).username, self._new.password)
 
     def _get_last_write(self, name: str) -> object:
-        """Return what changes with each write to a device, or None during one."""
+        """Return a value that changes with each write to a device, or None while a write is under way."""
         config = self._configs.get(name)
         if config is None:
             return ()
@@ -280,7 +284,7 @@ class LoginRotation:
         await self._store.replace(client, stored.secret, username=new_name, password=password)
 
     async def _read_configs(self, client: "KubeClient") -> None:
-        """Keep one configuration of each device: the one with its name, which is the resolved one, if there are several."""
+        """Read each device's live config. Of several, keep the resolved one, which has the device's name."""
         listed = await list_configs(client, self._store.namespace, keep=LiveConfig.from_object)
         self._configs |= {item.device: item for item in sorted(listed, key=lambda item: item.name == item.device)}
 

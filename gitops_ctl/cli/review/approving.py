@@ -13,7 +13,7 @@ from typing import Final
 
 from pygit2.enums import DiffOption, MergeFlag
 
-from gitops_ctl.app.changes.draft import Draft, DraftIndex
+from gitops_ctl.app.changes.draft import CommitDraft, DraftIndex
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.app.projects.trees import find_resolved_files, open_commit_tree
 from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, warn_of_held_documents
@@ -61,7 +61,7 @@ class PlannedApproval:
 
     proposal: ProposedChange
     request: RangeRequest
-    draft: Draft
+    draft: CommitDraft
     message: str
     approvers: Sequence[str]
     changed: ChangedSpecs
@@ -103,7 +103,7 @@ def plan_approval(
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-review-") as directory:
         files = DraftIndex(checkout.path, Path(directory, "index"))
         files.run("read-tree", tree)
-        draft = Draft(base, tree, merge, frozenset(file.path for file in changed.files), (), {}, files)
+        draft = CommitDraft(base, tree, merge, frozenset(file.path for file in changed.files), (), {}, files)
         check_draft(draft, updates, changed.files)
         yield PlannedApproval(proposal, request, draft, message, approvers, changed, updates)
 
@@ -131,7 +131,7 @@ def _require_resolved(checkout: Checkout, commit: str, *, hint: str) -> list[Dir
 
 
 def show_proposal(checkout: Checkout, planned: PlannedApproval, target: ClusterTarget) -> None:
-    """Print the commits with their verified signers, the changed lines, and what `commit` shows."""
+    """Print a proposal: its commits with their verified signers, the changed lines, and each device's diff."""
     store, request, draft = checkout.store, planned.request, planned.draft
     echo(f"{planned.proposal.branch} at {planned.proposal.head[:12]}")
     cache = checkout.build_verdict_cache()
@@ -150,7 +150,7 @@ def show_proposal(checkout: Checkout, planned: PlannedApproval, target: ClusterT
 
 
 def _print_changed_lines(checkout: Checkout, planned: PlannedApproval) -> None:
-    """Print the diff of each file, except of those resolved files about which the diff of the device says all."""
+    """Print the diff of each changed file, except a resolved file whose whole change its device's diff shows."""
     resolved = {file.path for update in planned.updates for file in update.files}
     documents = BlobDocuments(checkout.store, cache=checkout.documents, policy_path=planned.request.policy_path)
     changes = (change for change in planned.changed.files if change.path in resolved)

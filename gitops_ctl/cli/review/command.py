@@ -68,7 +68,10 @@ class _ReviewContext:
         return self.checkout.load_policy(self.branches.find_tip(), self.policy_path)
 
     def find_proposal(self, name: str) -> ProposedChange:
-        """Return a proposal. With review off, the advice to run `commit` would have the change applied unseen."""
+        """Return the proposal with this name. If there is none and review is off, the error says that instead.
+
+        The usual hint, to propose a change with `commit`, would then have it applied without a review.
+        """
         try:
             return self.branches.find_proposal(name)
         except NotFound:
@@ -81,7 +84,7 @@ class _ReviewContext:
 
 
 def _pass_context(function: Callable[..., None]) -> Callable[..., None]:
-    """Add the common options, open the checkout, and fetch the proposals."""
+    """Decorate a subcommand: add the common options, fetch the proposals, and pass it a `_ReviewContext`."""
 
     @policy_path_option
     @checkout_option
@@ -148,7 +151,7 @@ def off(context: _ReviewContext, *, yes: bool) -> None:
 
 
 def _read_policy(context: _ReviewContext) -> bytes:
-    """Return the trust policy of the working tree, which is valid."""
+    """Return the text of the policy in the working tree; raises if it is invalid, or if HEAD has no policy."""
     context.checkout.read_policy(context.checkout.commit("HEAD"), context.policy_path)  # names a missing one
     text = read_regular_file(context.checkout.path / context.policy_path)
     load_policy(text, path=context.policy_path)
@@ -281,7 +284,7 @@ def approve(context: _ReviewContext, *, name: str, key: Path | None, yes: bool) 
 
 @contextmanager
 def _sign_with(checkout: Checkout, key: Path | None, policy: TrustPolicy) -> Iterator[None]:
-    """Make Git sign with `key` and name its owner, without changing a setting of the checkout."""
+    """Within the block, make Git sign with `key` under its owner's name. Only the environment is changed."""
     before = dict(os.environ)
     try:
         if key is not None:

@@ -28,9 +28,9 @@ _MAX_SYNCS: Final = 5000
 
 
 def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources:
-    """Return the objects of a Sync, and of the Syncs that it leads to and that share its source and its account.
+    """Return the objects of a Sync, and of all Syncs below it that have the same source and account.
 
-    It renders them, so it is not to be used in an event loop. What gets no permission is named in a warning.
+    It renders them, so do not call it in an event loop. What gets no permission is named in a warning.
     """
     sets: list[tuple[DocumentSet, str]] = []
     pending, seen = [first], set[str]()
@@ -48,7 +48,10 @@ def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources
 
 
 def _shares_account(sync: Sync, first: Sync, *, namespace: str) -> bool:
-    """Nothing is granted to another account, because the authors of a Sync choose it."""
+    """Return True if a Sync has the cluster, ServiceAccount and GitSource of `first`. Warn if the last two differ.
+
+    Nothing is granted to another account, because the authors of a Sync choose it.
+    """
     spec, own = sync.spec, (first.metadata.namespace, first.spec.service_account_name, first.spec.source_ref)
     if spec.kube_config_secret_ref is not None:
         return False

@@ -26,7 +26,7 @@ from gitops_ctl.devices.config.model import HALTED_CHANGE, DeclaredConfig
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
-from gitops_ctl.trust.attribution.declared import Declaration, DeclarationReader, OwnedObject, check_spec
+from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, OwnedObject, check_spec
 from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.authority.needs import digest_device_access
 from gitops_ctl.trust.changes.model import SPEC
@@ -120,7 +120,7 @@ class ConfigAuthorizer:
             known[NamespacedName(identity.namespace, identity.name), stale[identity]] = is_declared
         return frozenset(key for key, marked in devices.items() if known[key, marked])
 
-    async def _compare(self, config: CachedConfig, declared: Declaration) -> DeclaredConfig | None:
+    async def _compare(self, config: CachedConfig, declared: GitDeclaration) -> DeclaredConfig | None:
         """Return the object's declaration, with a problem if the live spec differs; None if Git is not read yet."""
         document, revision = declared.document, declared.revision
         if document is None or revision is None:

@@ -126,7 +126,7 @@ class _Builder:
                 self.void[(document.place, pointer)] = reason
 
     def _find_introduction(self, document: Document, *, verb: str, pointer: str, commit: str) -> FieldOrigin | str:
-        """Return the origin of a value, or the reason why it has none."""
+        """Return the origin of a value, or as a string the reason why it has none."""
         if pointer == SPEC:
             # One spec per device is followed: a walk through history for each would cost devices times commits.
             commit = self._history.find_last_change(document.file)

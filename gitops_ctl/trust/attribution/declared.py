@@ -44,7 +44,7 @@ class OwnedObject:
 
 
 @dataclass(frozen=True, slots=True)
-class Declaration:
+class GitDeclaration:
     """What Git declares about a live object.
 
     Attributes:
@@ -63,12 +63,17 @@ class Declaration:
 
     @property
     def is_known(self) -> bool:
-        """False until the source has been reconciled. Draw no conclusions before then."""
+        """True once the object's source has been reconciled. Before that, a missing document means nothing."""
         return self.document is not None or bool(self.message)
 
 
 class _InventoryMatch(NamedTuple):
-    """The objects that an inventory lists, and its UID for each one that it lists under another."""
+    """The result of looking up live objects in an inventory.
+
+    Attributes:
+        listed: the objects that it lists.
+        former_uids: its UID for each object that it lists under another UID than the live one.
+    """
 
     listed: Sequence[ObjectId]
     former_uids: Mapping[ObjectId, str]
@@ -84,7 +89,7 @@ class DeclarationReader:
         self._documents: dict[tuple[str, str], Document | None] = {}
         self._listed: set[tuple[str, str]] = set()
 
-    async def read(self, obj: JsonObject) -> Declaration:
+    async def read(self, obj: JsonObject) -> GitDeclaration:
         """Return the declaration of a live object.
 
         Raises:
@@ -92,13 +97,13 @@ class DeclarationReader:
         """
         owner = parse_owner(obj)
         if owner is None:
-            return Declaration(message=f"no Sync applied this {get_str(obj, 'kind') or 'object'}")
+            return GitDeclaration(message=f"no Sync applied this {get_str(obj, 'kind') or 'object'}")
         sync = await self._client.find(f"{_API}/namespaces/{owner.namespace}/syncs/{owner.sync}") or EMPTY
         if problem := await self._check_ownership(sync, owner, obj):
-            return Declaration(message=f"the Sync in its owner annotation {problem}")
+            return GitDeclaration(message=f"the Sync in its owner annotation {problem}")
         return await self._read_from_source(NamespacedName(owner.namespace, owner.source), sync, obj)
 
-    async def read_all(self, objects: Mapping[ObjectId, OwnedObject]) -> dict[ObjectId, Declaration]:
+    async def read_all(self, objects: Mapping[ObjectId, OwnedObject]) -> dict[ObjectId, GitDeclaration]:
         """Like `read` for many objects, but read each Sync, inventory and document set only once.
 
         Raises:
@@ -108,7 +113,7 @@ class DeclarationReader:
         for identity, owned in objects.items():
             by_owner.setdefault(owned.owner, []).append(identity)
         declarations = {
-            identity: Declaration(message=f"no Sync applied this {identity.kind}")
+            identity: GitDeclaration(message=f"no Sync applied this {identity.kind}")
             for identity in by_owner.get(None, ())
         }
         for owner, identities in by_owner.items():
@@ -118,17 +123,19 @@ class DeclarationReader:
                 )
         return declarations
 
-    async def _read_owned(self, owner: SyncOwner, uids: Mapping[ObjectId, str]) -> dict[ObjectId, Declaration]:
+    async def _read_owned(self, owner: SyncOwner, uids: Mapping[ObjectId, str]) -> dict[ObjectId, GitDeclaration]:
         sync = await self._client.find(f"{_API}/namespaces/{owner.namespace}/syncs/{owner.sync}") or EMPTY
         if get_object(sync, "spec", "kubeConfigSecretRef"):
             return dict.fromkeys(
-                uids, Declaration(message="the Sync in its owner annotation applies to another cluster")
+                uids, GitDeclaration(message="the Sync in its owner annotation applies to another cluster")
             )
         is_same_source = get_str(sync, "spec", "sourceRef", "name") == owner.source
         listed, former_uids = await self._find_listed(sync, uids) if is_same_source else ((), {})
-        declarations = dict.fromkeys(uids, Declaration(message="the Sync in its owner annotation does not manage it"))
+        declarations = dict.fromkeys(
+            uids, GitDeclaration(message="the Sync in its owner annotation does not manage it")
+        )
         revision = self._find_revision(NamespacedName(owner.namespace, owner.source))
-        if isinstance(revision, Declaration):
+        if isinstance(revision, GitDeclaration):
             return declarations | dict.fromkeys(listed, revision)
         try:
             documents = await asyncio.to_thread(self._read_screened, revision, sync)
@@ -145,24 +152,24 @@ class DeclarationReader:
         documents = self._read(revision, get_str(sync, "spec", "path"))
         return revision.provenance.authority.screen(documents, namespace=get_str(sync, "spec", "targetNamespace"))
 
-    def _find_revision(self, source: NamespacedName) -> AcceptedRevision | Declaration:
-        """Return the revision that may authorise something, or the reason why there is none."""
+    def _find_revision(self, source: NamespacedName) -> AcceptedRevision | GitDeclaration:
+        """Return the source's revision if it may authorize something, or a declaration that says why not."""
         if not self._revisions.request_current(source):
-            return Declaration()
+            return GitDeclaration()
         revision = self._revisions.get(source)
         if revision is None:
-            return Declaration(message=self._revisions.get_absence_reason(source), is_in_doubt=True)
+            return GitDeclaration(message=self._revisions.get_absence_reason(source), is_in_doubt=True)
         if not revision.trusted:
-            return Declaration(message=f"{source} has no trust root", is_in_doubt=True)
+            return GitDeclaration(message=f"{source} has no trust root", is_in_doubt=True)
         if not revision.effects_allowed:
-            return Declaration(
+            return GitDeclaration(
                 revision=revision, message="the accepted commit itself is now rejected", is_in_doubt=True
             )
         return revision
 
-    async def _read_from_source(self, source: NamespacedName, sync: JsonObject, obj: JsonObject) -> Declaration:
+    async def _read_from_source(self, source: NamespacedName, sync: JsonObject, obj: JsonObject) -> GitDeclaration:
         revision = self._find_revision(source)
-        if isinstance(revision, Declaration):
+        if isinstance(revision, GitDeclaration):
             return revision
         try:
             return _describe(await self._find_document(revision, sync, obj), revision, sync)
@@ -223,29 +230,32 @@ def _is_recreated(document: Document | None, former_uid: str) -> bool:
     return document is not None and get_str(document.tree, "metadata", "annotations", ANNOTATION_RECREATE) == former_uid
 
 
-def _describe(document: Document | None, revision: AcceptedRevision, sync: JsonObject) -> Declaration:
+def _describe(document: Document | None, revision: AcceptedRevision, sync: JsonObject) -> GitDeclaration:
     if document is None:
-        return Declaration(
+        return GitDeclaration(
             revision=revision, message=f"the accepted revision {revision.commit[:12]} does not declare it"
         )
-    return Declaration(document, revision, sync)
+    return GitDeclaration(document, revision, sync)
 
 
-def _describe_unreadable(revision: AcceptedRevision, error: GitopsError) -> Declaration:
-    return Declaration(
+def _describe_unreadable(revision: AcceptedRevision, error: GitopsError) -> GitDeclaration:
+    return GitDeclaration(
         revision=revision, message=f"the accepted revision cannot be read: {error.message}", is_in_doubt=True
     )
 
 
 class SpecRefusal(NamedTuple):
-    """Why a live spec may not be written. `is_outdated`: it is not the spec in Git."""
+    """Why a live spec may not be written. `is_outdated` is False if the cause is a signer who is no longer trusted."""
 
     message: str
     is_outdated: bool = True
 
 
-def check_spec(declared: Declaration, *, live_digest: str, declared_digest: str) -> SpecRefusal | None:
-    """Decide whether a declared config may write to its device or controller. The digests are from `digest_spec`."""
+def check_spec(declared: GitDeclaration, *, live_digest: str, declared_digest: str) -> SpecRefusal | None:
+    """Return why a live config may not write to its device or controller, or None if it may.
+
+    Its spec must equal the valid one in Git, whose signer must still be trusted. The digests are from `digest_spec`.
+    """
     document, revision = declared.document, declared.revision
     assert document is not None
     assert revision is not None

@@ -18,7 +18,7 @@ ENDORSE_TRAILER: Final = "Endorse-Input"
 
 @dataclass(frozen=True, slots=True)
 class Endorsement:
-    """A person's signed statement that they answer for the earlier changes under some paths."""
+    """A person's signed statement that they take responsibility for the earlier changes under some paths."""
 
     commit: str
     person: str
@@ -62,7 +62,10 @@ class InputVersion:
 
 @dataclass(frozen=True, slots=True)
 class InputHistory:
-    """The versions of an input since the root, oldest first. `is_list` if it decides which other files are read."""
+    """The versions of one input file of a render since the root, oldest first.
+
+    `is_list` is True for a file that decides which other files are read, such as a kustomization.
+    """
 
     path: str
     is_list: bool
@@ -71,7 +74,7 @@ class InputHistory:
 
 @dataclass
 class InputAudit:
-    """The histories of a render's inputs.
+    """Decides from the histories of a render's inputs whether their authors may change the rendered objects.
 
     Attributes:
         homes: the files whose rules apply to the rendered objects.
@@ -85,9 +88,11 @@ class InputAudit:
     _denials: dict[tuple[GroupKind, str, bool], str] = field(default_factory=dict)
 
     def find_denial(self, kind: GroupKind, verb: str, is_plain: bool) -> str:
-        """Return why an object may not get this verb, or an empty string.
+        """Return why the authors of the inputs may not do `verb` to an object of this kind, or an empty string.
 
-        The content of a plain document was verified with its commits, so only the inputs that select it count.
+        `is_plain` means that the object is a document in Git, not the output of a template. Its content was verified
+        with its
+        commits, so only the inputs that select it count.
         """
         key = (kind, verb, is_plain)
         if key not in self._denials:
@@ -101,7 +106,7 @@ class InputAudit:
         return self._denials[key]
 
     def find_first_denied_step(self, kind: GroupKind, verb: str, is_plain: bool) -> int | None:
-        """Return the step since which `find_denial` has had a reason, or None."""
+        """Return the index of the oldest first-parent commit that makes `find_denial` deny, or None."""
         relevant = (history for history in self.inputs if history.is_list or not is_plain)
         found = ((history, self._find_open_change(history, kind, verb)) for history in relevant)
         steps = (version.step for history, change in found for version in history.versions if change in version.changes)
@@ -126,7 +131,10 @@ class InputAudit:
 
 
 def find_open_change(history: InputHistory, is_denied: Callable[[InputChange], object]) -> InputChange | None:
-    """Return the oldest change that is denied, unless the input was restored to what it was before."""
+    """Return the oldest denied change of an input that is still in effect, or None.
+
+    A change is no longer in effect once the input has been restored to what it was before.
+    """
     result, clean = None, history.versions[0].before if history.versions else ""
     for version in history.versions:
         result = result or next(filter(is_denied, version.changes), None)

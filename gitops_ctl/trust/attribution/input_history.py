@@ -46,7 +46,7 @@ def _identify_blob(entry: TreeEntry | None) -> str:
 
 @dataclass
 class _Log:
-    """What is known about the first-parent line up to `tip`. It only grows."""
+    """The first-parent commits up to `tip`, with the files that each changed and who did. It only grows."""
 
     tip: str
     steps: list[tuple[str, str]] = field(default_factory=list)
@@ -91,7 +91,12 @@ class InputHistoryCache:
 
 
 class InputHistoryReader:
-    """Answers queries about one accepted commit. Signatures are checked only for the commits that a query reaches."""
+    """Says who changed which file in the history of one accepted commit.
+
+    A step is one first-parent commit with all that it merges, and is named by its index. Signatures are checked only
+    for
+    the commits that a query reaches.
+    """
 
     def __init__(
         self,
@@ -118,7 +123,7 @@ class InputHistoryReader:
 
     @cached_property
     def baseline(self) -> int:
-        """The step of `request.authority_since`; -1 if every commit above the root comes after it."""
+        """The index of the step `request.authority_since`, after which changes are audited; -1 if all are."""
         steps = enumerate(self._log.steps)
         return next((index for index, (_, commit) in steps if commit == self._request.authority_since), -1)
 
@@ -137,7 +142,7 @@ class InputHistoryReader:
         return any(change.old is not None and change.old.mode == SYMLINK for _, change in self._log.changes[path])
 
     def list_new(self, path: str) -> Sequence[tuple[int, PathChange]]:
-        """Return the steps above the baseline that changed a file, oldest first."""
+        """Return the index and the change of each step after `baseline` that changed a file, oldest first."""
         return [item for item in self._log.changes.get(path, ()) if item[0] > self.baseline]
 
     def get_step(self, index: int) -> tuple[str, str]:
@@ -189,7 +194,12 @@ class InputHistoryReader:
         return log
 
     def _read_endorsements(self, step: MainlineStep) -> Iterator[Endorsement]:
-        """Only a person's own signature covers a message: reviewers do not see what a forge writes into it."""
+        """Yield the endorsements in the trailers of a step's commits.
+
+        Only a commit that a person signed counts, because reviewers do not see what a forge writes into a message. With
+        review
+        on, the first-parent commit itself does not count either.
+        """
         for commit in (*step.merged, step.tip):
             if paths := _TRAILER.findall(self._store.commit(commit).message):
                 with suppress(CommitRefused):
@@ -201,7 +211,7 @@ class InputHistoryReader:
                         yield Endorsement(commit, principal.owner.name, names, policy)
 
     def read(self, path: str, *, is_list: bool, identify: Fingerprint = _identify_blob) -> InputHistory:
-        """Return the history of one input, without the versions that `identify` does not tell apart."""
+        """Return the history of one input file. A change that leaves the result of `identify` the same is left out."""
         versions = []
         for index, change in self._log.changes.get(path, ()):
             before, after = identify(change.old), identify(change.new)

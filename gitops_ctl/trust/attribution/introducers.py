@@ -136,7 +136,7 @@ class IntroducerFinder:
     def _find_same_in_parents(
         self, name: ObjectId, pointer: str, *, version: _Version, child: str
     ) -> tuple[str, _Version] | None:
-        """Return the first parent that has the same value, with its version."""
+        """Return the earliest listed parent of `child` that has the same value, with its version; None if none has."""
         for parent in self._store.links(child).parents:
             before = self._find_in_parent(name, pointer, version=version, child=child, parent=parent)
             if before is not None and before.value == version.value:

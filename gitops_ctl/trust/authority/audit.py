@@ -1,6 +1,7 @@
-"""Decide whether the authors of a document have the authority of the writes that it decides about (ADR 47).
+"""Decide whether the authors of a document may cause the writes to devices that it controls (ADR 47).
 
-This is the only place that does. The manager, `verify`, `check` and `commit` all ask it.
+For example, whoever changes the address of an enforced device needs authority over that device's configuration. The
+manager, `verify`, `check` and `commit` all use this one audit.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -20,7 +21,7 @@ from gitops_ctl.trust.attribution.input_audit import (
     is_change_allowed,
 )
 from gitops_ctl.trust.attribution.input_history import InputHistoryReader
-from gitops_ctl.trust.authority.needs import PAUSED, Fields, Need, WriteIndex, list_deciding_fields
+from gitops_ctl.trust.authority.needs import PAUSED, AuthorityNeed, Fields, WriteIndex, list_deciding_fields
 from gitops_ctl.trust.authority.screen import Authority
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG
@@ -41,14 +42,14 @@ class AuthorityAudit:
         self._writes = writes
         self._open_history = open_history
         self._rules: dict[tuple[str, str, GroupKind | None, str], Sequence[PolicyRule | None]] = {}
-        self._in_force_since: dict[Need, int | None] = {}
+        self._in_force_since: dict[AuthorityNeed, int | None] = {}
 
     @cached_property
     def _history(self) -> InputHistoryReader:
         return self._open_history()
 
     def audit(self) -> Authority:
-        """Return the standing of the commit's documents.
+        """Return which documents of the commit are held because an author lacks authority, and which are confirmed.
 
         Raises:
             NotFound: history is missing.
@@ -67,7 +68,10 @@ class AuthorityAudit:
         return Authority(held, frozenset(confirmed), self._writes)
 
     def find_rendered_denial(self, document: Document, inputs: Iterable[InputHistory], *, namespace: str) -> str:
-        """Return why the output of a render may not change, or an empty string. Any input can have made it."""
+        """Return why a rendered document is held, or an empty string.
+
+        Any input can have produced it, so the authors of every input must have the authority that the document needs.
+        """
         needs = self._writes.list_needs(document, namespace=namespace)
         for history in inputs if needs else ():
             steps = {change.commit: version.step for version in history.versions for change in version.changes}
@@ -76,12 +80,17 @@ class AuthorityAudit:
                 return explain(change)
         return ""
 
-    def _explain_input(self, needs: Sequence[Need], path: str, steps: dict[str, int], change: InputChange) -> str:
+    def _explain_input(
+        self, needs: Sequence[AuthorityNeed], path: str, steps: dict[str, int], change: InputChange
+    ) -> str:
         step = steps[change.commit]
         return "" if step <= self._history.baseline else self._explain(change, step, path, needs)
 
-    def _find_denial(self, document: Document, needs: Sequence[Need]) -> str:
-        """Find a value whose last change lacks authority. Undoing such a change needs none."""
+    def _find_denial(self, document: Document, needs: Sequence[AuthorityNeed]) -> str:
+        """Return why a document is held, or an empty string.
+
+        It is held if one of its deciding values was last changed without authority. Undoing such a change needs none.
+        """
         history = self._history
         changes = (
             (step, change)
@@ -122,15 +131,15 @@ class AuthorityAudit:
                 path = origin.file
                 pending = [item for item in self._history.list_new(path) if item[0] < step]
 
-    def _explain_step(self, step: int, path: str, needs: Sequence[Need]) -> str:
+    def _explain_step(self, step: int, path: str, needs: Sequence[AuthorityNeed]) -> str:
         for change in self._history.list_authors(step, path):
             if denial := self._explain(change, step, path, needs):
                 self._history.require_evidence(change)
                 return denial
         return ""
 
-    def _explain(self, change: InputChange, step: int, path: str, needs: Sequence[Need]) -> str:
-        """Return what the authors of a change lack."""
+    def _explain(self, change: InputChange, step: int, path: str, needs: Sequence[AuthorityNeed]) -> str:
+        """Return a message that names the first verb which the authors of a change lack; empty if they lack none."""
         if self._has_trust(change):
             return ""
         unmet = (need for need in needs if not self._has(change, need) and self._is_binding(need, step))
@@ -144,13 +153,13 @@ class AuthorityAudit:
         )
 
     def _has_trust(self, change: InputChange) -> bool:
-        """Whoever may change the policy could give themselves any verb."""
-        return self._has(change, Need("trust", POLICY_KIND, change.policy.path, ""))
+        """Return True if the authors of a change may change the trust policy, and so could take any verb."""
+        return self._has(change, AuthorityNeed("trust", POLICY_KIND, change.policy.path, ""))
 
-    def _has(self, change: InputChange, need: Need) -> bool:
+    def _has(self, change: InputChange, need: AuthorityNeed) -> bool:
         return is_change_allowed(change, need.verb, partial(self._list_rules, need), newest=self._history.policy)
 
-    def _list_rules(self, need: Need, policy: TrustPolicy) -> Sequence[PolicyRule | None]:
+    def _list_rules(self, need: AuthorityNeed, policy: TrustPolicy) -> Sequence[PolicyRule | None]:
         key = (policy.digest, need.verb, need.kind, need.path)
         if key not in self._rules:
             if need.kind is None:
@@ -159,16 +168,18 @@ class AuthorityAudit:
                 self._rules[key] = [policy.find_rule(path=need.path, verb=need.verb, kind=need.kind)]
         return self._rules[key]
 
-    def _is_binding(self, need: Need, step: int) -> bool:
+    def _is_binding(self, need: AuthorityNeed, step: int) -> bool:
         if need not in self._in_force_since:
             self._in_force_since[need] = self._find_start(need)
         start = self._in_force_since[need]
         return start is not None and start <= step
 
-    def _find_start(self, need: Need) -> int | None:
-        """Return the last step in which someone with the verb gave the write this need, or -1 if it always had it.
+    def _find_start(self, need: AuthorityNeed) -> int | None:
+        """Return the step since which a need applies: the last in which an authorized person caused it.
 
-        None if only someone without the verb did. Anyone could otherwise have a Secret held by referring to it.
+        The result is -1 if it has always applied, and None if only someone without the verb caused it. Such a need does
+        not
+        count, because anyone could otherwise have a Secret held by referring to it.
         """
         was_in_force = True
         for step, path, before, after in self._trace(need.write) if need.write is not None else ():
@@ -197,9 +208,10 @@ def _list_rules_below(policy: TrustPolicy, verb: str, prefix: str) -> list[Polic
 
 
 def _list_device_holders(policy: TrustPolicy) -> list[PolicyRule | None]:
-    """Return one rule for all who are trusted with some device; none if nobody may enforce.
+    """Return one made-up rule with every role that has a verb on some device; an empty list if nobody may enforce.
 
-    A Sync for any directory can take the name, and so the place, of one that an administrator made by hand.
+    Any Sync needs such a role, because it can take the name, and so the place, of one that an administrator made by
+    hand.
     """
     if not any("enforce" in rule.verbs for rule in policy.rules):
         return []

@@ -1,4 +1,4 @@
-"""Tell in a checkout which documents the manager will hold for lack of authority, with the manager's own audit."""
+"""Predict in a checkout, with the manager's own audit, which documents will be held for lack of authority."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -25,9 +25,11 @@ def list_held_documents(
     drafts: Mapping[str, Signer] | None = None,
     cache: DocumentCache | None = None,
 ) -> Sequence[Diagnostic]:
-    """Return the documents of the tip that are held for a change in the range.
+    """Return a diagnostic for each document of the tip that is held because of a change in the range.
 
     Without `request.accepted` they are warnings, because only the cluster knows what an earlier release accepted.
+    `drafts`
+    are unsigned commits to read as if these people had signed them.
 
     Raises:
         NotFound, Refused: the history or the tree cannot be read.
@@ -59,7 +61,7 @@ def list_held_documents(
 
 
 def find_fork(store: ObjectStore, request: RangeRequest) -> str:
-    """Return the newest first-parent commit of the tip that is already accepted."""
+    """Return the newest first-parent commit of the tip that is already accepted; the root if none is."""
     commit, root = request.tip, request.root.commit
     while request.accepted and commit != root and not is_ancestor(store, commit, request.accepted):
         commit = next(iter(store.links(commit).parents), root)

@@ -1,6 +1,7 @@
-"""The authority that a document needs because it decides whether, where or what something else writes. No I/O.
+"""Work out the verbs that the authors of a document need because it controls a write to a device. No I/O.
 
-The verifier authorizes a change by its own file and kind. This module adds what the document reaches.
+The verifier authorizes a change by its own file and kind. But a CiscoDevice, a Secret or a Sync also decides whether,
+where or what another document writes. This module adds the verbs of those writes.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -36,8 +37,15 @@ _ACCESS_KINDS: Final = frozenset(
 """They decide whether the Syncs and workers of a namespace may do their work."""
 DECIDING_KINDS: Final = _ACCESS_KINDS | {SYNC, GIT_SOURCE, SECRET, CONFIG_MAP, _CRD, DEVICE, NETWORK_CONTROLLER}
 _DEVICE_ACCESS: Final = (
-    *("address", "port", "netconfPort", "jumpHost", "tls", "gnoi", "xe"),
-    *("username", "credentialSecretRef"),
+    "address",
+    "port",
+    "netconfPort",
+    "jumpHost",
+    "tls",
+    "gnoi",
+    "xe",
+    "username",
+    "credentialSecretRef",
 )
 _SYNC_TUNING: Final = frozenset({"interval", "timeout", "wait", "healthChecks", "dryRun", "prune"})
 """Fields of a Sync that select no document and no destination. A removal needs its own verbs."""
@@ -50,7 +58,7 @@ Fields = Mapping[tuple[str, ...], bytes]
 
 
 @dataclass(frozen=True, slots=True)
-class Need:
+class AuthorityNeed:
     """A verb that the authors of a document must have.
 
     Attributes:
@@ -69,14 +77,14 @@ class Need:
 
 
 def is_enforced(obj: JsonObject) -> bool:
-    """Return True for a device configuration or a NetworkControllerConfig that writes."""
+    """Return True if a device's or a network controller's config is written, and not only compared."""
     if get_str(obj, "kind") in DRIVER_BY_CONFIG_KIND:
         return get_str(obj, "spec", "driftPolicy") == "revert"
     return get_str(obj, "kind") == NETWORK_CONTROLLER_CONFIG.kind and get_str(obj, "spec", "mode") == "apply"
 
 
 def list_deciding_fields(document: Document) -> Fields:
-    """Return the values whose authors need the document's authority."""
+    """Return the values of a document that affect writes, by path. Changing one needs extra authority."""
     kind, tree = document.id.group_kind, document.tree_with_nulls
     spec = get_object(tree, "spec")
     if kind == DEVICE:
@@ -108,7 +116,7 @@ def _flatten(value: JsonValue, steps: tuple[str, ...]) -> Iterator[tuple[tuple[s
 
 
 class WriteIndex:
-    """Finds the writes of one revision that a document decides about."""
+    """Indexes the documents of one revision, to find the writes to devices and controllers that each one controls."""
 
     def __init__(self, documents: Iterable[Document] = (), *, policy_path: str = POLICY_PATH) -> None:
         self._policy_path = policy_path
@@ -125,17 +133,23 @@ class WriteIndex:
         """Yield the revision's configs that write."""
         return (config for config in self._list_documents(*_CONFIG_KINDS) if is_enforced(config.tree))
 
-    def list_needs(self, document: Document, *, namespace: str = "") -> Sequence[Need]:
+    def list_needs(self, document: Document, *, namespace: str = "") -> Sequence[AuthorityNeed]:
         """Return what the authors of a document need. `namespace` is its default, if that is known."""
         kind = document.id.group_kind
         if kind == GIT_SOURCE:
-            return [Need("trust", GroupKind(GROUP, "TrustPolicy"), self._policy_path, "it brings its own trust root")]
+            return [
+                AuthorityNeed(
+                    "trust", GroupKind(GROUP, "TrustPolicy"), self._policy_path, "it brings its own trust root"
+                )
+            ]
         if kind == DEVICE:
-            return [Need("topology", DEVICE, document.file, "it sets the address and the credentials of a device")]
+            return [
+                AuthorityNeed("topology", DEVICE, document.file, "it sets the address and the credentials of a device")
+            ]
         if kind == SYNC:
             return list(self._list_sync_needs(document))
         if kind == _CRD and document.id.name.endswith((f".{GROUP}", f".{CISCO_GROUP}")):
-            return [Need("enforce", None, "", "it defines a kind that gitops-ctl acts on")]
+            return [AuthorityNeed("enforce", None, "", "it defines a kind that gitops-ctl acts on")]
         return self._list_user_needs(document, namespace) if kind in DECIDING_KINDS else ()
 
     def list_devices(self, config: Document) -> list[Document]:
@@ -150,7 +164,7 @@ class WriteIndex:
             result.setdefault(device.id.name, []).append(device)
         return result
 
-    def _list_user_needs(self, document: Document, namespace: str) -> Sequence[Need]:
+    def _list_user_needs(self, document: Document, namespace: str) -> Sequence[AuthorityNeed]:
         kind = document.id.group_kind
         namespace = document.id.name if kind == _NAMESPACE else document.id.namespace or namespace
         if kind in _ACCESS_KINDS:
@@ -164,21 +178,21 @@ class WriteIndex:
             and all(need.verb != "secret" for need in needs)
         ):
             # Otherwise a value could be put in place before the reference to it.
-            needs.append(Need("secret", IOSXE_CONFIG, document.file, "its values can be written to devices"))
+            needs.append(AuthorityNeed("secret", IOSXE_CONFIG, document.file, "its values can be written to devices"))
         return needs
 
     def _list_documents(self, *kinds: GroupKind) -> Iterator[Document]:
         return (document for kind in kinds for document in self._by_kind.get(kind, ()))
 
-    def _list_sync_needs(self, sync: Document) -> Iterator[Need]:
+    def _list_sync_needs(self, sync: Document) -> Iterator[AuthorityNeed]:
         directory = find_sync_paths([sync])[0].directory
         prefix = f"{directory}/".removeprefix("/")
-        yield Need("enforce", None, prefix, "it decides which files are applied, and where")
+        yield AuthorityNeed("enforce", None, prefix, "it decides which files are applied, and where")
         yield from (need for need in self._creations if need.write is not None and need.write.file.startswith(prefix))
 
     @cached_property
-    def _creations(self) -> Sequence[Need]:
-        """What it takes to put each document under a Sync, which is the same as to point a Sync at it."""
+    def _creations(self) -> Sequence[AuthorityNeed]:
+        """The verbs that creating each device, controller and config needs. Pointing a Sync at them needs the same."""
         needs = [
             self._build_need(_CREATION_VERBS[item.id.group_kind], item, "it applies", bool)
             for item in self._list_documents(*_CREATION_VERBS)
@@ -189,8 +203,8 @@ class WriteIndex:
         return needs
 
     @cached_property
-    def _by_namespace(self) -> Mapping[str, Sequence[Need]]:
-        result: dict[str, list[Need]] = {}
+    def _by_namespace(self) -> Mapping[str, Sequence[AuthorityNeed]]:
+        result: dict[str, list[AuthorityNeed]] = {}
         for config in self.list_enforced():
             need = self._build_need("enforce", config, "it controls access to the namespace of", is_enforced)
             for namespace in (
@@ -200,13 +214,13 @@ class WriteIndex:
         return result
 
     @cached_property
-    def _by_name(self) -> Mapping[tuple[GroupKind, str], Sequence[Need]]:
-        result: dict[tuple[GroupKind, str], list[Need]] = {}
+    def _by_name(self) -> Mapping[tuple[GroupKind, str], Sequence[AuthorityNeed]]:
+        result: dict[tuple[GroupKind, str], list[AuthorityNeed]] = {}
         for kind, name, need in (*self._list_reference_needs(), *self._list_controller_needs()):
             result.setdefault((kind, name), []).append(need)
         return result
 
-    def _list_reference_needs(self) -> Iterator[tuple[GroupKind, str, Need]]:
+    def _list_reference_needs(self) -> Iterator[tuple[GroupKind, str, AuthorityNeed]]:
         verbs = {**_CREATION_VERBS, **dict.fromkeys(DEVICE_CONFIG_KINDS, "secret")}
         for user in self._list_documents(*verbs):
             for kind, name in _list_references(user.tree):
@@ -215,7 +229,7 @@ class WriteIndex:
                     is_used = partial(_refers_to, kind, name)
                     yield kind, name, self._build_need(verbs[user.id.group_kind], user, "it is used by", is_used)
 
-    def _list_controller_needs(self) -> Iterator[tuple[GroupKind, str, Need]]:
+    def _list_controller_needs(self) -> Iterator[tuple[GroupKind, str, AuthorityNeed]]:
         for config in (item for item in self._list_documents(NETWORK_CONTROLLER_CONFIG) if is_enforced(item.tree)):
             need = self._build_need("enforce", config, "it decides about the writes of", is_enforced)
             name = get_str(config.tree, "spec", "controllerRef", "name")
@@ -227,12 +241,14 @@ class WriteIndex:
                 if controller.id.name == name and _may_meet(controller, config.id.namespace):
                     yield CONFIG_MAP, get_str(controller.tree, "spec", "tls", "caConfigMapRef", "name"), need
 
-    def _build_need(self, verb: str, write: Document, reason: str, is_in_force: Callable[[JsonObject], bool]) -> Need:
+    def _build_need(
+        self, verb: str, write: Document, reason: str, is_in_force: Callable[[JsonObject], bool]
+    ) -> AuthorityNeed:
         if verb == "trust":
             kind, path = GroupKind(GROUP, "TrustPolicy"), self._policy_path
         else:
             kind, path = get_ruled_kind(write), write.file
-        return Need(verb, kind, path, f"{reason} {write.id.kind} {write.id.name}", write, is_in_force)
+        return AuthorityNeed(verb, kind, path, f"{reason} {write.id.kind} {write.id.name}", write, is_in_force)
 
     def list_declared_targets(self, document: Document) -> set[str]:
         """Return the target namespaces of the Syncs in Git that read a document. There may be other Syncs."""
@@ -247,7 +263,7 @@ class WriteIndex:
 
 
 def _may_meet(document: Document, namespace: str) -> bool:
-    """An empty namespace can become any."""
+    """Return True if the document can end up in the namespace. An empty namespace on either side matches any."""
     return not document.id.namespace or namespace in ("", document.id.namespace)
 
 

@@ -16,7 +16,7 @@ _NO_NAMESPACE: Final = "-"
 
 @dataclass(frozen=True, slots=True)
 class Authority:
-    """The standing of the documents of one revision that write, or decide about a write.
+    """The result of the authority audit, for the documents of one revision that write or control a write.
 
     Attributes:
         held: the documents with a value from someone who lacks the authority.
@@ -29,21 +29,26 @@ class Authority:
     writes: WriteIndex = field(default_factory=WriteIndex, compare=False, repr=False)
 
     def list_changed_files(self, other: "Authority") -> Iterator[str]:
-        """Yield the files with a document whose standing differs."""
+        """Yield the files with a document that is held or confirmed differently in `other`."""
         held = (key for key in self.held.keys() | other.held.keys() if self.held.get(key) != other.held.get(key))
         return (key.file for key in (*held, *(self.confirmed ^ other.confirmed)))
 
     def is_held(self, document: Document, namespace: str) -> bool:
-        """The audit takes a document without a namespace to be in every one. Its Sync knows in which it is."""
+        """Return True if a document is held when its Sync has `namespace` as the default.
+
+        The audit assumes that a document without a namespace is in every one. It is held only if it needs authority in
+        this one.
+        """
         if document.place not in self.held:
             return False
         return bool(document.id.namespace or self.writes.list_needs(document, namespace=namespace or _NO_NAMESPACE))
 
     def screen(self, documents: DocumentSet, *, namespace: str = "") -> DocumentSet:
-        """Return the set with an error for each held document, and without the rivals of a confirmed one.
+        """Return the set with an error for each held document, and without second declarations of a confirmed object.
 
-        A second declaration of an object, even an unreadable one, would otherwise hold the first. `namespace` is the
-        default for documents without one.
+        A second declaration, even an unreadable one, would otherwise hold the first. `namespace` is the default for
+        documents
+        without one.
         """
         if not self.held and not (self.confirmed and (namespace or documents.problems)):
             return documents
@@ -72,7 +77,10 @@ class Authority:
 def _drop_rivals(
     documents: DocumentSet, problems: list[Diagnostic], rivals: Mapping[tuple[str, ObjectId], Document]
 ) -> DocumentSet:
-    """The errors of a rival name only its file, because an error of an object holds that object."""
+    """Return the set with an error in place of each rival: a second declaration of a confirmed object.
+
+    That error names only the file, because an error that names the object would hold the confirmed document too.
+    """
     owners = {owner.id: owner for owner in rivals.values()}
     kept = {item.id: item for item in documents.documents if item.place not in rivals} | owners
     problems = [

@@ -1,7 +1,7 @@
-"""Verbs of an IOSXEConfig or an IOSXRConfig beyond `edit`.
+"""The verbs that a change of an IOSXEConfig or an IOSXRConfig needs beyond `edit`.
 
-Each one guards a step that lets Git reach further into a device. Stepping back (to `report`, or removing a CLI block,
-a Secret reference or a consent) is an ordinary `edit`.
+Each one guards a change that gives Git more control over a device. Giving up control (going back to `report`, or
+removing a CLI block, a Secret reference or a consent) is an ordinary `edit`.
 """
 
 import re

@@ -1,8 +1,8 @@
-"""Verbs of a NetworkControllerConfig beyond `edit`.
+"""The verbs that a change of a NetworkControllerConfig needs beyond `edit`.
 
-A permission is given for one target and one reach. It is needed again when the object is pointed at another controller or
-scope, manages a further section, or takes its document from another place. Stepping back is an ordinary `edit`, and so
-is a change of the document itself.
+A permission, such as to enforce, holds for one target and one extent. It is needed again when the object is pointed at
+another controller or scope, manages a further section, or takes its document from another place. Giving up a permission
+is an ordinary `edit`, and so is a change of the document itself.
 """
 
 from functools import partial
@@ -46,12 +46,19 @@ def find_controller_config_verbs(old: JsonObject | None, new: JsonObject | None)
 
 
 def _is_set(obj: JsonObject | None, field: str) -> bool:
-    """Any value but the safe one counts, so that a spelling that is resolved later cannot avoid the verb."""
+    """Return True if a field has any value but its safe default.
+
+    Unknown values count too, so that a spelling that is resolved later cannot avoid the verb.
+    """
     return get_value(obj, field) not in (None, _SAFE_VALUES[field])
 
 
 def _list_widened_fields(old: JsonObject | None, new: JsonObject) -> list[str]:
-    """A ConfigMap is another document, possibly under other rules, so a change of source hands the content over."""
+    """Return the pointers of the fields that extend a config's control: a new section or another ConfigMap.
+
+    A ConfigMap is another document, possibly under other rules, so a change of source hands the content to other
+    people.
+    """
     sections = [_SECTIONS] if adds_items(old, new, _SECTIONS, identify=canonical_json) else []
     is_same_source = is_same_json(get_value(old, _CONFIG_MAP), get_value(new, _CONFIG_MAP))
     return sections if is_same_source else [*sections, _CONFIG_MAP]

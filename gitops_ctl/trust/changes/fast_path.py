@@ -56,7 +56,7 @@ class FastPath:
         self._needles: dict[frozenset[str], frozenset[bytes]] = {}
 
     def allows(self, changes: Sequence[PathChange], *, views: Iterable[PolicyView]) -> bool:
-        """Return True if every view allows all that the changes could mean. False is inconclusive.
+        """Return True if every policy allows all that the changes could mean. On False, they must be parsed.
 
         Raises:
             NotFound, Refused: a blob cannot be read.

@@ -162,7 +162,10 @@ CONTROLLER_VERBS: Final = FieldVerbs(
 
 
 def find_controller_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Add `prune` for letting a controller delete adopted devices, and again for other limits, address or account."""
+    """Return the verbs for a NetworkController change.
+
+    Letting it delete adopted devices needs `prune`. So does changing its limits, address or account while it may.
+    """
     verbs = dict(CONTROLLER_VERBS(old, new))
     enabled, policy, removal = (f"/spec/deviceAdoption/{name}" for name in ("enabled", "prunePolicy", "removal"))
     fields = (policy, removal, enabled, "/spec/endpoint", "/spec/credentialSecretRef")
@@ -231,7 +234,10 @@ def find_policy_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFie
 
 
 def _is_policy(obj: JsonObject) -> bool:
-    """Match by annotation, or by name and key, since the controller reads it without the annotation too."""
+    """Return True if a ConfigMap is the fleet policy: it has the annotation, or the usual name and key.
+
+    The controller reads the policy without the annotation too.
+    """
     if _POLICY_ANNOTATION in get_object(obj, "metadata", "annotations"):
         return True
     name = get_value(obj, "/metadata/name")

@@ -42,7 +42,11 @@ class KindVerbs:
 
 
 def get_ruled_kind(*versions: Document) -> GroupKind:
-    """Return the kind that selects the rule for a change: an upgrade, if no version is written as a rollout."""
+    """Return the kind by which the rule for a change of a document is chosen.
+
+    An IOSXESoftwareUpgrade is loaded as a rollout. It counts as an upgrade only if all its versions were written as
+    one.
+    """
     return UPGRADE if all(version.is_converted for version in versions) else versions[0].id.group_kind
 
 

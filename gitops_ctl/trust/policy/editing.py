@@ -22,7 +22,9 @@ def add_person(
     emails: Sequence[str] = (),
     accounts: Sequence[str] = (),
 ) -> bytes:
-    """Return the policy with the person and whatever of this they lack. A missing role is created.
+    """Return the policy with this person. An existing one gets the keys, roles, addresses and accounts that they lack.
+
+    A missing role is created.
 
     Raises:
         SpliceRefused: the text cannot be edited in place.

@@ -1,4 +1,4 @@
-"""Render the initial trust policy for `gitops-ctl trust init`."""
+"""The first trust policy of a repository, which `init`, `trust init` and `onboard` write."""
 
 import textwrap
 from collections.abc import Mapping, Sequence
@@ -50,7 +50,7 @@ DEVICE_RULES: Final[tuple[JsonObject, ...]] = (
 def render_initial_policy(
     people: Sequence[tuple[NamedKey, JsonObject]], *, policy_path: str, more_rules: Sequence[JsonObject] = ()
 ) -> str:
-    """Render the policy. Keys with the same name belong to one person."""
+    """Return the text of a policy in which these people have every role. Keys of one name are one person's."""
     entries: dict[str, dict[str, object]] = {}
     for person, key in people:
         entry = entries.setdefault(person.name, {"name": person.name})

@@ -22,7 +22,7 @@ _LINE: Final = re.compile(rf"^{TRAILER}: ([0-9a-f]{{40}})\.\.([0-9a-f]{{40}})[ \
 
 
 @dataclass(frozen=True, slots=True)
-class Recovery:
+class DeclaredRecovery:
     """A first-parent commit that asks to be verified against `base` instead of its parent.
 
     Attributes:
@@ -57,15 +57,15 @@ def read_declared_base(store: ObjectStore, commit: str) -> str | None:
     return bases[-1] if bases else None
 
 
-def read_recovery(store: ObjectStore, commit: str) -> Recovery | None:
+def read_recovery(store: ObjectStore, commit: str) -> DeclaredRecovery | None:
     """Return the recovery that a first-parent commit declares or merges, wherever its base is."""
     parents = store.links(commit).parents
     declared_in = _find_merged_start(store, commit) if len(parents) == 2 else commit
     base = read_declared_base(store, declared_in) if declared_in else None
-    return Recovery(commit, declared_in, base, parents[0]) if declared_in and base else None
+    return DeclaredRecovery(commit, declared_in, base, parents[0]) if declared_in and base else None
 
 
-def find_recovery(store: ObjectStore, commit: str, *, root: str) -> Recovery | None:
+def find_recovery(store: ObjectStore, commit: str, *, root: str) -> DeclaredRecovery | None:
     """Like `read_recovery`, but None unless the base is within reach on the first-parent line above the root.
 
     Raises:
@@ -84,7 +84,7 @@ def find_recovery(store: ObjectStore, commit: str, *, root: str) -> Recovery | N
     return None
 
 
-def find_branch_recovery(store: ObjectStore, head: str, *, base: str) -> Recovery | None:
+def find_branch_recovery(store: ObjectStore, head: str, *, base: str) -> DeclaredRecovery | None:
     """Return the recovery from `base` that a branch starts with, as if the branch were pushed directly."""
     current = head
     with suppress(NotFound):  # the branch reaches below the clone
@@ -93,7 +93,7 @@ def find_branch_recovery(store: ObjectStore, head: str, *, base: str) -> Recover
             if current == base or len(parents) != 1:
                 break
             if read_declared_base(store, current) == base:
-                return Recovery(current, current, base, parents[0])
+                return DeclaredRecovery(current, current, base, parents[0])
             current = parents[0]
     return None
 

@@ -12,9 +12,9 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.objects import CommitLinks, RawCommit
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.trust.recovery.declaration import Recovery, find_recovery
+from gitops_ctl.trust.recovery.declaration import DeclaredRecovery, find_recovery
 
-RecoveryCache: TypeAlias = LruCache[tuple[str, str], tuple[Recovery, ...]]
+RecoveryCache: TypeAlias = LruCache[tuple[str, str], tuple[DeclaredRecovery, ...]]
 """The recoveries up to a commit, oldest first, by (root, commit)."""
 
 
@@ -26,7 +26,7 @@ class RecoveredStore(ObjectStore):
         recoveries: by first-parent commit.
     """
 
-    def __init__(self, store: ObjectStore, recoveries: Iterable[Recovery]) -> None:
+    def __init__(self, store: ObjectStore, recoveries: Iterable[DeclaredRecovery]) -> None:
         self.stored = get_stored(store)
         vars(self).update(vars(self.stored))
         self.recoveries = {recovery.commit: recovery for recovery in recoveries}
@@ -50,24 +50,24 @@ def get_stored(store: ObjectStore) -> ObjectStore:
     return store.stored if isinstance(store, RecoveredStore) else store
 
 
-def get_recoveries(store: ObjectStore) -> tuple[Recovery, ...]:
-    """Return the recoveries that a view follows."""
+def get_recoveries(store: ObjectStore) -> tuple[DeclaredRecovery, ...]:
+    """Return the recoveries whose skipped commits this store hides; none for a plain store."""
     return tuple(store.recoveries.values()) if isinstance(store, RecoveredStore) else ()
 
 
-def add_recovery(store: ObjectStore, recovery: Recovery) -> ObjectStore:
-    """Return a view that follows one more recovery."""
+def add_recovery(store: ObjectStore, recovery: DeclaredRecovery) -> ObjectStore:
+    """Return a view of the store that also hides the commits which this recovery skips."""
     return RecoveredStore(store, (*get_recoveries(store), recovery))
 
 
 def follow_recoveries(store: ObjectStore, *, root: str, accepted: str, cache: RecoveryCache) -> ObjectStore:
-    """Return the view of the history of an accepted commit.
+    """Return a view of the store that hides the commits which the recoveries up to `accepted` have skipped.
 
     No verification is needed: a commit for which `find_recovery` has a result is accepted as that recovery or not at
     all.
     """
     stored = get_stored(store)
-    newest_first: list[Recovery] = []
+    newest_first: list[DeclaredRecovery] = []
     current = accepted
     try:
         while (older := () if current == root else cache.get((root, current))) is None:

@@ -10,7 +10,7 @@ from gitops_ctl.core.repository.history import list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.budget import CommitBudget
 from gitops_ctl.trust.policy.keys import OwnerKind
-from gitops_ctl.trust.recovery.declaration import MAX_SKIPPED, Recovery, find_recovery, read_recovery
+from gitops_ctl.trust.recovery.declaration import MAX_SKIPPED, DeclaredRecovery, find_recovery, read_recovery
 from gitops_ctl.trust.recovery.history import add_recovery, get_stored
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit, get_object_id, to_commit_error
 from gitops_ctl.trust.verify.adoption import require_inspection
@@ -32,7 +32,7 @@ class VerifiedRecovery:
         person: who signed the declaration.
     """
 
-    recovery: Recovery
+    recovery: DeclaredRecovery
     store: ObjectStore
     skipped: tuple[str, ...]
     commits: tuple[VerifiedCommit, ...]
@@ -121,7 +121,7 @@ class RecoverySearch:
             self.progress.provisional.add(commit)
 
     def _verify(
-        self, recovery: Recovery, *, skipped: tuple[str, ...], earlier: Iterable[CommitRefused]
+        self, recovery: DeclaredRecovery, *, skipped: tuple[str, ...], earlier: Iterable[CommitRefused]
     ) -> VerifiedRecovery:
         view, graph, verifier = self._open_view(recovery)
         if recovery.commit in verifier.scope.reviews:
@@ -138,7 +138,7 @@ class RecoverySearch:
                 self._require_allowed_after(recovery, commit)
         return VerifiedRecovery(recovery, view, skipped, commits, person)
 
-    def _open_view(self, recovery: Recovery) -> tuple[ObjectStore, MergeGraph, CommitVerifier]:
+    def _open_view(self, recovery: DeclaredRecovery) -> tuple[ObjectStore, MergeGraph, CommitVerifier]:
         view = add_recovery(self.store, recovery)
         graph = MergeGraph(view, root=self.graph.root, tip=self.graph.tip)
         return view, graph, self.new_verifier(view, graph)
@@ -154,7 +154,7 @@ class RecoverySearch:
         return tuple(passed[key] for key in keys)
 
     def _judge_start(self) -> Sequence[CommitRefused | None]:
-        """Return the verdicts on the first skipped commit: today's, and that at its own date."""
+        """Return the refusals of the first skipped commit, or None: at its first-seen time, and at its own date."""
         if not self._start_verdicts:
             current, dated = (self.new_verifier(self.store, self.graph) for _ in range(2))
             first_seen, read = dated.scope.first_seen, self.store.commit
@@ -172,7 +172,7 @@ class RecoverySearch:
             return error
         return None
 
-    def _require_allowed_after(self, recovery: Recovery, skipped: str) -> None:
+    def _require_allowed_after(self, recovery: DeclaredRecovery, skipped: str) -> None:
         """Require that the recovery would also be accepted on top of a commit that it skips.
 
         A cluster that could still read the missing head may have accepted any of them, and with it the removal of the
@@ -195,8 +195,11 @@ class RecoverySearch:
             ) from error
 
 
-def _require_known_signer(store: ObjectStore, recovery: Recovery, *, verifier: CommitVerifier) -> None:
-    """Check the signature first: the step of a merge costs a walk of the whole history, for each attempt."""
+def _require_known_signer(store: ObjectStore, recovery: DeclaredRecovery, *, verifier: CommitVerifier) -> None:
+    """Raise CommitRefused unless a key of the base's policy signed the recovery.
+
+    This cheap check comes first, because verifying a merge walks the whole history, and anyone can push many attempts.
+    """
     try:
         policy = verifier.policies.get(recovery.base)
     except Refused:
@@ -205,7 +208,7 @@ def _require_known_signer(store: ObjectStore, recovery: Recovery, *, verifier: C
 
 
 def _refuse_expired_start(
-    recovery: Recovery, *, first: str, current: CommitRefused | None, dated: CommitRefused | None
+    recovery: DeclaredRecovery, *, first: str, current: CommitRefused | None, dated: CommitRefused | None
 ) -> None:
     """Refuse to skip a commit that is rejected only because a key or a consent has expired since its date.
 
@@ -248,7 +251,7 @@ def load_step(graph: MergeGraph, commit: str, *, first_parent: str) -> MainlineS
         raise to_commit_error(error, commit=get_object_id(error, default=commit)) from error
 
 
-def require_personal_signature(recovery: Recovery, *, verifier: CommitVerifier, step: MainlineStep) -> str:
+def require_personal_signature(recovery: DeclaredRecovery, *, verifier: CommitVerifier, step: MainlineStep) -> str:
     """Return the person who signed the declaration.
 
     Whoever merges or reviews a commit sees its difference from the rejected tip, and not what it would ratify.
@@ -288,7 +291,9 @@ def reject_misplaced_recovery(store: ObjectStore, commit: str, *, root: str) -> 
         raise _build_misplaced_error(recovery)
 
 
-def require_rejected_start(store: ObjectStore, recovery: Recovery, *, root: str, new_verifier: VerifierFactory) -> None:
+def require_rejected_start(
+    store: ObjectStore, recovery: DeclaredRecovery, *, root: str, new_verifier: VerifierFactory
+) -> None:
     """Require that the first commit that a recovery skips is rejected.
 
     Raises:
@@ -305,7 +310,7 @@ def require_rejected_start(store: ObjectStore, recovery: Recovery, *, root: str,
         raise verdict
 
 
-def _build_misplaced_error(recovery: Recovery) -> CommitRefused:
+def _build_misplaced_error(recovery: DeclaredRecovery) -> CommitRefused:
     """Return the rejection of a recovery that would skip an accepted commit."""
     return CommitRefused(
         f"it is a recovery from {recovery.base}, but that is not the last accepted commit",

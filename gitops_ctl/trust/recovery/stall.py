@@ -19,13 +19,13 @@ FirstSeenTimes: TypeAlias = Callable[[str], datetime]
 
 
 @dataclass(frozen=True, slots=True)
-class Stall:
-    """The range from the last accepted commit (`base`) to HEAD.
+class RecoverableRange:
+    """The commits that a recovery has to skip: those from the last accepted commit (`base`) to HEAD.
 
     Attributes:
-        ahead: its first-parent commits.
+        ahead: the first-parent commits among them.
         cause: the verdict on the oldest commit that is not accepted.
-        first_seen: the times under which that verdict was reached; None for now.
+        first_seen: the times under which that verdict was reached; None stands for the current time.
     """
 
     request: RangeRequest
@@ -35,7 +35,7 @@ class Stall:
     first_seen: FirstSeenTimes | None
 
 
-def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> Stall | None:
+def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> RecoverableRange | None:
     """Return the commits to skip, or None if HEAD verifies.
 
     Args:
@@ -61,8 +61,11 @@ def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_pa
 
 def _search(
     store: ObjectStore, request: RangeRequest, *, first_seen: FirstSeenTimes | None, is_first_rejected: bool
-) -> Stall | None:
-    """`is_first_rejected` counts a pending verdict on the first commit as a rejection."""
+) -> RecoverableRange | None:
+    """Verify the range, and return it from the oldest rejected commit that no recovery skips; None if there is none.
+
+    `is_first_rejected` counts a pending verdict on the first commit as a rejection.
+    """
     cache, is_first = VerdictCache(), is_first_rejected
     base = find_range_start(store, request=request, cache=cache)
     cause: CommitRefused | None = None
@@ -84,11 +87,11 @@ def _search(
             code=ErrorCode.USAGE,
             hint="pass the accepted commit that `gitops-ctl status` shows, or review the commits and pin a new root",
         )
-    return Stall(replace(request, accepted=base), base, ahead, cause, first_seen)
+    return RecoverableRange(replace(request, accepted=base), base, ahead, cause, first_seen)
 
 
 def _require_up_to_date(checkout: Checkout, tip: str) -> None:
-    """A recovery is bound to its parent, so it cannot be rebased later."""
+    """Refuse if the upstream branch has commits that `tip` lacks, because a recovery cannot be rebased."""
     try:
         upstream = checkout.commit("@{upstream}")
     except NotFound:

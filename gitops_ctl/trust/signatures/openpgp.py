@@ -327,7 +327,7 @@ def _verify_signature(
 
 
 def _require_certified(parsed: Any, *, candidates: Sequence[OpenPgpKey], key_label: str) -> None:
-    """Explain a signature that predates all self-signatures of its key.
+    """Raise SignatureRefused, with the cause, for a signature that is older than all self-signatures of its key.
 
     The library cannot verify it. This happens after a renewal, because gpg exports only the newest self-signature.
     """

@@ -32,7 +32,10 @@ def is_adoptable(commit: str, *, step: MainlineStep, policy: TrustPolicy) -> boo
 
 
 def build_adoption_views(evidence: ReviewEvidence | None, *, policies: Iterable[TrustPolicy]) -> tuple[PolicyView, ...]:
-    """Return the view of the reviewers for each policy. Without a matching replay, there are no reviewers."""
+    """Return, for each policy, a view whose principals are the reviewers of the pull request.
+
+    There are none if the pull request was not inspected, or if the merged tree differs from what was reviewed.
+    """
     if evidence is None or evidence.inspection is None or evidence.inspection.differences:
         return tuple(PolicyView(policy, (), by_reviews=True, min_reviews=1) for policy in policies)
     head = evidence.head
@@ -132,7 +135,7 @@ def unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -
 
 
 def _may_be_squash(step: MainlineStep) -> bool:
-    """GitLab can put a merge commit on top of the squash."""
+    """Return True if a step merges at most one commit. GitLab can put a merge commit on top of a squash."""
     return len(step.merged) <= 1
 
 

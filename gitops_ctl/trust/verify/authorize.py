@@ -159,9 +159,9 @@ def _format_members(policy: TrustPolicy, rule: PolicyRule) -> str:
 
 
 def _is_held_instead(change: ClassifiedChange) -> bool:
-    """Return True if a self-consent holds the object instead of rejecting the commit.
+    """Return True for a consent annotation: consenting to one's own change then only holds the object.
 
-    A consent may be committed before the change that it covers.
+    The commit cannot be rejected for that, because a consent may be committed before the change that it covers.
     """
     return change.verb in CONSENT_VERBS and change.kind != CONSENT_KIND
 

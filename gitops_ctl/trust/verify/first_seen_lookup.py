@@ -101,7 +101,7 @@ def _walk_to_range(store: ObjectStore, tip: str, *, commits: frozenset[str], vis
 
 
 def _get_parents(store: ObjectStore, commit: str) -> Sequence[str]:
-    """Return no parents for an unparsable commit, which got its verdict when it was the tip."""
+    """Return the parents of a commit. An unparsable one has none here; it got its verdict when it was the tip."""
     try:
         return store.links(commit).parents
     except Refused as error:

@@ -55,7 +55,10 @@ def _is_document_merge(
 def _ensure_readable_old(
     store: ObjectStore, change: PathChange, *, trees: Sequence[str], texts: Collection[str]
 ) -> tuple[PathChange, ...]:
-    """Substitute the parents' files for merged content that was too large to keep, which is stricter."""
+    """Return the change as it is if its old content can be read, or else one change against each parent's file.
+
+    The replay does not keep merged content that is too large. Comparing with both parents instead is stricter.
+    """
     if change.old is None or change.old.id in texts or store.contains(change.old.id):
         return (change,)
     return tuple(replace(change, old=find_entry(store, tree, change.path)) for tree in trees)

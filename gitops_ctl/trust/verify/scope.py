@@ -63,5 +63,5 @@ class Principal:
 
     @property
     def names(self) -> frozenset[str]:
-        """The principals under every policy that applies, of which one may have renamed them."""
+        """The names of the principals in all policies that apply. A person who was renamed has several."""
         return frozenset(person for view in self.views for person in view.persons)

@@ -16,7 +16,7 @@ from gitops_ctl.git.source.follower import FollowerHooks, SourceFollower
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import run_informers
-from gitops_ctl.trust.attribution.declared import Declaration, DeclarationReader
+from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.cluster.controllers import (  # noqa: F401
     ADMIN,
@@ -44,7 +44,7 @@ class OtherReplica:
     authorizing: list[str] = field(default_factory=list)
     """At each notification, the commit that could authorize something; empty for none."""
 
-    async def read(self) -> Declaration:
+    async def read(self) -> GitDeclaration:
         return await self.reader.read(
             await self.client.get(f"/api/v1/namespaces/{self.source.namespace}/configmaps/base")
         )

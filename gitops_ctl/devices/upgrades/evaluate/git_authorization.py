@@ -10,7 +10,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
-from gitops_ctl.trust.attribution.declared import Declaration, DeclarationReader
+from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval
 
@@ -50,7 +50,7 @@ class GitAuthorizer:
             holds=SyncHolds.from_sync(declared.sync),
         )
 
-    async def _get_approval(self, rollout: JsonObject, declared: Declaration, key: str) -> GitBlock:
+    async def _get_approval(self, rollout: JsonObject, declared: GitDeclaration, key: str) -> GitBlock:
         """Read an approval block. If the recorded one comes from an older commit, check that for revocation."""
         block, recorded = read_block(declared, key), get_recorded_approval(rollout, key)
         revision = declared.revision
@@ -86,7 +86,7 @@ def get_recorded_approval(rollout: JsonObject, key: str = APPROVAL) -> RecordedA
     return RecordedApproval(get_str(recorded, "commit"), get_str(recorded, "person"), at)
 
 
-def read_block(declared: Declaration, key: str) -> GitBlock:
+def read_block(declared: GitDeclaration, key: str) -> GitBlock:
     """Return one block of `spec` with its provenance."""
     document, revision = declared.document, declared.revision
     if document is None or revision is None:

@@ -37,7 +37,7 @@ from gitops_ctl.git.forge.proposal_request import (
 )
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import PROPOSAL, ROLLOUT, UPGRADE
-from gitops_ctl.trust.attribution.declared import Declaration
+from gitops_ctl.trust.attribution.declared import GitDeclaration
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 ReadFile = Callable[[AcceptedRevision, str], bytes]
@@ -59,7 +59,7 @@ class ProposalWriterDependencies:
     """
 
     client: KubeClient
-    declared: Callable[[JsonObject], Awaitable[Declaration]]
+    declared: Callable[[JsonObject], Awaitable[GitDeclaration]]
     read_file: ReadFile
     device: Callable[[NamespacedName], Device | None]
     stored: Callable[[NamespacedName], JsonObject | None]

@@ -12,7 +12,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.upgrades.evaluate.approval import ApprovalState, evaluate_approval
 from gitops_ctl.devices.upgrades.evaluate.git_authorization import APPROVAL, CONTROL, GitAuthorizer, read_block
 from gitops_ctl.documents.loader import load
-from gitops_ctl.trust.attribution.declared import Declaration
+from gitops_ctl.trust.attribution.declared import GitDeclaration
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 from tests.support.devices.upgrades.authorization import by
 
@@ -26,7 +26,7 @@ TREE: Any = {
 LIVE: Any = {"spec": TREE["spec"], "status": {"frozenPlan": {"hash": HASH}}}
 
 
-def declared(**provenance: Any) -> Declaration:
+def declared(**provenance: Any) -> GitDeclaration:
     """The document of the accepted revision; `provenance` is by pointer."""
     loaded = load(yaml.safe_dump(TREE).encode(), file="rollouts/spring.yaml")
     (document,) = loaded.documents
@@ -46,7 +46,7 @@ def declared(**provenance: Any) -> Declaration:
         trusted=True,
         effects_allowed=True,
     )
-    return Declaration(document, revision)
+    return GitDeclaration(document, revision)
 
 
 def test_a_block_has_its_value_and_who_introduced_it() -> None:
@@ -59,7 +59,7 @@ def test_a_block_has_its_value_and_who_introduced_it() -> None:
 
 
 def test_without_a_document_it_is_said_why_and_nothing_is_proven() -> None:
-    block = read_block(Declaration(message="no Sync applied this IOSXESoftwareRollout"), APPROVAL)
+    block = read_block(GitDeclaration(message="no Sync applied this IOSXESoftwareRollout"), APPROVAL)
     assert block.known
     result = evaluate_approval(LIVE, block)
     assert (result.state, result.reason) == (ApprovalState.REQUIRED, "NotFromGit")
@@ -67,7 +67,7 @@ def test_without_a_document_it_is_said_why_and_nothing_is_proven() -> None:
 
 
 def test_whatever_keeps_the_document_away_halts_and_ends_nothing() -> None:
-    block = read_block(Declaration(message="SourceNotFound"), APPROVAL)
+    block = read_block(GitDeclaration(message="SourceNotFound"), APPROVAL)
     assert block.halted
     taken: Any = {"planHash": HASH, "valid": True, "reason": "ExactPlanApproved", "person": "change-approver"}
     assert (
@@ -77,7 +77,7 @@ def test_whatever_keeps_the_document_away_halts_and_ends_nothing() -> None:
 
 
 def test_before_anybody_looked_nothing_is_known() -> None:
-    block = read_block(Declaration(), APPROVAL)
+    block = read_block(GitDeclaration(), APPROVAL)
     assert (block.known, block.halted) == (False, False)
 
 
@@ -96,10 +96,10 @@ def test_only_a_revocation_ends_what_was_accepted(lost: bool) -> None:
 class Reader:
     """What the accepted revision has; the same for every object."""
 
-    def __init__(self, result: Declaration) -> None:
+    def __init__(self, result: GitDeclaration) -> None:
         self.found = result
 
-    async def read(self, _obj: Any) -> Declaration:
+    async def read(self, _obj: Any) -> GitDeclaration:
         return self.found
 
 
@@ -181,7 +181,7 @@ async def test_a_revocation_that_cannot_be_looked_up_halts_and_ends_nothing() ->
 async def test_a_refused_commit_that_is_pinned_is_asked_again_who_is_revoked() -> None:
     pinned = declared()
     assert pinned.revision is not None
-    reader = Reader(Declaration(revision=replace(pinned.revision, effects_allowed=False), message="refused"))
+    reader = Reader(GitDeclaration(revision=replace(pinned.revision, effects_allowed=False), message="refused"))
     authority = GitAuthorizer(reader, withdrawn=lambda revision, _taken: revision.effects_allowed)  # type: ignore[arg-type]
     assert not (await authority.authorize(RUNNING)).approval.revoked
     reader.found = pinned
