@@ -25,7 +25,7 @@ _RACY_NS: Final = 2 * 10**9
 
 _MAX_BYTES: Final = 256 * 2**20
 _PACKAGE: Final = Path(__file__).parents[2]
-_CHECKER_PACKAGES: Final = ("core", "api", "documents", "trust", "clusters", "controllers", "devices", "app/domains")
+_CHECKER_PACKAGES: Final = ("core", "api", "documents", "trust", "clusters", "controllers", "devices", "app")
 
 
 @dataclass(slots=True)
