@@ -1,9 +1,10 @@
 """One connection to the cluster for a command that asks the user between its requests."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import AsyncExitStack, contextmanager
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from gitops_ctl.cli.connection import ClusterTarget, connect
 
@@ -25,7 +26,7 @@ class ClusterSession:
 
     def run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
         """Run a job with the client, and return its result. A job that fails closes the connection."""
-        return self._runner.run(self._run(job))
+        return _run_and_end_threads(self._runner, self._run(job))
 
     async def _run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
         if self._client is None:
@@ -46,4 +47,14 @@ def open_cluster_session(target: ClusterTarget) -> Iterator[ClusterSession]:
         try:
             yield ClusterSession(target, runner, stack)
         finally:
-            runner.run(stack.aclose())
+            _run_and_end_threads(runner, stack.aclose())
+
+
+def _run_and_end_threads(runner: asyncio.Runner, coroutine: Coroutine[Any, Any, T]) -> T:
+    """Run a coroutine, and end the threads that it used, for example to look up the cluster's address.
+
+    A process with an idle thread does not fork, so the command would resolve a large fleet on one core.
+    """
+    with ThreadPoolExecutor() as executor:
+        runner.get_loop().set_default_executor(executor)
+        return runner.run(coroutine)

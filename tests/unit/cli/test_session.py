@@ -1,5 +1,7 @@
 """One connection serves the jobs of a command, and only an error of a job reaches it."""
 
+import asyncio
+import threading
 from contextlib import asynccontextmanager
 
 import pytest
@@ -62,4 +64,12 @@ def test_an_error_between_the_jobs_is_not_taken_for_one_of_the_cluster(events):
 
     with pytest.raises(ConnectionResetError):
         fail_after_a_job()
+    assert events == ["open", "close"]
+
+
+def test_no_thread_outlives_its_job_so_that_the_command_may_fork(events):
+    with open_cluster_session(TARGET) as cluster:
+        for _ in range(2):
+            thread = cluster.run(lambda _client: asyncio.to_thread(threading.current_thread))
+            assert not thread.is_alive()
     assert events == ["open", "close"]

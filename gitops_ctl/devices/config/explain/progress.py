@@ -163,7 +163,7 @@ def _build_progress(live: LiveConfig, finding: _Finding) -> ConfigProgress:
 
 
 def _assess_secret(live: LiveConfig) -> _Finding | None:
-    """Return the stage of a new secret value that the device lacks; None if it lacks none."""
+    """Return the stage of a new secret value that the device lacks; None if it has it, or a commit brings it."""
     if not live.has_unsent_secret:
         return None
     ready, phase = live.last_ready, live.status.phase
