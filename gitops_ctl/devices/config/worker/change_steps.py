@@ -91,7 +91,6 @@ class PlanSteps(_StagedEdit):
         self._is_repair = is_repair
         self._takes_second_edit = profile.dialect.takes_second_edit
         self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)
-        self._reviewed: ConfigNode | None = None
         self.failed_value: Change | None = None
 
     @property
@@ -112,7 +111,7 @@ class PlanSteps(_StagedEdit):
         """
         if after is None and not self._takes_second_edit:
             return WriteVerdict(failure="the device shows no configuration after the commit")
-        new = self._reviewed = self._parse(after)
+        new = self._parse(after)
         old = self._parse(before)
         has_effect = bool(plan_reverse(old, new, None).children)
         may_resend = self._takes_second_edit and (has_effect or not is_locked)
@@ -133,10 +132,7 @@ class PlanSteps(_StagedEdit):
 
     def settle(self, payload: Payload | None) -> Ownership:
         """Return the ownership after the write, given its last filtered read."""
-        # A form of the device can lie outside of the filter.
-        return self._review.settle(
-            self._reviewed if self._reviewed and self._review.has_learned else self._parse(payload)
-        )
+        return self._review.settle(lambda: self._parse(payload))
 
     def _is_applied(self, payload: Payload | None) -> bool:
         return self._review.is_applied(self._parse(payload))

@@ -35,7 +35,7 @@ class WriteReview:
         for trail, key in dropped:
             overlay.put(trail, pointer=f"/{key}", restored=True)
         self._plan = replace(plan, declared=overlay.root)
-        self._before = plan.observed
+        self._before = self._after = plan.observed
         self.pending_ownership = save_originals(
             plan.pending_ownership, [(trail, key, ()) for trail, key in dropped], plan.declared.mask
         )
@@ -52,10 +52,6 @@ class WriteReview:
         self.destroyed: list[Change] = []
         """Those of them that the device had before the write."""
 
-    @property
-    def has_learned(self) -> bool:
-        return tuple(self._forms) != self._plan.ownership.forms
-
     def is_applied(self, observed: ConfigNode) -> bool:
         """Return True if a datastore shows the whole change as it was sent."""
         return not self._plan_remainder(observed)[1].children
@@ -69,7 +65,7 @@ class WriteReview:
         Args:
             is_locked: nobody else could change the device since the write.
         """
-        self._before = before
+        self._before, self._after = before, after
         self._forms = apply_forms(self._plan.declared, after, self._forms).forms
         result, places = self._list_differences(before, after)
         is_final = not may_resend or self._resends >= _MAX_RESENDS
@@ -117,11 +113,15 @@ class WriteReview:
         plan = replace(self._plan, desired=desired, pending_ownership=self._pending)
         return plan, plan_remainder(plan, seen)
 
-    def settle(self, after: ConfigNode) -> Ownership:
-        """Return the ownership record, in which the device's forms have the place of what was sent."""
-        plan, mask = self._plan, self._plan.declared.mask
-        if not self.has_learned:
-            return settle_ownership(plan, after)
+    def settle(self, parse_filtered_read: Callable[[], ConfigNode]) -> Ownership:
+        """Return the ownership record, in which the device's forms have the place of what was sent.
+
+        The write's last filtered read is used if the forms are still those of the plan. Otherwise the last read of
+        `review` is used, because a form can lie outside of the filter.
+        """
+        plan, mask, after = self._plan, self._plan.declared.mask, self._after
+        if tuple(self._forms) == plan.ownership.forms:
+            return settle_ownership(plan, parse_filtered_read())
         owned = msgspec.structs.replace(
             plan.pending_ownership, children=plan.ownership.children, forms=tuple(self._forms)
         )
