@@ -28,13 +28,14 @@ from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, parse_native
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied
+from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import decode_ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tools.bench.figures import Figure, Report, Target
 from tools.conformance.netconfd import BASE_NAMESPACE, LIMITS, NATIVE_NAMESPACE, Netconfd
+from tools.conformance.plan_result import is_applied
 from tools.conformance.yang_copies import copy_for_netconfd, find_modules
 from tools.peers.environments import ANSIBLE, install_environment
 

@@ -16,7 +16,7 @@ from lxml import etree
 from gitops_ctl.devices.access.netconf.client import SshEndpoint
 from gitops_ctl.devices.drivers.iosxr.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied
+from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import decode_ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
@@ -25,6 +25,7 @@ from tools.bench.figures import Figure, Report, Target
 from tools.bench.netconf_apply import apply_with_ncclient, apply_with_transaction, write_private_key
 from tools.conformance.iosxr import XrNetconfd, find_xr_modules
 from tools.conformance.netconfd import BASE_NAMESPACE
+from tools.conformance.plan_result import is_applied
 from tools.conformance.yang_copies import copy_xr_for_netconfd
 
 

@@ -8,7 +8,7 @@ from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
 from gitops_ctl.devices.yang.encoding.tree import parse_tree
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import encode_ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -16,6 +16,7 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 from tools.conformance.netconfd import Netconfd
+from tools.conformance.plan_result import is_applied
 
 JUDGED_PROFILE = Profile("17.15")
 """What netconfd loads: every module and feature of this release, and no deviation."""

@@ -358,13 +358,6 @@ def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
     return EditNode("merge", plan.desired, observed, [edit for edit in edits if is_change(edit)])
 
 
-def is_applied(plan: ConfigPlan, observed: ConfigNode) -> bool:
-    """Return True if the device shows the result of the plan."""
-    return not plan_remainder(
-        plan, apply_forms(plan.declared, observed, plan.pending_ownership.forms).observed
-    ).children
-
-
 def settle_ownership(plan: ConfigPlan, observed: ConfigNode) -> Ownership:
     """Return the record after a successful write, given the configuration that was read back."""
     return release_restored(record_write_effects(plan, plan.ownership, observed), plan.desired, plan.desired.mask)

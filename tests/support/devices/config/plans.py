@@ -5,12 +5,13 @@ from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build_filter, parse_native
 from gitops_ctl.devices.yang.encoding.tree import build_xml
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
 from gitops_ctl.devices.yang.plan.ownership import encode_ownership, release_keys
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from tests.support.devices.config.engine import decode_ownership, render_configuration
+from tools.conformance.plan_result import is_applied
 
 
 class ManagedDevice:

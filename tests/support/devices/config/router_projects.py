@@ -4,12 +4,13 @@ from types import SimpleNamespace
 
 from gitops_ctl.devices.drivers.iosxr.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.devices.config.worker import open_session
+from tools.conformance.plan_result import is_applied
 
 PROFILE, MASK = XrProfile(), SecretMask(b"key")
 ENDPOINT = SimpleNamespace(name="router", login=SimpleNamespace(secrets=()))

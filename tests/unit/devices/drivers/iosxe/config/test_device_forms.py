@@ -8,7 +8,7 @@ from gitops_ctl.devices.drivers.iosxe.config.converters import parse_vlans
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, parse_native
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES, Profile
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied
+from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -20,6 +20,7 @@ from tests.support.devices.config.engine import (
     validate_configuration,
 )
 from tests.support.devices.config.plans import ManagedDevice, port, trunk
+from tools.conformance.plan_result import is_applied
 
 SNMP = f'xmlns="{CISCO}snmp"'
 WITH_MASK = "<with-mask><number>198.51.100.0</number><mask>255.255.255.0</mask></with-mask>"
