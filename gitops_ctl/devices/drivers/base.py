@@ -9,6 +9,7 @@ from contextlib import AbstractAsyncContextManager
 from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
+from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
@@ -206,3 +207,11 @@ class ConfigDriver(Protocol):
 
 
 CONFIG: Final[DriverCapability[ConfigDriver]] = DriverCapability("config")
+
+
+def digest_payload(driver: ConfigDriver, payload: Payload | None) -> str:
+    """Return a digest of the bytes of a read, to recognize the same reply again. It is never empty.
+
+    It has no key, so keep it in memory only. A digest that is stored comes from `ConfigDriver.compute_digest`.
+    """
+    return digest_bytes(b"" if payload is None else driver.encode(payload))

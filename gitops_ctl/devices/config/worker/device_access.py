@@ -8,7 +8,6 @@ from typing import Final, TypeVar
 
 import structlog
 
-from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import Forbidden, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.chassis import require_chassis
@@ -21,7 +20,7 @@ from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
 from gitops_ctl.devices.config.worker.transaction.retries import Retries
 from gitops_ctl.devices.config.worker.transaction.run import read_running
-from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ConfigSession, ManagementPath
+from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ConfigSession, ManagementPath, digest_payload
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.drivers.registry import find_driver
@@ -125,8 +124,8 @@ class DeviceAccess:
 
         A device without `physicalIdentity` is not verified, and can only be read.
         """
-        text = b"" if observation.payload is None else self.driver.encode(observation.payload)
-        seen = self.endpoint, self.physical_identity, digest_bytes(text), self.deps.worker.clock.boot_s()
+        digest = digest_payload(self.driver, observation.payload)
+        seen = self.endpoint, self.physical_identity, digest, self.deps.worker.clock.boot_s()
         if self.physical_identity and not check.holds(*seen):
             await self.verify_chassis()
             check.record(*seen)

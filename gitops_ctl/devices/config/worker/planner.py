@@ -32,7 +32,7 @@ from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, PreparedChange, RunningConfig
 from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import is_accepted
-from gitops_ctl.devices.drivers.base import ManagementPath
+from gitops_ctl.devices.drivers.base import ManagementPath, digest_payload
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
@@ -294,14 +294,11 @@ class ConfigPlanner:
 
     def _digest_read(self, payload: Payload | None) -> str:
         """Return the digest of all that `_plan_read` and `_summarize` use."""
-        return self._digest_inputs(sorted(self._store.sibling_keys), self._digest_payload(payload))
-
-    def _digest_payload(self, payload: Payload | None) -> str:
-        return "" if payload is None else digest_bytes(self._driver.encode(payload))
+        return self._digest_inputs(sorted(self._store.sibling_keys), digest_payload(self._driver, payload))
 
     def _parse(self, payload: Payload | None) -> ConfigNode:
         """Return the tree of a read. The last one is kept, because the reads of one write are often the same."""
-        inputs = (self._profile, self._digest_payload(payload))
+        inputs = (self._profile, digest_payload(self._driver, payload))
         if (tree := self._last_tree.find(inputs)) is None:
             tree = self._driver.parse(payload, self.mask, self._profile)
             self._last_tree.keep(inputs, tree)

@@ -8,7 +8,6 @@ The read after a write also answers the notification of that write, so the task 
 """
 
 import asyncio
-import hashlib
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import AsyncExitStack, contextmanager
 from dataclasses import dataclass, field
@@ -34,7 +33,7 @@ from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
-from gitops_ctl.devices.drivers.base import ChangeSession
+from gitops_ctl.devices.drivers.base import ChangeSession, digest_payload
 
 log = structlog.get_logger(__name__)
 
@@ -83,7 +82,7 @@ class _FollowedDevice:
     is_pushed: bool = False
     poll_at_s: float = 0.0
     read_at: datetime | None = None
-    digest: bytes = b""
+    digest: str = ""
     problem: tuple[str, str] | None = None
     open_reads: int = 0
 
@@ -228,7 +227,7 @@ class HistoryRecorder:
             if not self._deps.devices.is_ready or (context is not None and context.lock.locked()):
                 return _SETTLE_S
             interval_s = POLL_S * (1 - self._worker.client.draw() / 10)
-            followed.poll_at_s, followed.digest = clock.boot_s() + interval_s, b""
+            followed.poll_at_s, followed.digest = clock.boot_s() + interval_s, ""
             try:
                 with followed.count_read():
                     async with access_device(self._deps, key) as device:
@@ -313,7 +312,7 @@ class HistoryRecorder:
         running = await device.read(device.driver.select_all())
         if running.payload is None:
             return None
-        digest = hashlib.sha256(device.driver.encode(running.payload)).digest()
+        digest = digest_payload(device.driver, running.payload)
         if digest == followed.digest:  # as is usual before a write, so that the write does not wait for the masking
             return None
         secrets = await self._fetch_origins(device.context.key.name)

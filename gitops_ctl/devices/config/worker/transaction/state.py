@@ -5,7 +5,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterat
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
-from hashlib import sha256
 from secrets import token_hex
 from typing import Any, Final, TypeVar
 
@@ -30,7 +29,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.devices.config.worker.transaction.retries import Retries
-from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession, digest_payload
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 log = structlog.get_logger(__name__)
@@ -132,7 +131,7 @@ class TransactionState:
         self.timer_s = self.options.confirm_timeout_s + (attempt.check_s if attempt else 0)
         self._attempt = attempt
         self._has_waited = False
-        self._digests: dict[bytes, str] = {}
+        self._digests: dict[str, str] = {}
 
     @property
     def attempt(self) -> Attempt:
@@ -245,10 +244,10 @@ class TransactionState:
 
     async def take_snapshot(self, payload: Payload | None) -> DatastoreSnapshot:
         # Most reads of a transaction repeat an earlier one byte for byte.
-        text = b"" if payload is None else sha256(self.driver.encode(payload)).digest()
-        if text not in self._digests:
-            self._digests[text] = await asyncio.to_thread(self.driver.compute_digest, payload, self.context.digest_key)
-        return DatastoreSnapshot(payload, self._digests[text])
+        reply = digest_payload(self.driver, payload)
+        if reply not in self._digests:
+            self._digests[reply] = await asyncio.to_thread(self.driver.compute_digest, payload, self.context.digest_key)
+        return DatastoreSnapshot(payload, self._digests[reply])
 
     async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
         """Read without the filter."""
