@@ -1,7 +1,7 @@
 """A child process that serves one request.
 
-A child has its own session, an empty home directory and none of the parent's environment. It reads the request from
-stdin and writes the response to stdout. Afterwards its whole process group is killed.
+A child has its own session, an empty home directory, and only the environment variables that the caller names. It reads
+the request from stdin and writes the response to stdout. Afterwards its whole process group is killed.
 
 Interpreter startup is a third of the time of a small fetch, so a child may be started ahead of its request. It then
 waits without any data, and exits if the pipe to its parent closes.
@@ -77,15 +77,14 @@ class Child:
             shutil.rmtree(self.home, ignore_errors=True)
 
 
-def build_environment(home: Path) -> dict[str, str]:
-    """Return the complete environment of a child.
+def build_environment(home: Path, variables: tuple[str, ...] = ()) -> dict[str, str]:
+    """Return the complete environment of a child, with those of the named variables that this process has.
 
     It hides the system CAs, because pygit2 loads them on import and libgit2 cannot unload a CA. A fetch child then
     loads only the CAs that its GitSource trusts.
     """
-    # The check of a pull request reads device data with the drivers that the operator has enabled.
-    drivers = {name: value for name in ("GITOPS_CTL_DRIVERS",) if (value := os.environ.get(name))}
-    return {"HOME": str(home), "LC_ALL": "C.UTF-8", "SSL_CERT_FILE": os.devnull, "SSL_CERT_DIR": str(home), **drivers}
+    passed = {name: value for name in variables if (value := os.environ.get(name))}
+    return {"HOME": str(home), "LC_ALL": "C.UTF-8", "SSL_CERT_FILE": os.devnull, "SSL_CERT_DIR": str(home), **passed}
 
 
 async def start_child(
@@ -95,6 +94,7 @@ async def start_child(
     scratch: Path | None = None,
     capture_stderr: bool = True,
     descriptors: tuple[int, ...] = (),
+    variables: tuple[str, ...] = (),
 ) -> Child:
     """Run `module` as a child with a new home directory.
 
@@ -105,6 +105,7 @@ async def start_child(
         scratch: the parent of the home directory; by default the system's temporary directory.
         capture_stderr: if False, stderr is discarded.
         descriptors: open files that the child inherits, under the same numbers.
+        variables: the names of the environment variables that the child inherits.
 
     Raises:
         OSError: the process or directory cannot be created.
@@ -120,7 +121,7 @@ async def start_child(
             stdin=asyncio.subprocess.PIPE,
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.PIPE if capture_stderr else asyncio.subprocess.DEVNULL,
-            env=build_environment(home),
+            env=build_environment(home, variables),
             cwd=home,
             start_new_session=True,
             close_fds=True,

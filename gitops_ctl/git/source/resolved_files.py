@@ -23,7 +23,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.sandbox.child import start_child
-from gitops_ctl.git.source.checks.sandbox import MEMORY_BYTES
+from gitops_ctl.git.source.checks.sandbox import CHECK_VARIABLES, MEMORY_BYTES
 from gitops_ctl.git.source.model import GitSourceReason
 
 MAX_CACHE_BYTES: Final = 4 * 2**20
@@ -68,7 +68,9 @@ class StaleSandbox:
         """Return the report, or None if the child failed or reached a limit."""
         limits = (str(int(self.deadline_s)), str(self.memory_bytes))
         try:
-            child = await start_child(self.module, *limits, name="resolve", capture_stderr=False)
+            child = await start_child(
+                self.module, *limits, name="resolve", capture_stderr=False, variables=CHECK_VARIABLES
+            )
             try:
                 message = msgspec.json.encode(request)
                 output = await child.run(message, timeout_s=self.deadline_s, max_bytes=_MAX_REPORT_BYTES)

@@ -20,6 +20,7 @@ from typing import Final
 
 import pygit2
 
+from gitops_ctl.api.names import ENV_DRIVERS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Refused
 from gitops_ctl.core.repository.remote.errors import wrap_local_errors
@@ -45,6 +46,8 @@ WRITTEN_BYTES: Final = 64 * 2**20
 MAPPED_BYTES: Final = 256 * 2**20
 NICENESS: Final = 10
 """The nice value of the child, so that the manager's own work has priority."""
+CHECK_VARIABLES: Final = (ENV_DRIVERS,)
+"""The environment that a check inherits. It reads device data with the drivers that the operator has enabled."""
 
 _LIMIT_SIGNALS: Final = LIMIT_SIGNALS | {signal.SIGBUS}
 
@@ -82,7 +85,12 @@ class CheckSandbox:
             budget = connection.fileno() if connection else None
             inherited = () if budget is None else (budget,)
             child = await start_child(
-                self.module, *arguments, name="check", capture_stderr=False, descriptors=inherited
+                self.module,
+                *arguments,
+                name="check",
+                capture_stderr=False,
+                descriptors=inherited,
+                variables=CHECK_VARIABLES,
             )
             try:
                 message = encode_request(

@@ -12,6 +12,7 @@ from gitops_ctl.devices.config.validation.documents import check_config
 from gitops_ctl.devices.drivers import registry
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.rules.set_rules import validate_set
+from gitops_ctl.git.source.checks.sandbox import CHECK_VARIABLES
 from tests.support.devices.config.worker import run_with_worker
 from tests.support.devices.drivers.example import driver as example
 
@@ -42,7 +43,8 @@ def test_an_installed_driver_counts_only_once_it_is_enabled(monkeypatch, tmp_pat
     monkeypatch.setenv(ENV_DRIVERS, " Example, xe")
     assert (registry.find_driver("example"), list(check_config(document))) == (example.DRIVER, [])
     assert registry.find_driver("XE").name == "XE"
-    assert build_environment(tmp_path)[ENV_DRIVERS] == " Example, xe"
+    assert build_environment(tmp_path, CHECK_VARIABLES)[ENV_DRIVERS] == " Example, xe"
+    assert ENV_DRIVERS not in build_environment(tmp_path)
 
 
 def test_an_enabled_driver_that_is_not_installed_is_refused(monkeypatch):
