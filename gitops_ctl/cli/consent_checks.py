@@ -26,7 +26,7 @@ def require_authorized(file: Path, content: bytes) -> None:
         return
     with open_checkout(file.parent) as checkout:
         try:
-            request = checkout.build_range_request("HEAD..HEAD")
+            request = checkout.build_next_commit_request()
         except NotFound:
             return  # no commit has a policy at the usual path
         path = file.resolve().relative_to(checkout.path.resolve()).as_posix()

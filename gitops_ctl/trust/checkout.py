@@ -90,6 +90,14 @@ class Checkout:
             policy_path=policy_path,
         )
 
+    def build_next_commit_request(self) -> RangeRequest:
+        """Build the request against which a new commit on HEAD is verified. HEAD itself counts as accepted.
+
+        Raises:
+            NotFound: there is no commit, no commit has a policy, or the clone is too shallow to find the root.
+        """
+        return self.build_range_request("HEAD..HEAD")
+
     def read_policy(self, commit: str, policy_path: str) -> bytes:
         """Return the content of the trust policy in a commit.
 

@@ -41,7 +41,7 @@ def commit_files(directory: Path, files: Mapping[str, bytes], *, message: str) -
     with open_checkout(directory) as checkout:
         parent = "" if checkout.repository.head_is_unborn else checkout.commit("HEAD")
         has_policy = parent and find_entry(checkout.store, checkout.store.links(parent).tree, POLICY_PATH)
-        request = checkout.build_range_request("HEAD..HEAD") if has_policy else None
+        request = checkout.build_next_commit_request() if has_policy else None
         tree = draft_files(checkout, parent, files)
         if request and (refusal := find_draft_refusal(checkout, request, tree=tree, message=message)):
             raise refusal

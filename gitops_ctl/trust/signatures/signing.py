@@ -30,7 +30,7 @@ from gitops_ctl.core.errors import BlockedError, InternalError
 from gitops_ctl.trust.policy.keys import KeyOwner, KeyRing, OwnerKind, TrustedKey
 from gitops_ctl.trust.signatures.base import SignatureRefused, SignatureVerifier
 from gitops_ctl.trust.signatures.openpgp import CertificateRefused, OpenPgpVerifier, list_lookup_names, load_certificate
-from gitops_ctl.trust.signatures.ssh_key import SshFormatError, SshKey, SshUnsupported, parse_key_line
+from gitops_ctl.trust.signatures.ssh_key import SshFormatError, SshKey, SshUnsupported, encode_string, parse_key_line
 from gitops_ctl.trust.signatures.sshsig import SshSignature, SshVerifier, build_signed_data
 
 SSH_KEYS: Final = ("identity", "ssh-privatekey")
@@ -139,7 +139,7 @@ class _SshSigner:
         parts = SshSignature(self._key.blob, b"git", b"", b"sha512", b"")
         raw = _sign_ssh(self._private, key_type=self._key.type, data=build_signed_data(parts, payload=payload))
         fields = (self._key.blob, parts.namespace, parts.reserved, parts.hash_name, raw)
-        blob = b"SSHSIG" + (1).to_bytes(4, "big") + b"".join(map(_encode_string, fields))
+        blob = b"SSHSIG" + (1).to_bytes(4, "big") + b"".join(map(encode_string, fields))
         text = base64.b64encode(blob).decode()
         lines = [text[at : at + _LINE_LENGTH] for at in range(0, len(text), _LINE_LENGTH)]
         armored = "\n".join(("-----BEGIN SSH SIGNATURE-----", *lines, "-----END SSH SIGNATURE-----", "")).encode()
@@ -171,17 +171,13 @@ def _load_ssh_key(data: bytes, *, password: bytes | None, subject: str) -> _Priv
 
 def _sign_ssh(private: _Private, *, key_type: str, data: bytes) -> bytes:
     if isinstance(private, ed25519.Ed25519PrivateKey):
-        return _encode_string(key_type.encode()) + _encode_string(private.sign(data))
+        return encode_string(key_type.encode()) + encode_string(private.sign(data))
     if isinstance(private, rsa.RSAPrivateKey):
-        return _encode_string(b"rsa-sha2-512") + _encode_string(private.sign(data, padding.PKCS1v15(), hashes.SHA512()))
+        return encode_string(b"rsa-sha2-512") + encode_string(private.sign(data, padding.PKCS1v15(), hashes.SHA512()))
     numbers = decode_dss_signature(private.sign(data, ec.ECDSA(_CURVE_HASHES[private.key_size])))
-    return _encode_string(key_type.encode()) + _encode_string(
-        b"".join(_encode_string(_encode_mpint(number)) for number in numbers)
+    return encode_string(key_type.encode()) + encode_string(
+        b"".join(encode_string(_encode_mpint(number)) for number in numbers)
     )
-
-
-def _encode_string(data: bytes) -> bytes:
-    return len(data).to_bytes(4, "big") + data
 
 
 def _encode_mpint(number: int) -> bytes:

@@ -7,7 +7,15 @@ valid at the first-seen time, and has no unknown critical option.
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from gitops_ctl.trust.signatures.ssh_key import SshFormatError, SshKey, WireReader, parse_key, read_public, verify_raw
+from gitops_ctl.trust.signatures.ssh_key import (
+    SshFormatError,
+    SshKey,
+    WireReader,
+    encode_string,
+    parse_key,
+    read_public,
+    verify_raw,
+)
 
 CERTIFICATE_SUFFIX = b"-cert-v01@openssh.com"
 VERIFY_REQUIRED = "verify-required"
@@ -58,7 +66,7 @@ def parse_certificate(blob: bytes) -> SshCertificate:
     wire.string()  # nonce
     start = wire.position
     public, application = read_public(wire, name=plain)
-    key = SshKey(plain.decode(), _encode_string(plain) + blob[start : wire.position], public, application)
+    key = SshKey(plain.decode(), encode_string(plain) + blob[start : wire.position], public, application)
     wire.uint64()  # serial
     kind, key_id = wire.uint32(), wire.string()
     principals = _parse_strings(wire.string())
@@ -82,10 +90,6 @@ def parse_certificate(blob: bytes) -> SshCertificate:
         verify_required=VERIFY_REQUIRED in options,
         unknown_options=tuple(option for option in options if option != VERIFY_REQUIRED),
     )
-
-
-def _encode_string(data: bytes) -> bytes:
-    return len(data).to_bytes(4, "big") + data
 
 
 def _parse_strings(data: bytes) -> list[bytes]:

@@ -44,6 +44,11 @@ class SshSignatureMismatch(ValueError):
     """The signature does not match the data and key."""
 
 
+def encode_string(data: bytes) -> bytes:
+    """Return `data` as a string of the SSH wire format: its length in four bytes, then the data."""
+    return len(data).to_bytes(4, "big") + data
+
+
 class WireReader:
     """Reads the SSH wire format. Every method raises SshFormatError if the data runs out."""
 

@@ -23,6 +23,7 @@ from gitops_ctl.trust.signatures.ssh_key import (
     SshUnsupported,
     WireReader,
     compute_fingerprint,
+    encode_string,
     verify_raw,
 )
 
@@ -74,7 +75,7 @@ def build_signed_data(parts: SshSignature, *, payload: bytes) -> bytes:
     else:
         raise SshUnsupported(f"digest {parts.hash_name.decode('ascii', 'replace')[:32]!r} is not accepted")
     fields = (parts.namespace, parts.reserved, parts.hash_name, digest)
-    return _MAGIC + b"".join(len(field).to_bytes(4, "big") + field for field in fields)
+    return _MAGIC + b"".join(map(encode_string, fields))
 
 
 class SshVerifier:
