@@ -15,12 +15,6 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get
 from gitops_ctl.trust.attribution.declared import parse_owner
 
 
-def trim_controller(obj: JsonObject) -> JsonObject:
-    """Return a NetworkController without `managedFields`. A write without them keeps the stored ones."""
-    metadata = {name: value for name, value in get_object(obj, "metadata").items() if name != "managedFields"}
-    return {**obj, "metadata": metadata}
-
-
 def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigState:
     """Reduce a NetworkControllerConfig to the fields that can affect its controller's worker.
 

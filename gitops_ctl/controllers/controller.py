@@ -7,7 +7,8 @@ workers enqueue nothing. While a CRD is not installed, the informers keep retryi
 
 from typing import Final
 
-from gitops_ctl.controllers.cached import get_worker_owner, trim_config, trim_controller
+from gitops_ctl.api.predicates import strip_managed_fields
+from gitops_ctl.controllers.cached import get_worker_owner, trim_config
 from gitops_ctl.controllers.dependencies import NetworkDependencies
 from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.controllers.names import WORKER_SELECTOR
@@ -40,7 +41,7 @@ class NetworkControllerManager(ManagedController):
         builder = ControllerBuilder("networkcontroller", client, workers=1, intervals=_RETRY_INTERVALS)
         self.queue = builder.queue
         self._controllers: Informer[JsonObject] = Informer(
-            client, resources.NETWORK_CONTROLLER, trim=trim_controller, namespace=namespace, timing=timing
+            client, resources.NETWORK_CONTROLLER, trim=strip_managed_fields, namespace=namespace, timing=timing
         )
         configs: Informer[ConfigState] = Informer(
             client,

@@ -116,6 +116,11 @@ class NamespacedName(NamedTuple):
         return cls(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
 
 
+def get_namespace(obj: JsonObject) -> str:
+    """Return an object's `metadata.namespace`, or an empty string."""
+    return get_str(obj, "metadata", "namespace")
+
+
 def get_resource_version(obj: JsonObject) -> str:
     """Return an object's `metadata.resourceVersion`, or an empty string."""
     return get_str(obj, "metadata", "resourceVersion")

@@ -9,6 +9,7 @@ from gitops_ctl.app.backup.installation import WORKER_ROLES, fetch_installation,
 from gitops_ctl.app.backup.model import CLUSTER_ROLE, FORMAT, OWN_RESOURCES, RESOURCES, Backup, get_label, get_path
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import get_namespace
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY
@@ -37,13 +38,13 @@ async def collect_backup(client: KubeClient, *, server: str) -> Backup:
     if not any(obj["kind"] == "GitSource" for obj in own):
         message, hint = f"{server} has no GitSource, so no file was written", "name the cluster with --kubeconfig"
         raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE, hint=hint)
-    namespaces = {installation.namespace, *map(_get_namespace, own)} - {""}
+    namespaces = {installation.namespace, *map(get_namespace, own)} - {""}
     others = await _collect_access(client, namespaces)
     for namespace in sorted(namespaces):
         for resource in (resources.SERVICE_ACCOUNT, resources.SECRET, resources.CONFIG_MAP, resources.ROLE):
             others += await _list(client, resource, namespace)
     kept = list({get_path(obj): obj for obj in others if _belongs_to_site(obj)}.values())
-    used = sorted({*namespaces, *map(_get_namespace, kept)} - {""})
+    used = sorted({*namespaces, *map(get_namespace, kept)} - {""})
     kept += [await client.get(resources.NAMESPACE.path(name=name)) for name in used]
     return Backup(
         format=FORMAT,
@@ -64,22 +65,18 @@ async def _list(client: KubeClient, resource: resources.Resource, namespace: str
     return list(await list_objects(client, resource, namespace) or ())
 
 
-def _get_namespace(obj: JsonObject) -> str:
-    return get_str(obj, "metadata", "namespace")
-
-
 async def _collect_access(client: KubeClient, namespaces: Collection[str]) -> list[JsonObject]:
     """Return the bindings in these namespaces, those of their ServiceAccounts anywhere, and the roles of both."""
     everywhere = [*await _list(client, resources.ROLE_BINDING), *await _list(client, resources.CLUSTER_ROLE_BINDING)]
     bindings = [
         binding
         for binding in filter(_belongs_to_site, everywhere)
-        if _get_namespace(binding) in namespaces
+        if get_namespace(binding) in namespaces
         or any(get_str(subject, "namespace") in namespaces for subject in get_objects(binding, "subjects"))
     ]
     paths = {
         (resources.ROLE if get_str(binding, "roleRef", "kind") == "Role" else CLUSTER_ROLE).path(
-            _get_namespace(binding), get_str(binding, "roleRef", "name")
+            get_namespace(binding), get_str(binding, "roleRef", "name")
         )
         for binding in bindings
     }
@@ -101,16 +98,16 @@ def _belongs_to_site(obj: JsonObject) -> bool:
 
 def _list_worker_namespaces(own: Sequence[JsonObject], others: Sequence[JsonObject], kind: str) -> list[str]:
     roles = (obj for obj in others if (obj["kind"], get_str(obj, "metadata", "name")) == ("Role", WORKER_ROLES[kind]))
-    return sorted({*map(_get_namespace, roles)} & {_get_namespace(obj) for obj in own if obj["kind"] == kind})
+    return sorted({*map(get_namespace, roles)} & {get_namespace(obj) for obj in own if obj["kind"] == kind})
 
 
 def _find_gaps(own: Sequence[JsonObject], others: Sequence[JsonObject]) -> Iterator[str]:
     keyed = {
-        _get_namespace(obj)
+        get_namespace(obj)
         for obj in others
         if (obj["kind"], get_str(obj, "metadata", "name")) == ("Secret", WORKER_KEY_SECRET) and get_object(obj, "data")
     }
-    owning = {_get_namespace(obj) for obj in own if get_str(obj, "status", "ownership")}
+    owning = {get_namespace(obj) for obj in own if get_str(obj, "status", "ownership")}
     for namespace in sorted(owning - keyed):
         yield (
             f"the key of the network worker in {namespace}, which is only on its volume. Upgrade the chart, restart "

@@ -11,6 +11,7 @@ from gitops_ctl.app.doctor.check import CheckedInstallation, DoctorFinding, form
 from gitops_ctl.app.doctor.product import check_deployment
 from gitops_ctl.controllers.names import WORKER_SELECTOR, build_worker_name
 from gitops_ctl.core.errors import Refused, TerminalError
+from gitops_ctl.core.ids import get_namespace
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.access.credentials import parse_device_endpoint
 from gitops_ctl.devices.config.worker.secret_refs import extract_value
@@ -28,9 +29,9 @@ async def check_workers(installation: CheckedInstallation) -> AsyncIterator[Doct
     """Check that the workers exist and run, with their fleet policy and their volumes."""
     device_workers = await installation.list_objects(resources.DEPLOYMENT, labels=DEVICE_WORKERS)
     controller_workers = await installation.list_objects(resources.DEPLOYMENT, labels=WORKER_SELECTOR)
-    namespaces = {_get_namespace(device) for device in await installation.list_objects(resources.DEVICE)}
+    namespaces = {get_namespace(device) for device in await installation.list_objects(resources.DEVICE)}
     served = {
-        _get_namespace(worker)
+        get_namespace(worker)
         for worker in device_workers
         if get_str(worker, "metadata", "labels", PLANE_LABEL) == Plane.NETWORK
     }
@@ -44,9 +45,9 @@ async def check_workers(installation: CheckedInstallation) -> AsyncIterator[Doct
         yield DoctorFinding(
             f"Namespace/{namespace}", "it has devices but no worker, so none is compared or written", fix
         )
-    running = {(_get_namespace(worker), get_str(worker, "metadata", "name")) for worker in controller_workers}
+    running = {(get_namespace(worker), get_str(worker, "metadata", "name")) for worker in controller_workers}
     for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
-        namespace = _get_namespace(controller)
+        namespace = get_namespace(controller)
         if (namespace, build_worker_name(get_str(controller, "metadata", "name"))) not in running:
             fix = installation.choose_fix(
                 cluster=f"list {namespace} in `networkControllers.namespaces`",
@@ -100,7 +101,7 @@ async def check_secrets(installation: CheckedInstallation) -> AsyncIterator[Doct
     known: dict[tuple[str, str], ObservedSecret | None] = {}
 
     async def read(obj: JsonObject, name: str) -> ObservedSecret | None:
-        key = _get_namespace(obj), name
+        key = get_namespace(obj), name
         if key not in known:
             known[key] = await SecretReader(installation.client, namespace=key[0]).read(name)
         return known[key]
@@ -134,7 +135,3 @@ def _check_login(device: JsonObject, secrets: Mapping[str, ObservedSecret | None
         except TerminalError as error:
             return DoctorFinding.from_error(error, format_subject(device))
     return None
-
-
-def _get_namespace(obj: JsonObject) -> str:
-    return get_str(obj, "metadata", "namespace")

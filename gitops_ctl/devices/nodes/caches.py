@@ -11,8 +11,8 @@ from typing import Any, Final
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.ids import NamespacedName, get_resource_version
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import device_key
@@ -140,7 +140,12 @@ class TopologyCaches:
         """Return the informer for a namespace's Secrets, creating it on first use. It keeps resourceVersions."""
         if namespace not in self.secrets:
             self.secrets[namespace] = Informer(
-                self._client, SECRET, trim=_get_version, namespace=namespace, timing=self._timing, metadata_only=True
+                self._client,
+                SECRET,
+                trim=get_resource_version,
+                namespace=namespace,
+                timing=self._timing,
+                metadata_only=True,
             )
             for handler in self._secret_handlers:
                 self.secrets[namespace].add_handler(handler)
@@ -232,10 +237,6 @@ def _trim_daemon_set(obj: JsonObject) -> JsonObject:
         "spec": {"template": {"spec": placement}},
         "status": {"desiredNumberScheduled": get_int(obj, "status", "desiredNumberScheduled")},
     }
-
-
-def _get_version(obj: JsonObject) -> str:
-    return get_str(obj, "metadata", "resourceVersion")
 
 
 def _claim_index_keys(claim: IdentityClaim) -> tuple[str, ...]:

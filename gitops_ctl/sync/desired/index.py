@@ -90,7 +90,7 @@ class DesiredStateIndex:
 
     def get_revision(self, sync: Sync) -> AcceptedRevision | None:
         """Return the latest revision that may be applied, or None."""
-        revision = self.revisions.get(_get_source_key(sync))
+        revision = self.revisions.get(get_source_key(sync))
         return revision if revision is not None and revision.trusted and revision.effects_allowed else None
 
     async def get_state(self, sync: Sync, *, revision: AcceptedRevision, discovery: Discovery) -> DesiredState:
@@ -181,7 +181,7 @@ class DesiredStateIndex:
                 other.spec.target_namespace or "",
                 get_kubeconfig_secret(other) != get_kubeconfig_secret(sync),
             )
-            for other in self._syncs.list_overlapping(_get_source_key(sync), path)
+            for other in self._syncs.list_overlapping(get_source_key(sync), path)
             if other.metadata.name != sync.metadata.name and not other.metadata.deletion_timestamp
         ]
         return tuple(sorted(siblings, key=lambda sibling: sibling.sync))
@@ -294,7 +294,7 @@ class DesiredStateIndex:
                     exists
                     or name in result
                     or name == sync.metadata.name
-                    or _get_source_key(other) != _get_source_key(sync)
+                    or get_source_key(other) != get_source_key(sync)
                 ):
                     continue
                 result[name] = (other, await self._build_uncached(other, revision, discovery))
@@ -310,7 +310,7 @@ class DesiredStateIndex:
             return await self._estimate_state(sync, revision)
 
     def _list_same_source(self, sync: Sync) -> list[Sync]:
-        return self._syncs.list_overlapping(_get_source_key(sync), "")
+        return self._syncs.list_overlapping(get_source_key(sync), "")
 
     async def get_latest_state(self, sync: Sync, *, discovery: Discovery) -> DesiredState | None:
         """Return a Sync's current desired state, or None if it has no revision or cannot be read or rendered.
@@ -352,7 +352,7 @@ class DesiredStateIndex:
     async def collect_sibling_states(self, sync: Sync, *, discovery: Discovery) -> list[DesiredState]:
         """Return the desired states of the other Syncs with the same source and cluster, except terminating ones."""
         siblings = [
-            other for other in await self._list_same_cluster(sync) if _get_source_key(other) == _get_source_key(sync)
+            other for other in await self._list_same_cluster(sync) if get_source_key(other) == get_source_key(sync)
         ]
         staying = [other for other in siblings if not other.metadata.deletion_timestamp]
         return [
@@ -453,7 +453,8 @@ def _find_scope(gvk: GroupVersionKind, discovery: Discovery) -> bool | None:
     return resource.namespaced if resource is not None else None
 
 
-def _get_source_key(sync: Sync) -> NamespacedName:
+def get_source_key(sync: Sync) -> NamespacedName:
+    """Return the namespace and name of the GitSource that a Sync reads."""
     return NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
 
 

@@ -22,6 +22,7 @@ from gitops_ctl.kube.resources import INVENTORY
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.sync.dependencies import SyncDependencies
 from gitops_ctl.sync.depends_on import is_ready
+from gitops_ctl.sync.desired.index import get_source_key
 from gitops_ctl.sync.desired.self_managed import get_sync_id
 from gitops_ctl.sync.inventory.store import load_recorded_ids
 from gitops_ctl.sync.model import OwnerId, SyncReason
@@ -154,7 +155,7 @@ class NeighbourView(ShardView):
         return lambda: text or ("" if epoch == self._epoch else "the shards of this manager have just changed")
 
     def get_remote_commit(self, sync: Sync) -> str | None:
-        source = _get_source_key(sync)
+        source = get_source_key(sync)
         return None if self._sources.holds(source) else self._get_accepted_commit(source)
 
     async def load_recorded(self, client: KubeClient, sync: Sync, *, owner: OwnerId) -> frozenset[ObjectId]:
@@ -213,11 +214,11 @@ class NeighbourView(ShardView):
         self, sync: Sync, declared: frozenset[ObjectId], candidates: frozenset[ObjectId]
     ) -> set[NamespacedName]:
         """Return the other sources whose revisions can change what this Sync applies or prunes."""
-        deps, own = self._deps, _get_source_key(sync)
+        deps, own = self._deps, get_source_key(sync)
         await self._recorded.refresh()
         needed: set[NamespacedName] = set()
         for other in deps.index.list_syncs():
-            source = _get_source_key(other)
+            source = get_source_key(other)
             if other.metadata.deletion_timestamp or not await deps.clusters.are_same(sync, other):
                 continue
             # The index uses any revision that is published here, so it must be current.
@@ -231,7 +232,7 @@ class NeighbourView(ShardView):
     async def _may_matter(
         self, other: Sync, *, own: NamespacedName, declared: frozenset[ObjectId], candidates: frozenset[ObjectId]
     ) -> bool:
-        source = _get_source_key(other)
+        source = get_source_key(other)
         if self._sources.holds(source):
             return bool(candidates)
         # One commit can move a document to another GitSource of the same branch, which polls at other times.
@@ -250,10 +251,6 @@ class NeighbourView(ShardView):
 
 def _get_key(sync: Sync) -> NamespacedName:
     return NamespacedName(sync.metadata.namespace, sync.metadata.name)
-
-
-def _get_source_key(sync: Sync) -> NamespacedName:
-    return NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
 
 
 def _get_applied(obj: JsonObject) -> tuple[object, ...]:

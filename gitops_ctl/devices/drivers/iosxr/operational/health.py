@@ -87,7 +87,9 @@ _DOWN_STATES: Final = {"im-state-admin-down": SHUT, "im-state-err-disable": ERRO
 _GLOBAL: Final = "default"
 _FAMILIES: Final = {
     **{name: f"{name}-unicast" for name in ("ipv4", "ipv6", "vpnv4", "vpnv6", "ipv4-labeled", "ipv6-labeled")},
-    **{"l2vpn-vpls": "l2vpn-vpls-vpws", "rt-constraint": "ipv4-rt-filter", "ls-ls": "link-state-link-state"},
+    "l2vpn-vpls": "l2vpn-vpls-vpws",
+    "rt-constraint": "ipv4-rt-filter",
+    "ls-ls": "link-state-link-state",
 }
 """As the configuration names them."""
 _STATES: Final = {"estab": "established", "2way": "two-way", "ex-change": "exchange", "load-ing": "loading"}
