@@ -14,7 +14,7 @@ from gitops_ctl.core.json_value import get_object
 from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown_signals
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_worker_apps
 from gitops_ctl.kube.telemetry.logs import get_logger
 
 log = get_logger(__name__)
@@ -62,9 +62,12 @@ async def _run(settings: ControllerWorkerSettings) -> None:
             intent=settings.locate(names.INTENT_DIR),
         )
         worker = ControllerWorker(client, controller, registration, paths, identity=make_replica_identity(None))
-        apps = {"health": (build_health_app(is_ready=lambda: worker.is_ready), settings.health_address)}
-        if settings.metrics_address:
-            apps["metrics"] = (build_metrics_app(worker.metrics, refresh=lambda: None), settings.metrics_address)
+        apps = build_worker_apps(
+            worker.metrics,
+            is_ready=lambda: worker.is_ready,
+            health_address=settings.health_address,
+            metrics_address=settings.metrics_address,
+        )
         async with Endpoints(apps) as endpoints:
             name = f"{binding.controller.namespace}/{binding.controller.name}"
             log.info("working", controller=name, generation=binding.generation, **endpoints.addresses)

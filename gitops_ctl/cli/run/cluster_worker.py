@@ -23,7 +23,7 @@ from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
-from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_worker_apps
 from gitops_ctl.kube.telemetry.logs import get_logger
 
 if TYPE_CHECKING:
@@ -130,11 +130,13 @@ def _build_apps(
     settings: ClusterWorkerSettings, cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetrics
 ) -> Mapping[str, tuple["web.Application", str]]:
     """Return the HTTP applications with their listen addresses."""
-    apps = {"health": (build_health_app(is_ready=lambda: cluster_worker.is_ready), settings.health_address)}
-    if settings.metrics_address:
-        refresh = partial(_refresh_metrics, cluster_worker, metrics)
-        apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), settings.metrics_address)
-    return apps
+    return build_worker_apps(
+        metrics,
+        is_ready=lambda: cluster_worker.is_ready,
+        refresh=partial(_refresh_metrics, cluster_worker, metrics),
+        health_address=settings.health_address,
+        metrics_address=settings.metrics_address,
+    )
 
 
 def _refresh_metrics(cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetrics) -> None:

@@ -30,7 +30,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.request import CONCURRENCY, FLEET_CONCURRENCY
 from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
-from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_worker_apps
 from gitops_ctl.kube.telemetry.logs import get_logger
 
 if TYPE_CHECKING:
@@ -192,11 +192,13 @@ def _build_apps(
     settings: DeviceWorkerSettings, plane_worker: "NetworkWorker | NodeWorker", metrics: DeviceMetrics
 ) -> Mapping[str, tuple["web.Application", str]]:
     """Return the HTTP applications with their listen addresses."""
-    apps = {"health": (build_health_app(is_ready=lambda: plane_worker.is_ready), settings.health_address)}
-    if settings.metrics_address:
-        refresh = partial(_refresh_metrics, plane_worker, metrics)
-        apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), settings.metrics_address)
-    return apps
+    return build_worker_apps(
+        metrics,
+        is_ready=lambda: plane_worker.is_ready,
+        refresh=partial(_refresh_metrics, plane_worker, metrics),
+        health_address=settings.health_address,
+        metrics_address=settings.metrics_address,
+    )
 
 
 def _refresh_metrics(plane_worker: "NetworkWorker | NodeWorker", metrics: DeviceMetrics) -> None:

@@ -46,6 +46,21 @@ def build_metrics_app(metrics: MetricsSource, *, refresh: Callable[[], None]) ->
     return app
 
 
+def build_worker_apps(
+    metrics: MetricsSource,
+    *,
+    is_ready: Callable[[], bool],
+    refresh: Callable[[], None] = lambda: None,
+    health_address: str,
+    metrics_address: str,
+) -> dict[str, tuple[web.Application, str]]:
+    """Return a worker's HTTP applications with their listen addresses. Without an address, it serves no metrics."""
+    apps = {"health": (build_health_app(is_ready=is_ready), health_address)}
+    if metrics_address:
+        apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), metrics_address)
+    return apps
+
+
 def add_availability_guard(app: web.Application, *, is_available: Callable[[], bool]) -> None:
     """Make `app` respond with 503 while this replica cannot serve it."""
 
