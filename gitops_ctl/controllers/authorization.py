@@ -1,4 +1,4 @@
-"""Compares the configs in apply mode with the accepted revision, so that only Git can cause a write (ADR 47)."""
+"""Decide which NetworkControllerConfigs may write to their controller, by comparing them with Git (ADR 47)."""
 
 import asyncio
 from collections.abc import Sequence
@@ -43,7 +43,10 @@ class ConfigGranter:
         self._reader = reader
 
     async def decide(self, controller: JsonObject, configs: Sequence[ConfigState]) -> ConfigGrants | None:
-        """Return the grants, or None if nothing of the controller comes from Git.
+        """Return a grant for each config in apply mode, which says whether it may write to the controller.
+
+        Return the stored grants while the Git source has not been read yet. Return None if a Sync owns neither the
+        controller nor one of those configs.
 
         Raises:
             TransientError, BlockedError: a Sync or a ConfigMap cannot be read.
@@ -129,9 +132,10 @@ class ConfigGranter:
 
 
 def _compare_controller(live: JsonObject, declared: GitDeclaration) -> str:
-    """Compare a live NetworkController with Git. Return why it stops all writes, or an empty string.
+    """Compare a live NetworkController with Git. Return why all writes to it must stop, or an empty string.
 
-    One that Git does not declare belongs to an administrator, and stops nothing.
+    Writes stop if its spec differs, its document is held, or it is in doubt whether Git declares it. One that Git does
+    not declare belongs to an administrator, and stops nothing.
     """
     document, revision = declared.document, declared.revision
     if document is None or revision is None:

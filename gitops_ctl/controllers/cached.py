@@ -16,9 +16,9 @@ from gitops_ctl.trust.attribution.declared import parse_owner
 
 
 def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigState:
-    """Reduce a NetworkControllerConfig to the fields that can affect its controller's worker.
+    """Reduce a NetworkControllerConfig to the fields that the manager caches.
 
-    `previous`, its last entry, saves digesting the spec again when only the status changed.
+    `previous` is its last cache entry, whose spec digest is reused if the UID and generation are unchanged.
     """
     uid, generation = get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation")
     known = previous.spec_digest if previous and (previous.uid, previous.generation) == (uid, generation) else ""
@@ -43,7 +43,7 @@ def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigS
 
 
 def get_worker_owner(obj: JsonObject) -> str:
-    """Return the name of the NetworkController that a worker object is marked with."""
+    """Return the NetworkController name in the annotation of a worker's Deployment or other object; "" if absent."""
     return get_str(obj, "metadata", "annotations", ANNOTATION_CONTROLLER_NAME)
 
 

@@ -1,8 +1,9 @@
 """Controller that runs one worker for each NetworkController.
 
-A NetworkController is enqueued when its spec or metadata changes, or that of another one with the same endpoint. It is
-also enqueued when one of its configs or worker objects changes, and when a source accepts a revision. Status writes of
-workers enqueue nothing. While a CRD is not installed, the informers keep retrying and nothing else happens.
+A NetworkController is enqueued when its spec, finalizers or annotations change, or those of another one with the same
+endpoint. It is also enqueued when one of its configs or worker objects changes and, if it has a config in apply mode,
+when a source accepts a revision. Workers' status writes enqueue nothing, except for a report of finished cleanup. While
+a CRD is not installed, the informers keep retrying and nothing else happens.
 """
 
 from typing import Final

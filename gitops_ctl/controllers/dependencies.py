@@ -13,12 +13,13 @@ from gitops_ctl.trust.provenance import AcceptedRevisions
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NetworkDependencies:
-    """Clients and callbacks of the controller.
+    """The clients, options and callbacks of the NetworkController controller.
 
     Attributes:
-        descriptors: of the adapters of this build, by type.
+        descriptors: the descriptor of each adapter in this build, by controller type.
         read: loads the documents of an accepted revision.
-        require_crds: raises unless the cluster has both CRDs with every field of this release.
+        require_crds: raises unless the cluster has the NetworkController and NetworkControllerConfig CRDs with every
+            field of this release.
         namespace: only objects of this namespace are watched; empty for all.
     """
 

@@ -1,4 +1,4 @@
-"""Immutable values of the manager's planners, and what binds a worker to its NetworkController."""
+"""Immutable values for planning NetworkController workers, spec parsing, and a worker's bootstrap document."""
 
 import json
 from collections.abc import Mapping
@@ -35,7 +35,10 @@ class ControllerIdentity:
 
 @dataclass(frozen=True, slots=True)
 class WorkerBinding:
-    """The controller, generation and adapter that a worker's Pod was built for. The Pod gets them as arguments."""
+    """The NetworkController, its generation and the adapter descriptor's digest that a worker's Pod was built for.
+
+    The Pod gets them as arguments.
+    """
 
     controller: ControllerIdentity
     generation: int
@@ -76,7 +79,10 @@ class ConfigState:
 
 @dataclass(frozen=True, slots=True)
 class WorkerObject:
-    """The resource and name of one of a worker's objects, in the namespace of its controller."""
+    """The resource type and name of a Kubernetes object that belongs to a worker, such as its Deployment.
+
+    It is in the namespace of the worker's NetworkController.
+    """
 
     resource: Resource
     name: str
@@ -99,7 +105,7 @@ class WorkerAction:
 
 
 def parse_controller_spec(obj: JsonObject) -> NetworkControllerSpec:
-    """Validate the spec of a NetworkController, including what the schema cannot tell about the URL.
+    """Parse and validate the spec of a NetworkController, including the host and port of its endpoint.
 
     Raises:
         Refused: the spec is invalid.
@@ -111,7 +117,7 @@ def parse_controller_spec(obj: JsonObject) -> NetworkControllerSpec:
 
 
 def normalize_endpoint(endpoint: str) -> tuple[str, int, str] | None:
-    """Return the host, port and path, which are equal for two spellings of one URL. None for an invalid URL."""
+    """Return a URL's lowercase host, port (443 by default) and path without trailing slashes; None if invalid."""
     try:
         url = urlsplit(endpoint)
         host, port = url.hostname, url.port
@@ -121,7 +127,7 @@ def normalize_endpoint(endpoint: str) -> tuple[str, int, str] | None:
 
 
 def render_bootstrap(controller: ControllerIdentity) -> str:
-    """Return the bootstrap document, which tells a worker which NetworkController it serves and nothing else.
+    """Return the YAML file that tells a worker the namespace, name, UID and type of its NetworkController.
 
     Values are quoted, because `no` and `1e3` are valid names.
     """

@@ -1,4 +1,4 @@
-"""Names, marks and mount paths of a controller worker. The manager, the worker and `up` must agree on them."""
+"""Names, labels, annotations and mount paths of a controller worker, shared by the manager, the worker and `up`."""
 
 import hashlib
 from typing import Final

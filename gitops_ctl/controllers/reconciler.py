@@ -54,7 +54,7 @@ class NetworkReconciler:
         self._are_crds_checked = False
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Bring the controller with this key up to date, and return the seconds until the next reconcile."""
+        """Reconcile the NetworkController with this key. Return the seconds until the next reconcile, or None."""
         if not self._are_crds_checked:
             await self._deps.require_crds()
             self._are_crds_checked = True
@@ -157,7 +157,7 @@ class NetworkReconciler:
         return plan
 
     async def _write_object(self, namespace: str, action: WorkerAction) -> None:
-        """Create, replace or delete one object of a worker.
+        """Create, replace or delete one Kubernetes object of a worker.
 
         The write fails if the object is not the one that the plan saw, so a foreign one is never adopted.
         """
@@ -205,7 +205,10 @@ class NetworkReconciler:
         plan: WorkerPlan,
         grants: ConfigGrants | None = None,
     ) -> None:
-        """Replace the status at the version that was read, because the worker writes the same list of conditions."""
+        """Update the manager's part of a NetworkController's status, if it has changed.
+
+        The write requires the resourceVersion that was read, because the worker writes the same list of conditions.
+        """
         client = self._deps.client
         status = build_status(controller, decision, plan, now=client.clock.wall(), grants=grants)
         if status != get_object(controller, "status"):

@@ -1,7 +1,7 @@
-"""Hides the secrets of inline documents, so that two versions can be compared and the result shown.
+"""Hides the secrets in the inline documents of NetworkControllerConfigs, so that a diff of them can be shown.
 
-Secrets have names such as `key` and `name`, which only the adapter can tell from other fields. What the adapter does not
-understand is hidden too.
+Secrets have names such as `key` and `name`, which only the adapter can tell from other fields. What the adapter does
+not understand is hidden too.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -19,7 +19,10 @@ from gitops_ctl.documents.pointer import format_pointer
 
 @dataclass(frozen=True, slots=True)
 class _Secrets:
-    """What to hide in one document: the values with these texts, and everything below these pointers and keys."""
+    """What to hide in a document: values with these texts, and everything below these pointers and keys.
+
+    The default hides the whole document.
+    """
 
     texts: frozenset[str] = frozenset()
     pointers: frozenset[str] = frozenset({""})
@@ -27,7 +30,11 @@ class _Secrets:
 
 
 def redact_sources(specs: Sequence[JsonObject], adapters: AdapterRegistry) -> list[JsonObject]:
-    """Return the `source` of each spec with its secrets hidden. They are numbered, so a changed one still differs."""
+    """Return the `source` of each NetworkControllerConfig spec, with the secrets of its inline document hidden.
+
+    Each distinct secret becomes `[redacted N]`, so a changed one still differs. Lists of mappings without `name` become
+    mappings by id or position, which keeps a diff short.
+    """
     numbers: dict[str, int] = {}
 
     def redact(node: JsonValue, pointer: str, secrets: _Secrets, *, is_hidden: bool) -> JsonValue:

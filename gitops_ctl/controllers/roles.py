@@ -1,7 +1,8 @@
 """The closed list of ClusterRoles that the manager may bind to a controller worker.
 
 The chart's roles and the manager's `bind` rule must equal this table; `tests/unit/chart/test_network_rights.py`
-compares them. No role may read Secrets, or write the spec, metadata or finalizers of the two kinds.
+compares them. No role may read Secrets, or write the spec, metadata or finalizers of a NetworkController or a
+NetworkControllerConfig.
 """
 
 from collections.abc import Mapping

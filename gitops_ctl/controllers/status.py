@@ -36,7 +36,10 @@ _REFUSED_CONDITIONS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class _Verdict:
-    """The manager's conditions and fields. Without a phase, the phase and Ready are the worker's."""
+    """The phase, conditions and other fields that the manager writes to a NetworkController's status.
+
+    If `phase` is None, the phase and the Ready condition are left to the worker.
+    """
 
     phase: ControllerPhase | None
     conditions: Sequence[Condition]
@@ -77,7 +80,10 @@ def build_status(
 
 
 def describe_collision(plan: WorkerPlan) -> str:
-    """Return the message about a foreign object. It names the object and nothing of its content."""
+    """Return the message that an object with one of the worker's names does not belong to the NetworkController.
+
+    It names the object and nothing of its content.
+    """
     return f"{plan.collision} exists and does not belong to this NetworkController; delete or rename it"
 
 

@@ -181,7 +181,7 @@ class TalosClient:
         return tuple(sorted(member.hostname or f"{member.id:x}" for member in members if not member.is_learner))
 
     async def pull_image(self, reference: str, *, system: bool) -> None:
-        """Pull an image for a Pod or, with `system`, for the kubelet. A machine without this call is skipped."""
+        """Pull an image for a Pod or, with `system`, for the kubelet. Do nothing if Talos lacks `ImagePull`."""
         assert self._machine is not None
         namespace = common_pb2.NS_SYSTEM if system else common_pb2.NS_CRI
         request = machine_pb2.ImagePullRequest(namespace=namespace, reference=reference)
@@ -193,7 +193,10 @@ class TalosClient:
                     raise
 
     async def reboot(self) -> None:
-        """Start a graceful reboot. The request is sent once; after an error it is unknown whether it arrived."""
+        """Verify the machine's identity, then start a graceful reboot.
+
+        The request is sent once; after an error it is unknown whether it arrived.
+        """
         await self.version()
         async with self._pin_connection():
             await self.require_identity()
@@ -204,10 +207,11 @@ class TalosClient:
         return MachineIdentity(await self.version(), await self.nodename(), await self.machine_type())
 
     async def require_identity(self) -> MachineIdentity:
-        """Return the machine's identity after verifying that it is the expected machine.
+        """Return the machine's identity after verifying that it has the expected node name and type.
 
         Raises:
             WrongMachine: a different machine responded.
+            InternalError: the client was created without an expected identity.
         """
         expect = self._expect
         if expect is None:
@@ -283,12 +287,18 @@ class TalosClient:
         return KubePrism(config.host, config.port, healthy=status is not None and status.healthy)
 
     async def bootstrap_proxy_enabled(self) -> bool | None:
-        """Return whether this control plane renders kube-proxy; None on a worker or if it is not decided yet."""
+        """Return whether kube-proxy is among this control plane's bootstrap manifests.
+
+        Return None on a worker, and until Talos has determined it.
+        """
         spec = await self._get(BOOTSTRAP_MANIFESTS, "manifests")
         return None if spec is None else spec.proxy_enabled
 
     async def kube_proxy_manifests(self) -> tuple[JsonObject, ...] | None:
-        """Return the kube-proxy objects that this control plane renders, in restore order, or None if there are none."""
+        """Return the kube-proxy objects in this machine's bootstrap manifests, in the order in which to create them.
+
+        Return None if it has no kube-proxy manifest.
+        """
         spec = await self._get(MANIFESTS, _KUBE_PROXY_MANIFEST)
         if spec is None:
             return None
@@ -301,7 +311,7 @@ class TalosClient:
         return tuple(StaticPod(name, ready=is_true(status, "Ready")) for name, status in sorted(statuses.items()))
 
     async def static_pod_versions(self) -> Mapping[str, str]:
-        """Return the config version of each desired static pod. The rest of a definition may contain secrets."""
+        """Return the config version of each desired static pod, by name. Whole definitions may contain secrets."""
         specs = await self._list(STATIC_PODS)
         return {name: config_version(json_format.MessageToDict(spec.pod)) for name, spec in specs.items()}
 
@@ -407,7 +417,7 @@ class TalosClient:
 
 
 def _forwarding_target(address: str) -> str:
-    """Return the host by which a forwarding endpoint addresses the machine."""
+    """Return the host of `address`, to which an endpoint forwards calls. Raise ValueError for a non-default port."""
     host, port = split_address(address)
     if port != DEFAULT_PORT:
         raise ValueError(

@@ -10,8 +10,9 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 
 @dataclass(frozen=True, slots=True)
 class KubernetesComponent:
-    """One component. Its settings are in the document `kind` if there is one, and otherwise at the legacy `path`.
+    """A Kubernetes component, such as the kubelet, and where a Talos machine configuration has its settings.
 
+    They are in the document of type `kind` if there is one, and otherwise at `path` in the legacy document.
     `repository` is that of Talos's default image.
     """
 
@@ -29,7 +30,7 @@ class KubernetesComponent:
         return get_str(self.find_settings(documents), "image")
 
     def build_image(self, documents: Sequence[ConfigDocument], version: str) -> str:
-        """Return the image for `version`. The configured registry and the kubelet's variant are kept."""
+        """Return the image for `version`, keeping the configured repository and a `-fat` or `-slim` tag suffix."""
         image = self.find_image(documents)
         repository, tag = split_image(image)
         current = parse_image_version(image)
@@ -62,7 +63,7 @@ def split_image(image: str) -> tuple[str, str]:
 
 
 def parse_image_version(image: str) -> str:
-    """Return the tag of an image without the kubelet's variant."""
+    """Return the tag of an image without the suffix `-fat` or `-slim` that kubelet images may have."""
     return split_image(image)[1].removesuffix("-fat").removesuffix("-slim")
 
 

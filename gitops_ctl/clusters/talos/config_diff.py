@@ -99,16 +99,20 @@ _READ_AT_BOOT: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class PendingPath:
-    """One difference and its class. `path` is dotted and starts with the kind, except in the legacy document."""
+    """The path of one difference between two machine configurations, and what the change needs to take effect.
+
+    `path` is dotted and starts with the document's kind, except in the legacy `v1alpha1` document.
+    """
 
     path: str
     cls: PathClass
 
 
 def diff_paths(active: bytes, desired: bytes, *, version: str = "") -> tuple[PendingPath, ...]:
-    """Return the differences, sorted: at most 200, including at least one of each class.
+    """Return the paths at which two machine configurations differ, sorted and classified by `classify_path`.
 
-    `version` is the machine's Talos version. Documents that it does not support are classified as `unsupported`.
+    At most 200 are returned, including at least one of each class that occurs. `version` is the machine's Talos
+    version. Documents that it does not support are classified as `unsupported`.
 
     Raises:
         ConfigRefused: one of the configurations cannot be parsed.
@@ -150,7 +154,10 @@ def is_kube_prism_path(path: str) -> bool:
 
 
 def classify_path(path: str, *, version: str = "") -> PathClass:
-    """Return what a change at `path` needs to take effect, such as a reboot; `unknown` if the path is not listed."""
+    """Return the class of a change at `path`, such as `safe` or `reboot`, from its longest listed prefix.
+
+    Return `unsupported` if Talos `version` is too old for the document's kind, and `unknown` if no prefix is listed.
+    """
     kind = re.split(r"[.\[]", path, maxsplit=1)[0]
     known = re.match(r"v?(\d{1,9})\.(\d{1,9})", version)
     if known is not None and kind in _SINCE and (int(known[1]), int(known[2])) < _SINCE[kind]:
@@ -165,7 +172,7 @@ def classify_path(path: str, *, version: str = "") -> PathClass:
 
 
 def is_kube_proxy_path(path: str) -> bool:
-    """Return True if `path` belongs to the settings that the kube-proxy migration changes."""
+    """Return True if `path` is at or below `cluster.proxy` or the `KubeProxyConfig` document."""
     return (
         re.split(r"[.\[]", path, maxsplit=1)[0] == DOCUMENT
         or path == "cluster.proxy"
@@ -215,7 +222,10 @@ def _diff_documents(label: str, before: JsonObject, after: JsonObject) -> Iterat
 
 
 def _diff_values(path: str, before: JsonValue, after: JsonValue) -> Iterator[str]:
-    """Yield the paths of the fields that differ. For a mapping on only one side, yield the paths below it."""
+    """Yield the dotted paths at which two values differ. Mappings are compared key by key, lists as a whole.
+
+    For a mapping that was added or removed, yield the paths below it.
+    """
     sides = [side if isinstance(side, Mapping) else EMPTY for side in (before, after)]
     comparable = all(side is None or isinstance(side, Mapping) for side in (before, after))
     if comparable and any(sides):

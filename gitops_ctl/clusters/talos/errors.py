@@ -16,7 +16,7 @@ _SNIPPET = re.compile(r"`[^`]*`")
 
 
 class MachineUnreachable(Unavailable):
-    """The machine cannot be reached right now; nothing was changed."""
+    """The Talos machine cannot be reached right now, or did not respond in time."""
 
     code = ErrorCode.MACHINE_UNREACHABLE
 
@@ -50,7 +50,7 @@ class WrongMachine(BlockedError):
 
 
 class AnswerUnusable(BlockedError):
-    """The response is not valid for the Talos API."""
+    """A Talos machine returned an unexpected error, or a response that is malformed, too large or lacks data."""
 
     code = ErrorCode.MACHINE_ANSWER_UNUSABLE
 

@@ -38,7 +38,7 @@ _LIMITS: Final = (
 
 
 def find_limited_effect(path: str) -> LimitedEffect | None:
-    """Return what limits the effect of a change at `path`, or None if the machine applies it."""
+    """Return why a change at `path` does not reach what already runs, and the fix; None if no limit is known."""
     for pattern, cause, fix in _LIMITS:
         if match := pattern.match(path):
             return LimitedEffect(match[0], cause, fix)

@@ -1,4 +1,4 @@
-"""Read and edit the kube-proxy settings of a machine configuration.
+"""Read and edit the kube-proxy settings of a machine configuration, and find the secret values in one.
 
 Talos has two forms: the `cluster.proxy` block of the legacy document, and a separate `KubeProxyConfig` document. With
 neither, kube-proxy runs, so a missing document never means "disabled". Edits are made in place and preserve every other
@@ -62,7 +62,9 @@ def parse_kube_proxy_settings(text: bytes) -> KubeProxySettings:
 
 
 def detect_contract(configs: Sequence[bytes], *, version: str) -> Contract:
-    """Return the form that a cluster's configurations use, or the default of its Talos version if they use none.
+    """Return where a cluster keeps its kube-proxy settings: `v1.14` for a document, `v1.13` for `cluster.proxy`.
+
+    One `KubeProxyConfig` document in any of `configs` decides. If none has either form, the Talos `version` does.
 
     Raises:
         ConfigRefused: a configuration cannot be parsed, or none uses a form and the version is unknown.
@@ -81,12 +83,14 @@ def detect_contract(configs: Sequence[bytes], *, version: str) -> Contract:
 
 
 def set_kube_proxy_mode(base: bytes, *, mode: Mode, contract: Contract, role: Role, image: str = "") -> bytes:
-    """Return `base` with its kube-proxy settings changed to `mode`, or unchanged if they already match.
+    """Return the machine configuration `base` with kube-proxy enabled, or disabled if `mode` is `replaced`.
 
-    `image` is used when kube-proxy is enabled in the document form and `base` specifies no image.
+    `contract` selects the form: `cluster.proxy` for `v1.13`, and the `KubeProxyConfig` document for `v1.14`. With
+    `v1.14`, a worker only loses a legacy block that contradicts `mode`. `image` is used when kube-proxy is enabled in
+    the document form and `base` specifies no image.
 
     Raises:
-        ConfigRefused: the edit is not possible, or a worker has the document, which Talos rejects there.
+        ConfigRefused: the edit is not possible, or with `v1.14` a worker has the document, which Talos rejects there.
         ProxyImageUnknown: an image is required, and neither `base` nor the caller provides one.
     """
     documents = split_documents(base)
@@ -105,7 +109,10 @@ def set_kube_proxy_mode(base: bytes, *, mode: Mode, contract: Contract, role: Ro
 
 
 def secret_values(text: bytes) -> tuple[str, ...]:
-    """Return the secret values in `text`. If it cannot be parsed, treat all of its long words as secret."""
+    """Return the values of a machine configuration's secret fields, sorted, omitting those under 4 characters.
+
+    If `text` cannot be parsed, return all of its words of 16 or more characters.
+    """
     try:
         values = {value for document in split_documents(text) for value in _find_secrets("", document.content)}
     except ConfigRefused:
@@ -191,7 +198,7 @@ def _edit_worker(documents: tuple[ConfigDocument, ...], *, enabled: bool) -> byt
 
 
 def _remove_legacy_block(documents: tuple[ConfigDocument, ...]) -> list[bytes]:
-    """Return the text of each document, without the legacy block."""
+    """Return the text of each document, with `cluster.proxy` removed from the legacy document."""
     texts = [document.text for document in documents]
     index = find_single_document(documents, LEGACY)
     if index is not None and _get_legacy_block(documents) is not None:
@@ -200,7 +207,10 @@ def _remove_legacy_block(documents: tuple[ConfigDocument, ...]) -> list[bytes]:
 
 
 def _set_legacy_block(document: ConfigDocument, desired: JsonObject) -> bytes:
-    """Return the legacy document with exactly these fields in its block, preserving the lines that already match."""
+    """Return the text of the legacy document with the `desired` fields set in `cluster.proxy`.
+
+    An existing block is edited in place if possible, and otherwise written anew.
+    """
     present = get_object(document.content, "cluster", "proxy")
     edits = _build_edits(present, desired, below=_BLOCK)
     try:
@@ -221,7 +231,10 @@ def _set_legacy_block(document: ConfigDocument, desired: JsonObject) -> bytes:
 
 
 def _build_edits(content: JsonObject, desired: JsonObject, *, below: str = "") -> list[YamlEdit]:
-    """Return edits only for the fields that differ, because every splice parses a large text."""
+    """Return the YAML edits that set the `desired` fields of the mapping `content`, which is at pointer `below`.
+
+    Fields that already match get no edit, because every splice parses a large text.
+    """
     return [
         YamlEdit(0, f"{below}/{name}", "replace" if name in content else "add", after=value)
         for name, value in desired.items()

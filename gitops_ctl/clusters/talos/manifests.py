@@ -43,7 +43,7 @@ def is_kube_proxy_object(obj: JsonObject) -> bool:
 
 
 def kube_proxy_objects(items: Iterable[JsonObject]) -> tuple[JsonObject, ...]:
-    """Return the items that belong to kube-proxy, in restore order."""
+    """Return the items that belong to kube-proxy, in the order in which to create them: the DaemonSet last."""
     objects = [item for item in items if is_kube_proxy_object(item)]
     return tuple(sorted(objects, key=restore_order))
 

@@ -11,7 +11,7 @@ Contract = Literal["v1.13", "v1.14"]
 
 @dataclass(frozen=True, slots=True)
 class ExpectedMachine:
-    """The machine that must be at an address."""
+    """The node name and type that the Talos machine at an address must report before it is changed."""
 
     nodename: str
     machine_type: MachineType

@@ -42,7 +42,10 @@ _DENIED = (grpc.StatusCode.PERMISSION_DENIED, grpc.StatusCode.UNAUTHENTICATED)
 def map_read_error(
     error: grpc.aio.AioRpcError, *, method: str, subject: str, failure: ConnectionFailure | None
 ) -> GitopsError:
-    """Map the gRPC error of a read-only call."""
+    """Return the GitopsError for the gRPC error of a call that changed nothing on the machine `subject`.
+
+    `failure` is why the connection ended, if it did. It tells a rejected certificate from an unreachable machine.
+    """
     code, details = error.code(), error.details() or ""
     if code in _UNREACHABLE:
         if failure is not None and failure.kind == "tls":

@@ -27,9 +27,10 @@ def config_version(pod: JsonObject) -> str:
 def check_static_pods(
     pods: Sequence[StaticPod], *, versions: Mapping[str, str], node: str, mirrors: Sequence[JsonObject]
 ) -> str:
-    """Describe the first problem with the static pods, or return an empty string.
+    """Name the control plane's static pods that are missing, else not ready, else outdated. Return "" if none is.
 
-    `versions` are those of the pod definitions. `mirrors` are the mirror pods of the whole cluster.
+    `versions` has the config version of each pod definition, by component. `mirrors` are the mirror pods of the whole
+    cluster; without any, versions are not checked.
     """
     components = (_API_SERVER, *(name for name in _OPTIONAL if name in versions))
     desired = {f"kube-system/{name}-{node}": versions.get(name) for name in components}

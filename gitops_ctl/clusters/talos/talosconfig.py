@@ -1,7 +1,7 @@
 """Parse a talosconfig: the CA of the machines and the client's credentials.
 
 Roles are the organizations in the subject of the client certificate. Talos writes Ed25519 keys with its own PEM label,
-which TLS libraries do not recognize, so the key is relabelled. Errors never show a value from the file.
+which TLS libraries do not recognize, so the key is relabelled. Errors never show a certificate or key.
 """
 
 import base64

@@ -154,7 +154,7 @@ class Tunnel:
             remote_writer.transport.abort()
 
     def _record_close(self, done: set[asyncio.Task[int]], *, downstream: asyncio.Task[int]) -> None:
-        """Record why a connection ended, unless gRPC closed it."""
+        """Set `failure` to why the machine's side ended a connection. Do nothing if the local gRPC client closed it."""
         if downstream not in done:
             return
         error = downstream.exception()

@@ -78,7 +78,7 @@ class Reply:
     body: bytes = field(repr=False)
 
     def json(self) -> JsonValue:
-        """Decode the body, or raise ControllerError."""
+        """Return the body decoded as JSON, or raise ControllerError if it is not valid JSON."""
         try:
             return cast("JsonValue", msgspec.json.decode(self.body))
         except (ValueError, msgspec.DecodeError, RecursionError):
@@ -98,15 +98,16 @@ Send: TypeAlias = Callable[[Request], Awaitable[Reply]]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Paging:
-    """The layout of a list that is read by offset and limit.
+    """How to read a controller's list endpoint page by page, with offset and limit parameters.
 
     Attributes:
         items: the member of a page that holds its list.
         unwrap: returns the list, if that member only contains it.
         id: the member of an item that identifies it. It must be present and unique.
-        size: at most the endpoint's limit. A controller may cut a larger page, which then looks like the last one.
+        size: the page size, at most the endpoint's limit. A controller may cut a larger page, which then looks like the
+            last one.
         remaining: the path of the count of items after this page. Without one, a short page is the last.
-        expected: the number of items, if the controller has told it. That many are requested concurrently.
+        expected: the number of items, if the controller has told it. Their pages are requested concurrently.
     """
 
     items: str
@@ -148,11 +149,11 @@ class ControllerApi(Protocol):
 
 
 class OpenEdit(NamedTuple):
-    """A write that the controller holds back until a second request pushes it to devices.
+    """How to finish a write that the controller holds back until a second request pushes it to devices.
 
     Attributes:
         build_push: returns that request, or raises ControllerError.
-        discard: is sent instead if that fails, so that the objects do not stay locked.
+        discard: the request to send if that fails, so that the objects do not stay locked.
     """
 
     build_push: Callable[[], Awaitable[Request]]

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 class Adapter(ABC):
-    """An adapter for sessions, health and inventory. A ConfigAdapter also handles configuration.
+    """Base class for one controller product's login, health check and inventory. ConfigAdapter adds configuration.
 
     Attributes:
         credential_keys: the keys that the credentials Secret must have.
@@ -53,18 +53,18 @@ class Adapter(ABC):
         """Start a session and return the headers for its requests, including any `Cookie`."""
 
     async def log_out(self, send: Send, headers: Mapping[str, str]) -> None:  # noqa: B027 - optional
-        """End the session with these headers, if the product limits sessions. Errors are ignored."""
+        """End the session with these headers. Does nothing unless overridden. The caller ignores errors."""
 
     def is_session_expired(self, reply: Reply) -> bool:
-        """Return True if the controller did not process the request because it wants a new login."""
+        """Return True if the reply means that the request was not processed and needs a new login. By default: 401."""
         return reply.status == 401
 
     def read_error_code(self, reply: Reply) -> str:
-        """Return the product's error code in a 4xx reply, or an empty string."""
+        """Return the product's error code in a 4xx reply. The default implementation returns an empty string."""
         return ""
 
     async def read_release(self, api: ControllerApi) -> str:
-        """Return the controller's release, or an empty string if it does not tell. Needed with `least_release`."""
+        """Return the controller's release; by default "". An adapter that sets `least_release` must override it."""
         return ""
 
     def require_release(self, release: str) -> None:
@@ -80,7 +80,7 @@ class Adapter(ABC):
 
     @abstractmethod
     async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
-        """Read all devices, or raise."""
+        """Read the complete list of the controller's devices. Raise rather than return a partial list."""
 
 
 class AdoptingAdapter(Adapter):
@@ -95,14 +95,17 @@ class AdoptingAdapter(Adapter):
 
 
 class ConfigAdapter(Adapter):
-    """An adapter that reports drift and, in the descriptor's `apply_sections`, changes entries.
+    """An adapter that compares a Network as Code document with the controller, and may also apply it.
+
+    It changes only the sections in its descriptor's `apply_sections`.
 
     Attributes:
         kinds: the table of entry kinds. A section without a kind is reported as unsupported.
-        defaults: what `nac resolve` fills in, shaped like the value of the stripe without its list levels.
+        defaults: what `nac resolve` fills in, shaped like the data below the document's top-level key, without its list
+            levels.
         schema_digests: by model version, the digest that `modelSource.schemaDigest` must equal if both are set.
-        private_keys: keys of the document that may contain secrets which are not write-only values, such as CLI text.
-            A diff hides everything below them.
+        private_keys: keys of the document that may contain secrets which are not write-only values, such as CLI text. A
+            diff hides everything below them.
     """
 
     kinds: ClassVar[Sequence[EntryKind]]
@@ -112,12 +115,12 @@ class ConfigAdapter(Adapter):
 
     @abstractmethod
     def parse(self, sections: JsonObject, managed: Collection[str]) -> Intent:
-        """Validate a document and turn it into entries, without I/O.
+        """Validate a document and turn it into entries, one for each object that it declares, without I/O.
 
         Args:
-            sections: the value of the stripe. A secret is a string for which `documents.nac.secrets.contains_secret` is true;
-                copy it unchanged into the values of an entry.
-            managed: the sections to parse. Read others only to resolve references. The engine drops their entries and
+            sections: the data below the document's top-level key. A secret is a string for which
+                `documents.nac.secrets.contains_secret` is true; copy it unchanged into the values of an entry.
+            managed: the sections to parse. Read others only to resolve references. The caller drops their entries and
                 unsupported keys, but not their problems. It also finds repeated keys and cycles.
         """
 
@@ -137,19 +140,22 @@ class ConfigAdapter(Adapter):
     def find_open_edit(
         self, api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
     ) -> OpenEdit | None:
-        """Return how to push a change that a 2xx reply says is stored but not yet on the devices, or else None."""
+        """Return how to push a change that a 2xx reply says is stored but not yet on the devices, or else None.
+
+        The default implementation returns None.
+        """
         return None
 
     def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
-        """Return the id of the task that a 2xx reply started, or an empty string if the change is already made."""
+        """Return the id of the task that a 2xx reply started, or "" (the default) if the change is already made."""
         return ""
 
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
-        """Read the state of a task on the controller. An unknown task or state has the phase `Unknown`."""
+        """Read the state of a task on the controller. The phase is `Unknown` if it cannot be told, and by default."""
         return TaskState("Unknown")
 
 
 def _parse_release(text: str) -> tuple[int, ...]:
-    """Return the leading numbers, such as (2, 3, 7, 9) of `2.3.7.9-70301`."""
+    """Return the leading dotted numbers, such as (2, 3, 7, 9) of `2.3.7.9-70301`; empty if there are fewer than two."""
     numbers = re.match(r"[0-9]{1,9}(\.[0-9]{1,9}){1,5}", text)
     return tuple(map(int, numbers[0].split("."))) if numbers else ()

@@ -1,4 +1,4 @@
-"""The rows of the mapping tables, and the conversions between a document's values and the API's."""
+"""Validate and convert the fields of a Network as Code document, and map them to and from a controller's API."""
 
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -59,7 +59,7 @@ def to_bool(value: JsonValue) -> bool:
 
 
 def to_address(value: JsonValue) -> str:
-    """Return the shortest spelling of an IP address."""
+    """Return an IP address in its canonical short form, or raise ValueError."""
     with suppress(ValueError):
         if isinstance(value, str):
             return str(ip_address(value))
@@ -67,14 +67,14 @@ def to_address(value: JsonValue) -> str:
 
 
 def to_host(value: JsonValue) -> str:
-    """Return an IP address in its shortest spelling, or a host name unchanged. Otherwise raise ValueError."""
+    """Return an IP address in its canonical form, or any other valid name as `to_name` does. Else raise ValueError."""
     with suppress(ValueError):
         return to_address(value)
     return to_name(value)
 
 
 def to_network(value: JsonValue) -> str:
-    """Return the shortest spelling of a CIDR prefix."""
+    """Return a CIDR prefix in canonical form. Raise ValueError unless it has a prefix length and no host bits."""
     with suppress(ValueError):
         if isinstance(value, str) and "/" in value:
             return str(ip_network(value))
@@ -82,9 +82,10 @@ def to_network(value: JsonValue) -> str:
 
 
 def build_number(low: float, high: float, *, digits: int = 0) -> Convert:
-    """Return a conversion to a number from `low` to `high`.
+    """Return a function that converts a number or numeric text, and raises ValueError outside `low` to `high`.
 
-    The result is an integer or, with `digits`, is rounded half up to that many decimals, as in Terraform.
+    With `digits`, the result is rounded half up to that many decimals, as in Terraform. Without, a fraction is
+    rejected.
     """
     expected, scale = f"{'a number' if digits else 'an integer'} from {low} to {high}", 10**digits
 
@@ -103,7 +104,7 @@ def build_number(low: float, high: float, *, digits: int = 0) -> Convert:
 
 
 def build_choice(*choices: str) -> Convert:
-    """Return a conversion that accepts one of `choices` in any case, and gives it the API's spelling."""
+    """Return a function that maps a text to the one of `choices` that it equals ignoring case, or raises ValueError."""
     spellings = {choice.lower(): choice for choice in choices}
 
     def convert(value: JsonValue) -> str:
@@ -115,7 +116,10 @@ def build_choice(*choices: str) -> Convert:
 
 
 def build_list(convert_item: Convert) -> Convert:
-    """Return a conversion of each item of a list. Repeated items are dropped."""
+    """Return a function that applies `convert_item` to each item of a list and drops duplicates from the result.
+
+    It raises ValueError for an invalid item, and for a value that is not a list.
+    """
 
     def convert(value: JsonValue) -> list[JsonValue]:
         if not isinstance(value, list):
@@ -131,9 +135,10 @@ def build_list(convert_item: Convert) -> Convert:
 def read_fields(
     intent: Intent, node: JsonObject, pointer: str, table: FieldTable, *, children: Collection[str] = ()
 ) -> Values | None:
-    """Return the normalized values of a mapping, or None after adding its problems to `intent`.
+    """Return the fields of `node` converted as `table` says, or None after adding their problems to `intent`.
 
-    A key that is neither in the table nor in `children` is recorded as unsupported. A null counts as absent.
+    `pointer` is the position of `node` in the document. A key that is neither in the table nor in `children` is
+    recorded as unsupported. A null counts as absent.
     """
     values: Values = {}
     count = len(intent.problems)
@@ -160,7 +165,10 @@ def mark_unused(intent: Intent, node: JsonObject, pointer: str, names: Iterable[
 
 
 def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> JsonObject:
-    """Return the mapping under the key `name`, or an empty one. Another type adds a problem to `intent`."""
+    """Return the mapping under the key `name`, or an empty one.
+
+    Any other value, except null and an empty list, adds a problem to `intent`.
+    """
     value = node.get(name)
     if isinstance(value, Mapping):
         return value
@@ -170,7 +178,7 @@ def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> J
 
 
 def read_items(intent: Intent, node: JsonObject, pointer: str, name: str) -> Iterator[tuple[str, JsonObject]]:
-    """Yield the pointer and the value of each mapping in the list under a key."""
+    """Yield the pointer and value of each mapping in the list `node[name]`. Wrong types add problems to `intent`."""
     items = node.get(name)
     if items is not None and not isinstance(items, list):
         intent.problems.append(IntentProblem(f"{pointer}/{name}", f"{name} must be a list"))
@@ -183,7 +191,7 @@ def read_items(intent: Intent, node: JsonObject, pointer: str, name: str) -> Ite
 
 
 def read_names(intent: Intent, node: JsonObject, pointer: str, name: str) -> dict[str, str]:
-    """Return the names in the list under a key, by pointer."""
+    """Return the distinct names in the list `node[name]`, by pointer. An invalid list adds a problem to `intent`."""
     values = read_fields(intent, node, pointer, {name: Field("", build_list(to_name))}, children=node) or {}
     return {f"{pointer}/{name}/{index}": item for index, item in enumerate(values.get(name, ()))}
 

@@ -1,4 +1,7 @@
-"""Turns a resolved document into entries. The worker and the document checks share this code."""
+"""Turns a resolved Network as Code document into entries, one for each object that it declares.
+
+The worker and the document checks share this code.
+"""
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -35,7 +38,7 @@ def parse_source_text(text: str) -> JsonValue:
 def parse_intent(
     adapter: ConfigAdapter, stripe: str, document: JsonValue, managed: Collection[str], secrets: Mapping[str, str]
 ) -> Intent:
-    """Return the entries of the managed sections, or the problems that make the document unusable.
+    """Parse a Network as Code document into the entries of its managed sections, and its problems and warnings.
 
     Args:
         adapter: the product's adapter.
@@ -102,7 +105,11 @@ def _mark_secrets(sections: JsonObject, secrets: Mapping[str, str], problems: li
 
 
 def replace_leaf(node: JsonValue, path: tuple[str, ...], leaf: JsonValue) -> JsonValue:
-    """Return a copy with `leaf` at `path`. Only the last key may be new. Raises LookupError."""
+    """Return a copy of `node` with `leaf` at `path`. Only the last key may be new.
+
+    Raises:
+        LookupError: the path cannot be followed, or ends at a mapping or a list.
+    """
     if not path and not isinstance(node, (Mapping, list)):
         return leaf
     if path and isinstance(node, Mapping):

@@ -1,4 +1,4 @@
-"""The values that an adapter and the engine exchange about configuration."""
+"""The configuration, health and inventory values that adapters exchange with the worker's shared code."""
 
 from collections.abc import Awaitable, Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -11,7 +11,7 @@ LeafPath: TypeAlias = tuple[str | int, ...]
 
 
 class Key(NamedTuple):
-    """The identity of an entry, such as `Key("area", "Global/Europe")`. It appears in status."""
+    """The kind and name that identify a controller object, such as `Key("area", "Global/Europe")`. Shown in status."""
 
     kind: str
     name: str
@@ -59,7 +59,7 @@ class EntryKind:
 
     @property
     def is_staged(self) -> bool:
-        """True for a push that goes to one device at a time. When one fails, all other such pushes stop."""
+        """True if writes of this kind are sent one at a time and not retried. When one fails, all such writes stop."""
         return self.is_serial and not self.is_retried
 
 
@@ -79,10 +79,10 @@ class DevicePush(NamedTuple):
 
 @dataclass(slots=True)
 class Entry:
-    """An object that a document declares.
+    """One controller object as a Network as Code document declares it.
 
     Attributes:
-        pointer: its position below the stripe, such as `/sites/areas/0`.
+        pointer: its position below the document's top-level key, such as `/sites/areas/0`.
         values: the managed values under their Network as Code names, normalized as in `Observed.values`. A key that is
             absent is not compared. A list must have the same length, and its items are compared in the same way.
         needs: the entries that must exist, and be in sync if they are declared, before this one is changed.
@@ -185,11 +185,11 @@ class ObserveScope:
 
 @dataclass(frozen=True, slots=True)
 class EntryOperation:
-    """One change to one entry, which takes one request.
+    """An Add, Update or Delete of one controller object, which takes one request.
 
     Attributes:
         values: the declared values with their secrets filled in; empty for a Delete.
-        needs: those of the declared entry; empty for a Delete.
+        needs: the objects that the declared entry depends on; empty for a Delete.
         part: if not empty, the pointer of the only device to push to, from `DevicePush.statuses`.
     """
 
@@ -222,12 +222,12 @@ class ControllerHealth(NamedTuple):
 
 
 class ControllerInventory(NamedTuple):
-    """A complete device list.
+    """The complete list of a controller's devices.
 
     Attributes:
         summary: appears in status, and has counts only.
-        scopes: those that were read.
-        read_s: the Unix time of the reading. The engine sets it.
+        scopes: the parts of the inventory that were read.
+        read_s: the Unix time of the reading. The worker sets it, not the adapter.
     """
 
     summary: str

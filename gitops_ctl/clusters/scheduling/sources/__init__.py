@@ -1,1 +1,1 @@
-"""Reconcile TopologySources into Node labels."""
+"""Reconcile TopologySources into NodeFeatures, which Node Feature Discovery turns into Node labels."""

@@ -1,4 +1,4 @@
-"""Fetch the snapshot of a source. It is read in every reconcile and never cached.
+"""Fetch the inventory snapshot of a TopologySource from its ConfigMap or webhook, without caching.
 
 A missing ConfigMap, a missing key or an unreadable Secret is a failure of the source. An unresponsive API server says
 nothing about the snapshot, so its error is raised and the reconcile is retried.

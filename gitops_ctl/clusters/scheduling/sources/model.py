@@ -71,13 +71,13 @@ class TopologySource:
         )
 
     def as_of(self, now: datetime) -> Self:
-        """Return the source as it affects profiles at `now`, clearing `usable_until` once that has passed."""
+        """Return the source with `usable_until` cleared if `now` has reached that time, and otherwise unchanged."""
         until = self.usable_until
         return self if until is None or now < until else replace(self, usable_until=None)
 
     @property
     def writes(self) -> bool:
-        """True if its snapshots are published as NodeFeatures."""
+        """True for a ConfigMap or webhook source, whose snapshots are published as NodeFeatures."""
         return self.kind in ("ConfigMap", "Webhook")
 
     def selects(self, labels: Labels) -> bool:
@@ -86,12 +86,15 @@ class TopologySource:
 
 
 def last_success(source: JsonObject) -> datetime | None:
-    """Return when the last revision was applied, or None if there was none or the time is invalid."""
+    """Return the source's `status.lastSuccessfulRefreshTime`, or None if it is missing or invalid."""
     return get_time(get_object(source, "status"), "lastSuccessfulRefreshTime")
 
 
 def _expiry_time(obj: JsonObject, staleness_s: float | None) -> datetime | None:
-    """Return when the last revision expires: None if there is none, never if maxStaleness is unknown."""
+    """Return when a TopologySource's last good snapshot expires: `staleness_s` seconds after its last success.
+
+    Return None if it never succeeded, and the latest possible time if `staleness_s` is None.
+    """
     succeeded_at = last_success(obj)
     if succeeded_at is None:
         return None

@@ -1,8 +1,8 @@
-"""Execute the NodeFeature plan of one source.
+"""Create, update and delete the NodeFeatures that were planned for one TopologySource.
 
 Deletes have preconditions, creates fail if the name exists, and updates carry the resourceVersion, so a plan based on
-stale data fails. With a write rate, writes are sequential and removals come last. Without one, a few writes run
-concurrently.
+stale data fails. With a write rate, writes are sequential and removals come last, except those that free a name.
+Without one, a few writes run concurrently.
 """
 
 import asyncio

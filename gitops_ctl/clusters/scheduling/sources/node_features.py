@@ -1,6 +1,6 @@
-"""Name a source's NodeFeatures, determine their ownership, and plan their writes.
+"""Name the NodeFeatures of a TopologySource, determine their ownership, and plan their writes.
 
-Labels reach Nodes only through NFD; no plan in this module writes a Node.
+Labels reach Nodes only through Node Feature Discovery; no plan in this module writes a Node.
 """
 
 from collections.abc import Iterable, Mapping
@@ -20,7 +20,7 @@ _EMPTY_FEATURES: Final[JsonObject] = {"flags": {}, "attributes": {}, "instances"
 
 @dataclass(frozen=True, slots=True)
 class FeaturePlan:
-    """The NodeFeature writes of one reconcile, in this order.
+    """The NodeFeature writes of one reconcile.
 
     Attributes:
         deletes: objects to delete, sorted by name; NotFound is ignored.
@@ -42,7 +42,7 @@ class FeaturePlan:
 
 @dataclass(frozen=True, slots=True)
 class SourceOverlap:
-    """The Nodes that other writing sources also select.
+    """The other TopologySources that publish one of a source's levels on the same Nodes, and those Nodes.
 
     Attributes:
         sources: the sorted names of those sources.
@@ -64,7 +64,10 @@ def get_node_name(feature: JsonObject) -> str:
 
 
 def is_owned(feature: JsonObject, source_uid: str) -> bool:
-    """Return True if the source owns the NodeFeature: as its controller or, if it has none, by label and name."""
+    """Return True if the TopologySource with this UID owns the NodeFeature.
+
+    The controller owner reference decides. Without one, both the source UID label and the name must match.
+    """
     controller = get_controller(feature)
     if controller is not None:
         return _is_source(controller, source_uid)
@@ -106,7 +109,10 @@ def plan_features(
 def find_overlap(
     source: TopologySource, others: Iterable[TopologySource], nodes: Mapping[str, Labels]
 ) -> SourceOverlap:
-    """Return the sources that write a shared level to this source's Nodes, even if unhealthy or terminating."""
+    """Return the other sources that write one of this source's levels to Nodes that it selects, and those Nodes.
+
+    Unhealthy and terminating sources count. The result is empty if `source` itself writes no labels.
+    """
     if not source.writes:
         return SourceOverlap()
     names: set[str] = set()
@@ -169,7 +175,7 @@ def _owner_reference(source: TopologySource) -> JsonObject:
 
 
 def _is_current(live: JsonObject, source: TopologySource, node: str, labels: Labels) -> bool:
-    """Return True if no write is needed. An absent mapping counts as empty."""
+    """Return True if the live NodeFeature needs no write: its owner and labels are right, and it has no features."""
     live_labels = get_object(live, "metadata", "labels")
     owner = get_controller(live)
     return (

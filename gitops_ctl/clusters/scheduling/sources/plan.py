@@ -1,7 +1,7 @@
-"""Plan the NodeFeatures and status of a TopologySource.
+"""Plan the NodeFeatures and status of a TopologySource, without writing anything.
 
-The checks run in this order: spec, decoding, content, ownership, region and zone, drop guard. Nothing is written until
-all of them have run.
+The checks run in this order: spec, snapshot decoding, snapshot content, overlap with other sources, region and zone,
+and the limit on how many Nodes may lose their labels.
 """
 
 from collections.abc import Mapping, Sequence
@@ -68,7 +68,7 @@ class SourceInputs:
 
 @dataclass(frozen=True, slots=True)
 class SourcePlan:
-    """The plan for one source.
+    """The NodeFeature writes and the status values that are planned for one TopologySource.
 
     Attributes:
         decision: None for a terminating source, for which only the NodeFeatures remain to be deleted.
@@ -81,7 +81,7 @@ class SourcePlan:
 
 @dataclass(frozen=True, slots=True)
 class _Evaluation:
-    """An outcome and the labels to publish. None leaves the NodeFeatures unchanged."""
+    """The outcome of checking a source, and the labels to publish by Node. A `desired` of None changes no labels."""
 
     outcome: SourceOutcome
     desired: Mapping[str, Labels] | None
@@ -117,11 +117,11 @@ def plan_source(
 
 
 def _was_current(obj: JsonObject, source: TopologySource, outcome: SourceOutcome) -> bool:
-    """Return True for the first failure after a successful revision from a ConfigMap.
+    """Return True if `outcome` is the first failure of a Ready ConfigMap source, unless the ConfigMap is unreadable.
 
-    ConfigMaps are not polled, so the last success may be months old although it was valid until now. If staleness
-    counted from then, a deleted Node or a revision rejected by the drop guard would remove every label immediately. A
-    deleted ConfigMap does age from its last read.
+    Staleness then counts from now. ConfigMaps are not polled, so the last success may be months old although it was
+    valid until now. If staleness counted from then, a deleted Node or a rejected revision would remove every label
+    immediately. A deleted ConfigMap does age from its last read.
     """
     fails = isinstance(outcome, InvalidSpec) or (
         isinstance(outcome, SnapshotFailure) and outcome.reason != "ConfigMapReadFailed"

@@ -55,7 +55,10 @@ class TopologySourceReconciler:
         self._last_status: dict[str, JsonObject] = {}
 
     def has_foreign_status(self, obj: JsonObject) -> bool:
-        """Return True if a source's status differs from what this process last computed."""
+        """Return True if a source's status differs from the one that this process last computed; False if it has none.
+
+        `lastSuccessfulRefreshTime` and `mutatedNodes` are not compared.
+        """
         last = self._last_status.get(get_str(obj, "metadata", "name"))
         return last is not None and last != _stable_fields(get_object(obj, "status"))
 
@@ -126,7 +129,7 @@ class TopologySourceReconciler:
         return SourceInputs(nodes, tuple(map(TopologySource.from_json, sources)), features or ())
 
     async def _list_features(self) -> tuple[JsonObject, ...]:
-        """List all NodeFeatures from the API server. If the kind was removed, so were its objects."""
+        """List the worker namespace's NodeFeatures from the API server; empty if the kind is not installed."""
         try:
             page = await self._deps.client.list_all(NODE_FEATURE.path(self._deps.options.worker_namespace))
         except KindNotServed:
@@ -161,7 +164,10 @@ class TopologySourceReconciler:
         return obj
 
     async def _require_unchanged(self, obj: JsonObject, read: str | bytes | SnapshotFailure | None) -> None:
-        """Abort if the snapshot has changed. A rate-limited reconcile can take an hour."""
+        """Raise Conflict if a ConfigMap source's snapshot now differs from `read`. Other source types are not checked.
+
+        A rate-limited reconcile can take an hour.
+        """
         if read is None or TopologySource.from_json(obj).kind != "ConfigMap":
             return
         if await read_snapshot(obj, client=self._deps.client, get=self._deps.http) != read:
@@ -181,7 +187,7 @@ class TopologySourceReconciler:
             self._emit_event(obj, status)
 
     async def _apply_status(self, obj: JsonObject, status: JsonObject) -> JsonObject | None:
-        """Replace the status that was read. Return None if the source was deleted."""
+        """Write the status if the source is unchanged since it was read. Return the result, or None if deleted."""
         self._deps.require_leader()
         metadata = {name: get_str(obj, "metadata", name) for name in ("name", "uid", "resourceVersion")}
         try:
@@ -192,7 +198,7 @@ class TopologySourceReconciler:
             return None
 
     def _emit_event(self, obj: JsonObject, status: JsonObject) -> None:
-        """Emit one Event per change of the Ready condition."""
+        """Emit an Event if the Ready condition's status or reason differs between `obj` and the new `status`."""
         before = get_condition(get_object(obj, "status"), "Ready") or {}
         after, valid = (get_condition(status, kind) or {} for kind in ("Ready", "Valid"))
         if all(get_str(before, name) == get_str(after, name) for name in ("status", "reason")):
@@ -220,7 +226,7 @@ class TopologySourceReconciler:
 
 
 def _note_write_rate(decision: SourceDecision, plan: SourcePlan, options: SchedulingOptions) -> SourceDecision:
-    """Add a note to the Valid condition if the write rate slowed the reconcile down."""
+    """Return the decision with a note in its Valid condition if two or more writes were rate-limited."""
     if options.write_rate <= 0 or plan.features.mutations < 2:
         return decision
     note = f"{plan.features.mutations} NodeFeatures were written sequentially (write-rate)"

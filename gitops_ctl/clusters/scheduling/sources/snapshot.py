@@ -97,7 +97,7 @@ class TopologySnapshot:
 
 @dataclass(frozen=True, slots=True)
 class DecodeResult:
-    """Either a snapshot or the problems that prevent decoding it."""
+    """Either a decoded snapshot, or None and the problems that prevent decoding it."""
 
     snapshot: TopologySnapshot | None
     problems: tuple[SnapshotProblem, ...] = ()
@@ -109,7 +109,7 @@ def sort_problems(problems: Iterator[SnapshotProblem] | list[SnapshotProblem]) -
 
 
 def decode(text: str | bytes) -> DecodeResult:
-    """Decode a snapshot. Never raises."""
+    """Decode the YAML text of an inventory snapshot. Invalid input is returned as problems, not raised."""
     try:
         data = text.encode() if isinstance(text, str) else text
     except UnicodeEncodeError:
@@ -160,7 +160,10 @@ class _EventReader:
         self._root: _Node | None = None
 
     def document(self) -> _Node | None:
-        """Return the root of the only document, or None if there is none or it cannot be parsed completely."""
+        """Return the root of the first document, or None if there is none or the text cannot be parsed.
+
+        A second document is recorded as a problem.
+        """
         parser = CParser(self._data)
         try:
             self._read(parser)
@@ -240,7 +243,7 @@ class _EventReader:
 
 
 class _SnapshotBuilder:
-    """Builds the snapshot from nodes and reports unknown fields and wrong types."""
+    """Builds the snapshot from parsed YAML nodes and reports unknown fields and wrong types."""
 
     def __init__(self, problems: list[SnapshotProblem]) -> None:
         self._problems = problems

@@ -47,7 +47,7 @@ class NodeDrop:
 
     @property
     def digest(self) -> str:
-        """The digest that a consent must name. It matches only this set of Nodes."""
+        """The SHA-256 digest of the removed Nodes' names. An annotation with this value approves the drop."""
         text = "".join(f"{node}\n" for node in self.removed)
         return f"sha256:{hashlib.sha256(text.encode()).hexdigest()}"
 
@@ -59,7 +59,11 @@ def compute_drop(owned: Collection[str], *, desired: Collection[str], existing: 
 
 
 def check_drop(drop: NodeDrop, *, consent: str, options: SchedulingOptions) -> SnapshotProblem | None:
-    """Return a problem for a large drop; None if it is small or approved, or the guard is off."""
+    """Return a problem if a snapshot would remove more NodeFeatures than the options' limits allow.
+
+    Return None if the drop is within the limits, the percentage limit is 100 or more, or `consent` equals the drop's
+    digest.
+    """
     removed = len(drop.removed)
     is_large = removed * 100 > drop.owned * options.snapshot_drop_percent and removed >= options.snapshot_drop_nodes
     if options.snapshot_drop_percent >= 100 or not is_large or consent == drop.digest:
@@ -101,7 +105,10 @@ class ParentConflict:
 def content_problems(
     snapshot: TopologySnapshot, scope: SourceScope, *, options: SchedulingOptions
 ) -> tuple[SnapshotProblem, ...]:
-    """Return the problems in a snapshot's content. Offline, Node names are checked only for their length."""
+    """Return the sorted problems in a snapshot's API version, revision, Nodes, labels and hierarchy.
+
+    If `scope.selected` is None, as it is without a cluster, Node names are checked only for their length.
+    """
     return sort_problems(_check_content(snapshot, scope, options))
 
 
@@ -118,7 +125,10 @@ def tolerated_nodes(snapshot: TopologySnapshot, scope: SourceScope, *, options: 
 
 
 def publishable_labels(snapshot: TopologySnapshot, scope: SourceScope) -> Mapping[str, Labels]:
-    """Return the labels that a valid revision gives each selected Node, omitting Nodes without any."""
+    """Return the labels to publish for each selected Node of a valid snapshot, omitting Nodes without any.
+
+    The standard region and zone labels are left out, because they are read-only.
+    """
     selected = scope.selected or {}
     by_node = {
         node: {key: value for key, value in labels.items() if key not in READ_ONLY_PARENTS}
@@ -129,7 +139,11 @@ def publishable_labels(snapshot: TopologySnapshot, scope: SourceScope) -> Mappin
 
 
 def is_writable(key: str, write_prefix: str) -> bool:
-    """Return True if a source may publish this key."""
+    """Return True if a source may publish this label key.
+
+    It may publish the keys of the topology domain, except the profile label, and keys that start with a non-empty
+    `write_prefix`.
+    """
     if key.startswith(f"{TOPOLOGY}/"):
         return key != PROFILE
     return bool(write_prefix) and key.startswith(write_prefix)
@@ -206,9 +220,10 @@ def _label_problems(
 
 
 def find_parent_conflicts(nodes: Mapping[str, Labels], levels: tuple[str, ...]) -> Iterator[ParentConflict]:
-    """Yield a conflict for each value that appears under two different parents.
+    """Yield a conflict where a Node has a level's value under other parents than the first Node with that value.
 
-    Nodes are visited in name order. A Node that lacks a coarser level is not compared.
+    `levels` are label keys, coarsest first. Nodes are visited in name order. A Node that lacks a coarser level is not
+    compared.
     """
     first_seen: dict[tuple[int, str], tuple[tuple[str, ...], str]] = {}
     for node in sorted(nodes):

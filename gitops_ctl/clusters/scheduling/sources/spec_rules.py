@@ -69,7 +69,11 @@ def has_valid_selection(spec: JsonObject) -> bool:
 
 
 def source_warnings(source: JsonObject, *, options: SchedulingOptions) -> tuple[SpecProblem, ...]:
-    """Warn about valid but unlikely settings: levels too long to request, and maxStaleness below pollInterval."""
+    """Return warnings about valid but unlikely settings of a TopologySource.
+
+    These are levels too long for a workload to request and, if `short_staleness` is `warn`, a webhook's maxStaleness
+    below its pollInterval.
+    """
     levels = get_object(source, "spec").get("levels")
     long = tuple(
         SpecProblem(f"spec.levels[{index}]", f"no workload can request it: more than {MAX_LABEL_LENGTH} characters")
@@ -193,7 +197,7 @@ def _duration_problems(config: JsonObject, type_name: str, name: str) -> Iterato
 
 
 def get_nanoseconds(config: JsonObject, name: str) -> int | None:
-    """Return a duration field, or None unless it is valid and longer than zero."""
+    """Return the duration string in field `name` as nanoseconds, or None unless it is valid and longer than zero."""
     text = config.get(name)
     try:
         length = parse_nanoseconds(text) if isinstance(text, str) else 0

@@ -37,10 +37,11 @@ FailureReason = Literal["ConfigMapReadFailed", "SnapshotKeyMissing", "SnapshotIn
 
 @dataclass(frozen=True, slots=True)
 class SnapshotApplied:
-    """A revision was applied completely. For nodeLabels, the hierarchy was checked and `problem` is the result.
+    """The outcome for a source whose snapshot is valid, or for a nodeLabels source whose hierarchy was checked.
 
     Attributes:
-        note: the effect of an option, for the message of the Valid condition.
+        problem: why the labels of a nodeLabels source form no hierarchy; empty otherwise.
+        note: warnings and the effects of options, for the message of the Valid condition.
     """
 
     problem: str = ""
@@ -56,10 +57,10 @@ class OwnershipConflict:
 
 @dataclass(frozen=True, slots=True)
 class SnapshotFailure:
-    """There is no valid snapshot. `detail` never contains a token or a server's response.
+    """The outcome when a snapshot is unreadable or invalid. `detail` never contains a token or a server's response.
 
     Attributes:
-        is_drop: the drop guard rejected it, so the message also says when the labels expire.
+        is_drop: it would unlabel too many Nodes, so the message also says when the current labels expire.
     """
 
     reason: FailureReason
@@ -69,7 +70,7 @@ class SnapshotFailure:
 
 @dataclass(frozen=True, slots=True)
 class InvalidSpec:
-    """The spec is invalid, so nothing was read."""
+    """The outcome for a TopologySource whose spec is invalid, so that no snapshot was read."""
 
     problems: tuple[SpecProblem, ...]
 
@@ -79,7 +80,7 @@ SourceOutcome = SnapshotApplied | OwnershipConflict | SnapshotFailure | InvalidS
 
 @dataclass(frozen=True, slots=True)
 class SourceDecision:
-    """The consequences of an outcome.
+    """The conditions that a TopologySource gets after a reconcile, and what happens to it next.
 
     Attributes:
         removes: whether the source's NodeFeatures are deleted.
@@ -113,10 +114,10 @@ def decide_source(
     now: datetime,
     options: SchedulingOptions,
 ) -> SourceDecision:
-    """Return the conditions and requeue delay for an outcome.
+    """Return a source's conditions and requeue delay for an outcome, and whether its NodeFeatures are removed.
 
     Args:
-        last_success_time: `last_success` of the stored object.
+        last_success_time: the time from which the last good snapshot ages; None if there has been none.
         now: wall-clock time. The staleness timer is stored in the status so that it survives a restart.
     """
     match outcome:
@@ -162,9 +163,10 @@ def _decide_invalid_spec(
     now: datetime,
     options: SchedulingOptions,
 ) -> SourceDecision:
-    """Return the conditions for an invalid spec, and whether the NodeFeatures are removed.
+    """Return the conditions for an invalid spec, and whether the source's NodeFeatures are removed.
 
-    They stay while the last revision is usable, and indefinitely if maxStaleness is unknown.
+    The NodeFeatures stay until the last good snapshot expires. They stay indefinitely if maxStaleness is unknown or the
+    source never succeeded.
     """
     message = "; ".join(str(problem) for problem in outcome.problems)
     remaining_s = _remaining_s(source, last_success_time, now)
@@ -207,7 +209,7 @@ def _decide_failure(
 
 
 def _remaining_s(source: TopologySource, last_success_time: datetime | None, now: datetime) -> float | None:
-    """Return the seconds for which the last revision stays usable, or None if none remain."""
+    """Return the seconds until the last good snapshot expires; None if it has expired or its expiry is unknown."""
     if last_success_time is None or source.max_staleness_s is None:
         return None
     remaining_s = source.max_staleness_s - (now - last_success_time).total_seconds()
@@ -216,12 +218,12 @@ def _remaining_s(source: TopologySource, last_success_time: datetime | None, now
 
 @dataclass(frozen=True, slots=True)
 class SourceObservation:
-    """What one reconcile observed and changed.
+    """What one reconcile of a TopologySource observed and changed, for its status.
 
     Attributes:
         revision: the snapshot revision that was applied; empty if none was.
         selected: the number of Nodes that the selector matches; None after a failure, which keeps the last number.
-        blocked_drop: the digest of a drop that waits for a consent.
+        blocked_drop: the digest that approves a blocked removal of many NodeFeatures; empty if none is blocked.
     """
 
     revision: str = ""

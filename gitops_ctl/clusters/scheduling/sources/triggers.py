@@ -1,4 +1,4 @@
-"""Map events to the sources they affect, and determine a source's finalizer handling."""
+"""Map watch events to the TopologySources they affect, and decide when a source needs its finalizer."""
 
 import enum
 from collections.abc import Iterable, Iterator
@@ -15,7 +15,7 @@ DEDUPLICATION_S: Final = 1.0
 
 
 class SourceReference(NamedTuple):
-    """An object that a source reads."""
+    """A ConfigMap or Secret that a TopologySource reads."""
 
     kind: str
     namespace: str
@@ -23,7 +23,7 @@ class SourceReference(NamedTuple):
 
 
 class LifecycleStep(enum.Enum):
-    """The finalizer action that precedes the rest of a reconcile."""
+    """What a reconcile does about a TopologySource's finalizer."""
 
     NOTHING = "nothing"
     ADD_FINALIZER = "add-finalizer"
@@ -61,7 +61,7 @@ def sources_for_node(sources: Iterable[JsonObject], old: JsonObject | None, new:
 
 
 def sources_for_feature(sources: Iterable[JsonObject], feature: JsonObject) -> tuple[str, ...]:
-    """Return the name of the source that controls a NodeFeature, at any API version."""
+    """Return the names of those `sources` that are the NodeFeature's controller, whatever the owner's API version."""
     owners = {
         get_str(owner, "uid")
         for owner in get_objects(feature, "metadata", "ownerReferences")
@@ -75,9 +75,11 @@ def sources_for_feature(sources: Iterable[JsonObject], feature: JsonObject) -> t
 def sources_for_source(
     sources: Iterable[JsonObject], old: JsonObject | None, new: JsonObject | None
 ) -> tuple[str, ...]:
-    """Return the sources that a source event affects: itself, and the writing sources that share a level.
+    """Return the names of the TopologySources to reconcile after one of them changed from `old` to `new`.
 
-    A status write affects none. Other sources are affected by creation, a spec change and deletion.
+    The source itself is included if it is new, or its generation, deletion time, finalizers or `allow-node-drop`
+    annotation changed. If it writes labels, the other label-writing sources that share a level with it are included on
+    its creation, spec change or deletion. A status write affects none.
     """
     affected: set[str] = set()
     if new is not None and (old is None or _trigger_fields(old) != _trigger_fields(new)):
@@ -94,7 +96,10 @@ def sources_for_source(
 
 
 def lifecycle_step(source: JsonObject) -> LifecycleStep:
-    """Return the finalizer action for a source. A terminating source without our finalizer needs none."""
+    """Return whether to add a source's finalizer, to remove it together with the NodeFeatures, or to do nothing.
+
+    A source needs the finalizer while it writes labels and is not terminating.
+    """
     finalizers = get_object(source, "metadata").get("finalizers")
     has_ours = isinstance(finalizers, list) and SOURCE_FINALIZER in finalizers
     writes = TopologySource.from_json(source).writes

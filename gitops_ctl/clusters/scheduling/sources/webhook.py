@@ -64,7 +64,10 @@ class _FailedError(Exception):
 
 
 async def fetch_snapshot(webhook: WebhookRequest) -> bytes | SnapshotFailure:
-    """Return the decoded response body of at most 1 MiB, or a failure."""
+    """Send the GET request and return the decompressed body of at most 1 MiB, or a failure.
+
+    A response that contains the bearer token is a failure.
+    """
     try:
         body = await _exchange(webhook)
     except _FailedError as error:
@@ -77,7 +80,11 @@ async def fetch_snapshot(webhook: WebhookRequest) -> bytes | SnapshotFailure:
 
 
 def _contains_token(body: bytes, token: str) -> bool:
-    """Return True if the raw or decoded response contains the token. Escapes can hide it in the raw bytes."""
+    """Return True if the raw body or a decoded string of the snapshot contains the token.
+
+    Escapes can hide it in the raw bytes. A short token could occur by chance, so it counts only after `Bearer ` or,
+    from 8 characters, as a whole string.
+    """
     part = token if len(token) >= _MIN_SUBSTRING_TOKEN else f"Bearer {token}"
     if part.encode() in body:
         return True

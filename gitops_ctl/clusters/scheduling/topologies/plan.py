@@ -1,4 +1,4 @@
-"""Plan Kueue Topologies: one per profile, never rewritten, and deleted when no longer needed."""
+"""Name and build the Kueue Topology of each profile (list of levels), detect drift, and check if it is deletable."""
 
 import re
 from collections.abc import Iterable
@@ -36,7 +36,7 @@ def get_levels(topology: JsonObject) -> tuple[str, ...]:
 
 
 def check_drift(live: JsonObject, levels: tuple[str, ...]) -> str:
-    """Return how the live Topology differs from these levels; empty if it matches."""
+    """Return a message if the live Topology's levels differ from `levels`; empty if they match."""
     actual = get_levels(live)
     if actual == levels:
         return ""
@@ -45,7 +45,7 @@ def check_drift(live: JsonObject, levels: tuple[str, ...]) -> str:
 
 
 def profile_in_flavor_name(flavor: str) -> str:
-    """Return the profile at the end of a flavor name; empty if there is none."""
+    """Return the profile name, `fnv64-` and 16 hex digits, that ends a ResourceFlavor's name; empty if none does."""
     match = _SUFFIX.fullmatch(flavor)
     return match[1] if match is not None else ""
 

@@ -37,7 +37,7 @@ CREATED_TTL_S: Final = 30.0
 
 
 class TopologyReconciler:
-    """Creates Topologies on request with `ensure`, and repairs or deletes them in `reconcile`."""
+    """Creates Kueue Topologies on request with `ensure`. `reconcile` recreates missing ones and deletes unused ones."""
 
     def __init__(self, deps: SchedulingDependencies) -> None:
         self._deps = deps
@@ -65,7 +65,10 @@ class TopologyReconciler:
         return problem
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Recreate a Topology that a Node needs, or delete one that is unused."""
+        """Recreate a missing Topology that a Node or ResourceFlavor needs, or delete an unused one that we manage.
+
+        Return the seconds after which to retry a deletion that has to wait, or None.
+        """
         deps, name = self._deps, key.name
         if not deps.caches.check_ready("profiles") or not deps.caches.check_ready("flavors"):
             return None
@@ -128,7 +131,7 @@ class TopologyReconciler:
         return None
 
     def _warn_once(self, live: JsonObject, problem: str) -> None:
-        """Emit one Warning per drifted Topology until its levels are correct."""
+        """Emit a Warning Event for `problem` unless it was already reported. An empty `problem` resets that record."""
         name = get_str(live, "metadata", "name")
         if not problem:
             self._warned.pop(name, None)

@@ -1,4 +1,4 @@
-"""Validate and transform managed ClusterQueues in Git.
+"""Validate and transform the ClusterQueues in Git whose flavors and quotas the controller manages.
 
 A stop policy in Git is a request to the controller. The transform moves it to an annotation, so that changes to
 `spec.stopPolicy` do not count as drift.
@@ -28,7 +28,7 @@ _ADOPTED_FIELDS: Final = ("stopPolicy", "resourceGroups", "admissionChecksStrate
 
 
 def is_managed_queue(obj: JsonObject) -> bool:
-    """Return True if a document is a managed ClusterQueue."""
+    """Return True if a document is a Kueue ClusterQueue whose labels ask the controller to manage it."""
     return (
         get_str(obj, "apiVersion").startswith(f"{_GROUP}/")
         and get_str(obj, "kind") == "ClusterQueue"
@@ -37,7 +37,10 @@ def is_managed_queue(obj: JsonObject) -> bool:
 
 
 def check_queue(obj: JsonObject, live: JsonObject | None) -> Iterator[ObjectDiagnostic]:
-    """Yield the problems that hold a ClusterQueue document.
+    """Yield the problems that keep a ClusterQueue document from being applied.
+
+    A managed queue must not set what the controller writes, have an unknown stop policy, or lose the labels that make
+    it managed.
 
     Args:
         obj: the document as it is in Git, before the transform.
@@ -80,25 +83,31 @@ def move_policy_to_annotation(obj: JsonObject) -> JsonObject:
 
 
 def build_initial_apply(obj: JsonObject) -> JsonObject:
-    """Return the first of the two applies that create a managed queue. It sets only the hold and its annotation."""
+    """Return the first of the two server-side apply bodies that create a managed ClusterQueue.
+
+    It sets only `stopPolicy: Hold` and the annotation that marks the queue as held because it is empty.
+    """
     annotations: JsonObject = {EMPTY_HOLD: "true"}
     return {**_identity(obj), "metadata": {**_name(obj), "annotations": annotations}, "spec": {"stopPolicy": HOLD}}
 
 
 def build_release_apply(obj: JsonObject) -> JsonObject:
-    """Return the empty apply that gives up the initial hold, for when another client created the queue in between."""
+    """Return an apply body without fields, which gives up the `stopPolicy` that `build_initial_apply` set.
+
+    It is needed if another client created the queue in between.
+    """
     return {**_identity(obj), "metadata": _name(obj)}
 
 
 def build_adoption_apply(live: JsonObject, ours: JsonObject, theirs: JsonObject) -> JsonObject | None:
-    """Return the apply that preserves a queue's fields when it becomes managed; None if it would lose none.
+    """Return the apply body that preserves a queue's fields when it becomes managed; None if it would lose none.
 
-    A held queue must not open before its policy is applied, and groups must not vanish under running Workloads. Only a
-    policy from Git is recorded as applied; one set by an administrator remains theirs.
+    A held queue must not open before its policy is applied, and resource groups must not vanish under running
+    Workloads. Only a policy from Git is recorded as applied; one set by an administrator remains theirs.
 
     Args:
-        ours: the fields that the previous document in Git owned.
-        theirs: the fields that were written with a client-side tool.
+        ours: the fields that the previous document in Git owned, in the format of `managedFields`.
+        theirs: the fields that were written with a client-side tool, in the same format.
     """
     spec, from_git = get_object(live, "spec"), get_object(ours, "f:spec")
     owned = from_git.keys() | get_object(theirs, "f:spec").keys()
@@ -112,7 +121,7 @@ def build_adoption_apply(live: JsonObject, ours: JsonObject, theirs: JsonObject)
 
 
 def _identity(obj: JsonObject) -> JsonObject:
-    """Return the `apiVersion` and `kind` for an apply. The version is the document's, since the URL is the same."""
+    """Return the `apiVersion` of `obj` and the kind ClusterQueue, for the body of an apply."""
     return {"apiVersion": get_str(obj, "apiVersion"), "kind": "ClusterQueue"}
 
 

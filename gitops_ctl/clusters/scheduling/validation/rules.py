@@ -46,13 +46,16 @@ _STEP: Final = re.compile(r"\[([^\]]*)\]|([^.\[\]]+)")
 
 
 def configure(options: SchedulingOptions, *, nodes: Mapping[str, Labels] | None = None) -> None:
-    """Validate all later document sets with these options and, if given, these Node labels."""
+    """Register the TopologySource rule for all later validations, with these options and optional Node labels."""
     validate = partial(_validate, options=options, nodes=nodes)
     register_set_rule(RULE_NAME, SetRule(SOURCE, referenced_snapshots, validate))
 
 
 def referenced_snapshots(documents: Sequence[Document]) -> frozenset[ObjectId]:
-    """Return the ConfigMaps that sources refer to, with and without namespace to allow for a default namespace."""
+    """Return the IDs of the ConfigMaps that TopologySources read their snapshots from.
+
+    Each is listed with and without its namespace, because its document may rely on a default namespace.
+    """
     ids: set[ObjectId] = set()
     for document in documents:
         reference = get_object(document.tree, "spec", "configMap", "configMapRef")
@@ -89,7 +92,7 @@ def _locate(document: Document, problem: SpecProblem, *, severity: Severity = "e
 
 
 def _to_pointer(path: str) -> str:
-    """Convert a path such as `spec.levels[0]` or `spec.nodeSelector.matchLabels[example.net/pool]` to a pointer."""
+    """Convert a field path such as `spec.levels[0]` or `spec.matchLabels[example.net/pool]` to a JSON pointer."""
     return format_pointer(tuple(match[1] if match[2] is None else match[2] for match in _STEP.finditer(path)))
 
 
@@ -141,7 +144,7 @@ def check_config_map(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def check_stays_managed(request: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold a managed queue that would lose its resource type label or its last discriminator label."""
+    """Return an error if a managed ClusterQueue's new document lacks the labels that make it managed; else None."""
     if is_managed_queue(request.new):
         return None
     return next(check_queue(request.new, request.old), None)

@@ -47,11 +47,11 @@ def snapshot_problems(
     default_namespace: str = "",
     nodes: Mapping[str, Labels] | None = None,
 ) -> tuple[Diagnostic, ...]:
-    """Return all problems of the snapshots in a document set.
+    """Return all problems of the topology snapshots in a set of documents.
 
-    A ConfigMap is validated once for each valid TopologySource in the set that refers to it. Each problem holds the
-    ConfigMap; a missing key also holds the source. `default_namespace` applies to ConfigMaps without a namespace. If
-    `nodes` is given, the snapshot's Nodes, regions and zones are also checked against them.
+    A ConfigMap is validated once for each valid TopologySource in the set that refers to it. Problems are reported on
+    the ConfigMap; a missing key is also reported on the source. `default_namespace` applies to ConfigMaps without a
+    namespace. If `nodes` is given, the snapshot's Nodes, regions and zones are also checked against them.
     """
     known = tuple(documents)
     usages = tuple(_find_references(known, options))
@@ -141,10 +141,10 @@ def _problem(document: Document, message: str, position: tuple[int, int], *path:
 
 @dataclass(frozen=True, slots=True)
 class _Block:
-    """The position of an embedded text in its file.
+    """The position in a file of a text that is embedded in a document, such as a ConfigMap value.
 
     Attributes:
-        line: the one-based line where the text starts; unless it is mapped, the line of its key.
+        line: the one-based line where the text starts; unless `is_mapped`, the line of its key.
         indentation: the number of columns before each line.
         is_mapped: whether each line of the text is a line of the file.
     """
@@ -168,13 +168,13 @@ class _Block:
         return cls(first + 1 + document.offset, indentation)
 
     def file_position(self, inside: SnapshotPosition) -> tuple[int, int]:
-        """Convert a position in the text to a line and column in the file."""
+        """Convert a position in the text to a line and column in the file; the block's own unless `is_mapped`."""
         if not self.is_mapped:
             return self.line, self.indentation + 1
         return self.line + inside.line - 1, inside.column + self.indentation
 
     def describe(self, problem: SnapshotProblem) -> str:
-        """Return the problem's message, adding the line within the text if the file has other lines."""
+        """Return the problem's message, adding its line in the snapshot if that cannot be mapped to a file line."""
         return (
             problem.message if self.is_mapped else f"{problem.message} (line {problem.position.line} of the snapshot)"
         )

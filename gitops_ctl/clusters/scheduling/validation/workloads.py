@@ -1,6 +1,6 @@
 """Validate the topology levels that workloads in Git require, so that they do not wait forever.
 
-Any kind can contain a Pod template, so the annotation is searched for at any depth.
+Any kind can contain a Pod template, so Kueue's `podset-required-topology` annotation is searched for at any depth.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -67,7 +67,7 @@ def check_required_level(key: str) -> str:
 
 
 def check_level_available(key: str, topologies: Iterable[tuple[str, ...]]) -> str:
-    """Return a warning if no flavor of the queue has this level. `topologies` holds each flavor's level keys."""
+    """Return a warning if no flavor of a queue has the level `key`, else "". `topologies` has each flavor's levels."""
     if any(key in levels for levels in topologies):
         return ""
     return f"no flavor of the queue has the level {key}: the workload would wait forever"

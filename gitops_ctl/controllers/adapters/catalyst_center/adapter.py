@@ -182,7 +182,11 @@ class CatalystCenterAdapter(ConfigAdapter):
 
 
 def _parse_design(found: Declarations, managed: Collection[str]) -> None:
-    """Add the entries for the sites and the network settings to `found`. The two sections refer to each other."""
+    """Add the entries for the sites and, if it is managed, the section `network_settings` to `found`.
+
+    The two sections refer to each other. If `network_settings` is absent, the sites' references to it are recorded as
+    unsupported.
+    """
     intent, sections = found.intent, found.sections
     referring = sites.parse_sites(intent, sections) if managed else []
     if "network_settings" in managed:
@@ -200,7 +204,7 @@ def _parse_design(found: Declarations, managed: Collection[str]) -> None:
 
 
 def _find_error_code(error: JsonObject) -> str:
-    """Return the code, such as `NCND01234`, that starts a member of an error object, or an empty string.
+    """Return the code, such as `NCND01234`, with which one of an error object's text fields starts, or "".
 
     The rest of the text is dropped, because it may quote the request.
     """
@@ -213,9 +217,11 @@ def _select_handled_kinds(kinds: Collection[str]) -> set[str]:
 
 
 def _list_handlers(scope: ObserveScope) -> list[Handler]:
-    """Return only the handlers that the scope needs, each after those whose objects it looks up.
+    """Return the handlers that must read from the controller for `scope`, each after those it depends on.
 
-    Other kinds are not read, because the account may lack the permission for what its config never uses.
+    These handle the kinds that the config declares, needs or has written, the kinds that may use what it has written,
+    and their dependencies. Other kinds are not read, because the account may lack the permission for what its config
+    never uses.
     """
     owned = _select_handled_kinds(scope.owned_kinds)
     wanted = (

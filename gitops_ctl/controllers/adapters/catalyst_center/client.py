@@ -1,4 +1,4 @@
-"""Conventions of the Intent API that all resources share."""
+"""The base paths, paging and create, update and delete requests that Catalyst Center's resources share."""
 
 from typing import Final
 
@@ -13,7 +13,10 @@ PAGING: Final = Paging(items="response", first_offset=1)
 
 
 def build_change(collection: str, current: Observed | None, body: JsonObject | None, fallback: str = "") -> Request:
-    """Return the request that creates an object, replaces it or, without a body, deletes it."""
+    """Return a POST to `collection` if `current` is None, else a PUT to that object or, without `body`, a DELETE.
+
+    `fallback` is the path to which the POST is sent if `collection` answers 404.
+    """
     if current is None:
         assert body is not None
         return Request("POST", collection, body, fallback_path=fallback)

@@ -98,7 +98,7 @@ def _build_wireless_provision(device_id: str) -> Request:
 
 
 def drop_covered_sites(paths: list[str]) -> list[str]:
-    """Return the sites that are not below another one. A location includes what is below it."""
+    """Return the site paths that are not below another one in the list. A site includes all sites below it."""
     return [path for path in paths if not any(path.startswith(f"{other}/") for other in paths)]
 
 
@@ -180,10 +180,12 @@ class _AssignmentType(Handler):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _PushType(Handler):
-    """Handles a push to a provisioned device. The API keeps no record of it, so only the journal shows it.
+    """Base handler for an action on a provisioned device, such as deploying a template.
+
+    The API keeps no record of it, so only the worker's journal shows whether it was sent.
 
     Attributes:
-        hidden: the keys whose change repeats the push.
+        hidden: the keys whose change repeats the action.
     """
 
     hidden: tuple[str, ...]

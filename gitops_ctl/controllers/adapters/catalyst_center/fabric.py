@@ -47,7 +47,7 @@ _LISTS: Final = ("l3_virtual_networks", "l2_virtual_networks", "anycast_gateways
 
 
 def _find_fabric_site(observed: Mapping[Key, Observed], path: str) -> str:
-    """Return the fabric site above a zone, or an empty string if the path is not a zone."""
+    """Return the path of the nearest fabric site above the zone at `path`; "" if none is, or it is not a zone."""
     path = path if Key("fabric_zone", path) in observed else ""
     while (path := path.rpartition("/")[0]) and Key("fabric_site", path) not in observed:
         pass
@@ -67,7 +67,10 @@ def _link_zones(reading: ControllerReading, kind: str, needed: str) -> None:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _ZonedType(ObjectType):
-    """Handles a fabric zone, or an object that a zone takes over from its fabric site."""
+    """Handles fabric zones, and the layer 2 networks and anycast gateways of fabric sites and zones.
+
+    An object in a zone depends on its counterpart in the zone's fabric site.
+    """
 
     async def observe(self, reading: ControllerReading) -> None:
         await super().observe(reading)
@@ -85,7 +88,8 @@ class _ZonedType(ObjectType):
 class _ExtensionType(Handler):
     """Handles the presence of one layer 3 virtual network in one fabric site or zone.
 
-    The API has one list of fabrics for each network. One entry for each item leaves the items of others alone.
+    The API has one list of fabrics for each network. Each item is an entry of its own, so that a change keeps the
+    fabrics that others have added.
     """
 
     async def observe(self, reading: ControllerReading) -> None:
@@ -197,7 +201,8 @@ HANDLERS: Final = (_FABRIC_SITE, _ZONE, _NETWORK, _EXTENSION, L2_NETWORK, GATEWA
 def parse_fabric(found: Declarations, device_names: Mapping[str, str], controllers: list[Key]) -> None:
     """Add the entries of the section `fabric` to `found`, except `border_devices`.
 
-    `device_names` maps each name of a device to that of its entries. `controllers` are all wireless controllers.
+    `device_names` maps each name by which the document may refer to a device to the name in its entry keys.
+    `controllers` are the keys that SSID mappings wait for, one for each wireless controller.
     """
     intent = found.intent
     section = read_mapping(intent, found.sections, "", "fabric")

@@ -228,7 +228,10 @@ def _expand_range(found: Declarations, node: JsonObject, pointer: str) -> Iterat
 
 
 def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place: Values) -> None:
-    """Add entries for the layer 2, layer 3 and SDA transit handoffs in an item of `border_devices`."""
+    """Add entries for the layer 2, layer 3 and SDA transit handoffs in an item of `border_devices`.
+
+    `place` has the names of the border's `device` and `fabric`.
+    """
     intent, pool = found.intent, "external_handoff_pool"
     protocol = "external_domain_routing_protocol_name"
     if border.get(protocol) != "BGP":
@@ -249,7 +252,7 @@ def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place:
 
 
 def _list_links(found: Declarations, border: JsonObject, pointer: str) -> Iterator[tuple[str, str, JsonObject, str]]:
-    """Yield the pointer, the transit, the mapping and the name of each interface with layer 3 handoffs."""
+    """Yield the JSON pointer, transit name, document data and name of each interface in a border's `l3_handoffs`."""
     for here, node in read_items(found.intent, border, pointer, "l3_handoffs"):
         if transit := read_fields(found.intent, node, here, _NAME, children=("interfaces",)):
             for link_pointer, link in read_items(found.intent, node, here, "interfaces"):

@@ -1,4 +1,4 @@
-"""The options of authentication templates, and the VLANs of a fabric's wireless networks."""
+"""Parse, read and write the options of authentication templates, and the mapping of a fabric's SSIDs to VLANs."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -51,9 +51,10 @@ class _TemplateType(ObjectType):
         return items
 
     def parse(self, found: Declarations, node: JsonObject, pointer: str, given: Values) -> None:
-        """Add the entry for one authentication template, and warn about keys that it cannot have.
+        """Add the entry for one authentication template. Keys that it cannot have are dropped with a warning.
 
-        Only Low Impact has a pre-authentication ACL, and only a fabric's Closed Authentication has the BPDU guard.
+        `given` has the fabric and template name for a fabric's copy, and is empty for a global template. Only Low
+        Impact has a pre-authentication ACL, and only a fabric's Closed Authentication has the BPDU guard.
         """
         if values := self.read(found, node, pointer, given):
             dropped = [] if values["name"] == "Low Impact" else [_ACL]
@@ -156,7 +157,10 @@ def parse_authentication_templates(found: Declarations) -> None:
 
 
 def parse_ssid_vlans(found: Declarations, node: JsonObject, pointer: str, site: Key, after: Iterable[Key]) -> None:
-    """Add one entry for each VLAN in `wireless_ssids` of a fabric site. Each waits for the entries `after`."""
+    """Add an entry for each VLAN in a fabric site's `wireless_ssids`, listing the SSIDs that use it.
+
+    Each entry depends on `site`, and on its SSIDs and the keys in `after` if the document declares them.
+    """
     table, by_vlan = dict.fromkeys(("name", "vlan_name"), Field("", to_name, required=True)), dict[str, list[str]]()
     for here, item in read_items(found.intent, node, pointer, "wireless_ssids"):
         if values := read_fields(found.intent, item, here, table):

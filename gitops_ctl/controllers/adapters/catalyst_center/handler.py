@@ -1,4 +1,7 @@
-"""What the handlers of all entry kinds share: the declarations of a document, and one reading of the controller."""
+"""The base class of the handlers that read and write one kind of Catalyst Center object, and their helpers.
+
+`Declarations` collects the entries of a document, and `ControllerReading` the objects read from the controller.
+"""
 
 from abc import ABC, abstractmethod
 from collections.abc import Container, Iterable, Mapping
@@ -39,7 +42,7 @@ def find_key(keys: Container[Key], key: Key) -> Key:
 
 
 def get_id(observed: Mapping[Key, Observed], kind: str, name: str) -> str:
-    """Return the controller's id of an object that exists."""
+    """Return the controller's id of the observed object with this kind and name. Raise KeyError if there is none."""
     return observed[find_key(observed, Key(kind, name))].id
 
 
@@ -55,7 +58,7 @@ class Declarations:
     _pending: list[tuple[Entry, list[Key]]] = field(default_factory=list)
 
     def add(self, entry: Entry, after: Iterable[Key] = ()) -> Entry:
-        """Add an entry, which also waits for those of `after` that the document declares."""
+        """Add an entry and return it. `resolve_needs` later makes it depend on those of `after` that are declared."""
         self.intent.entries.append(entry)
         self._pending.append((entry, list(after)))
         return entry
@@ -96,12 +99,12 @@ class ControllerReading:
         return [(key, self.observed[key]) for key in keys]
 
     def find_name(self, kind: str, object_id: str) -> str:
-        """Return the name of an object, or its id if it is not listed."""
+        """Return the name of the object of `kind` with this id, or the id itself if no such object was read."""
         keys = (self._by_kind.get(member, {}).get(object_id) for member in FAMILIES.get(kind, (kind,)))
         return next((key.name for key in keys if key), object_id)
 
     def is_wanted(self, key: Key) -> bool:
-        """Return True if the config declares the entry, or may have to delete it."""
+        """Return True if the config declares the entry, or has written it earlier and so may have to delete it."""
         return key in self.scope.entries or self.scope.is_owned(key)
 
     async def fetch(self, path: str, params: Params = NO_PARAMS) -> Any:
@@ -113,10 +116,10 @@ class ControllerReading:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class Handler(ABC):
-    """Reads and writes the entries of one kind.
+    """Base class that reads one kind of Catalyst Center object, and builds the requests that change it.
 
     Attributes:
-        source: the provider's resource type whose facts describe the request.
+        source: the resource type of Cisco's Terraform provider whose definition describes the request.
         reads: the kinds that must be read before this one.
         pace: `serial` if the controller takes one such change at a time, `staged` for a push to a device.
     """
@@ -145,7 +148,7 @@ class Handler(ABC):
         )
 
     def _build_kind_options(self) -> dict[str, Any]:
-        """Return further arguments for this handler's `EntryKind`, such as the changes that it supports."""
+        """Return extra arguments for this handler's `EntryKind`, such as its supported changes. Empty by default."""
         return {}
 
     def list_read_kinds(self) -> set[str]:

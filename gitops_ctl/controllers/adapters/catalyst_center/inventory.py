@@ -82,7 +82,10 @@ class _Device(NamedTuple):
 
     @property
     def name(self) -> str:
-        """The name of the device's entries: its host name on the controller, which outlasts its removal from Git."""
+        """The name in the device's entry keys: `fqdn_name`, else `hostname`, else `name`.
+
+        The host name is preferred because the controller still knows it after the device is removed from Git.
+        """
         return str(self.values.get("fqdn_name") or self.values.get("hostname") or self.values["name"])
 
     @property
@@ -105,7 +108,7 @@ class _Device(NamedTuple):
 
     @property
     def is_supported(self) -> bool:
-        """False for Plug and Play, and for an access point that is to be provisioned. Those need other APIs."""
+        """False for a device in the state PNP, and for an access point to be provisioned. Those need other APIs."""
         is_access_point = self.values.get("type") == "AccessPoint"
         return self.values["state"] != "PNP" and not (is_access_point and self.values["state"] in _PROVISIONED)
 
@@ -138,7 +141,7 @@ class InventoryParser:
         self._design: dict[str, list[Key]] = {}
 
     def list_controllers(self) -> list[Key]:
-        """Return the fabric devices that are wireless controllers."""
+        """Return a `fabric_device` entry key for each inventory device that is a standalone wireless controller."""
         return [Key(NODE.name, device.name) for device in self._devices if device.is_wireless_controller]
 
     def parse_borders(self) -> None:

@@ -26,9 +26,10 @@ _ENDED: Final = re.compile("complete|stop|error|fail", re.IGNORECASE)
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SessionType(ObjectType):
-    """Handles a LAN automation session, which is started only once.
+    """Starts and stops LAN automation sessions. Each is started only once.
 
-    It is not started if the controller lists a session for the same ports, or if the journal has it.
+    It is not started if the controller lists a session for the same site, seed device and ports, or if the worker's
+    journal shows that it was sent.
     """
 
     def _build_kind_options(self) -> dict[str, Any]:
@@ -96,7 +97,10 @@ HANDLERS: Final = (SESSION,)
 
 
 def parse_lan_automation(found: Declarations) -> None:
-    """Add an entry to `found` for each session in the section `lan_automation`. Only one may be started."""
+    """Add an entry to `found` for each session in the section `lan_automation`.
+
+    One session runs at a time, so those with the status START after the first are put on hold.
+    """
     section = read_mapping(found.intent, found.sections, "", _SECTION)
     read_fields(found.intent, section, f"/{_SECTION}", {}, children=("devices",))
     seeds = {

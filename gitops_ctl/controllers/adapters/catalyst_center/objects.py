@@ -37,22 +37,22 @@ from gitops_ctl.core.tasks import map_bounded
 
 
 def format_endpoint(resource: ProviderResource, parent_id: str) -> str:
-    """Return the path of a resource that lies below another object."""
+    """Return the resource's URL path with `parent_id` in place of its `%v` placeholder."""
     before, _, after = resource.endpoint.partition("/%v")
     return join_path(before, parent_id) + after
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class ObjectType(Handler):
-    """Handles a kind whose objects the API lists, creates, replaces and deletes.
+    """Handles a kind of object that the API lists, creates, replaces and deletes.
 
     Attributes:
         identity: the keys whose values make up the name of an entry.
-        defaults: the module's values for omitted keys.
+        defaults: the values that Cisco's Terraform module gives omitted keys.
         unset: by key, the value that stands for an omitted one.
         uses: by kind, the format of the name of another entry that this one depends on.
-        fixed: the keys that the controller cannot change, besides those that the provider knows of.
-        kept: the members that the provider does not know, and that an update must repeat.
+        fixed: the keys that the controller cannot change, besides those that Cisco's Terraform provider knows of.
+        kept: the API members that the provider does not know, and that an update must repeat.
     """
 
     keys: Rows
@@ -82,7 +82,10 @@ class ObjectType(Handler):
     def read(
         self, found: Declarations, node: JsonObject, pointer: str, given: Values, children: Collection[str] = ()
     ) -> Values | None:
-        """Validate a mapping and return its values, merged over `given` and the defaults; None if it has problems."""
+        """Validate a document's mapping and return its values, merged over `given` and the defaults.
+
+        Return None after adding its problems to `found`. `children` are keys that the caller reads itself.
+        """
         problems = found.intent.problems
         count = len(problems)
         declared = read_rows(found.intent, self.drop_unset(node), pointer, self.rows, children)
@@ -102,13 +105,17 @@ class ObjectType(Handler):
         return {key: value for key, value in node.items() if value != self.unset.get(key)}
 
     def declare(self, found: Declarations, values: Values, pointer: str, after: Iterable[Key] = ()) -> Entry:
-        """Add an entry with values from `read` to `found`, and return it. It waits for the objects that it names."""
+        """Add an entry with values from `read` to `found`, and return it.
+
+        It depends on the objects whose ids it needs. It also depends on the other objects that it names and on those in
+        `after`, if the document declares them.
+        """
         references = list(self._list_references(values))
         needs = tuple(key for key, is_id in references if is_id)
         return found.add(Entry(self.identify(values), pointer, values, needs), (*after, *dict(references)))
 
     def declare_items(self, found: Declarations, parent: JsonObject, pointer: str, name: str) -> None:
-        """Add an entry for each item of the list under a key."""
+        """Add an entry to `found` for each valid item of the list `parent[name]`, and a problem for the others."""
         for here, node in read_items(found.intent, parent, pointer, name):
             if values := self.read(found, node, here, {}):
                 self.declare(found, values, here)

@@ -1,7 +1,7 @@
-"""Global IP pools and their reservations.
+"""Parse, read and write Catalyst Center's global IP pools and their reservations.
 
-A reservation is defined under its pool and exists only if a site lists its name. A reservation of the same name under an
-IPv6 pool is its second address space; its values have the prefix `ipv6_`.
+A reservation is defined under its pool and exists only if a site lists its name. A reservation of the same name under
+an IPv6 pool is its second address space; its values have the prefix `ipv6_`.
 """
 
 import re
@@ -103,9 +103,10 @@ class _Block:
 
 
 def parse_pools(intent: Intent, section: JsonObject, sites: Iterable[Site] | None) -> None:
-    """Add entries for the pools, and for the reservations that `sites` list.
+    """Add entries to `intent` for the IP pools in `section`, and for the reservations that `sites` list.
 
-    `sites` is None if the document has no section `sites`.
+    Invalid and overlapping ones add problems. `section` is `network_settings`. `sites` is None if the document has no
+    section `sites`.
     """
     pools, count = [], len(intent.problems)
     spaces: dict[tuple[str, int], _Block] = {}
@@ -236,7 +237,7 @@ def _convert_older_pool(item: Values) -> Values:
 
 
 async def observe_pools(api: ControllerApi, entries: Mapping[Key, Entry]) -> dict[Key, Observed]:
-    """Read all global pools."""
+    """Read all global IP pools, by key. `entries` are the declared ones, used to normalize values for comparison."""
     observed = {}
     for listed in await _list_items(api, _POOLS_PATH):
         item = _convert_older_pool(listed) if "ipPoolCidr" in listed else listed
@@ -250,7 +251,11 @@ async def observe_pools(api: ControllerApi, entries: Mapping[Key, Entry]) -> dic
 async def observe_reservations(
     api: ControllerApi, entries: Mapping[Key, Entry], parents: Mapping[Key, Observed]
 ) -> dict[Key, Observed]:
-    """Read all reservations. `parents` holds the sites and the pools."""
+    """Read all IP pool reservations, by key. `parents` holds the sites and pools that were read before.
+
+    If several have one name, the one at the site that `entries` declares keeps it, and the others get their id
+    appended.
+    """
     keys = {parent.id: key for key, parent in parents.items()}
     observed: dict[Key, Observed] = {}
     for item in await _list_items(api, _RESERVATIONS_PATH):
@@ -285,7 +290,10 @@ def _select_space(values: JsonObject, prefix: str) -> Values:
 
 
 def build_pool_request(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the request for a pool or a reservation. An update repeats what the document does not name."""
+    """Return the request that creates, updates or deletes an IP pool or a reservation.
+
+    An update keeps the controller's values for what the document does not set.
+    """
     current, values = observed.get(operation.key), operation.values
     path = _POOLS_PATH if operation.key.kind == POOL else _RESERVATIONS_PATH
     if operation.change == "Delete":

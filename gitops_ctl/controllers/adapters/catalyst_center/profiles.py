@@ -30,7 +30,10 @@ _LISTS: Final = {_DAY_N: "cli.templates", _DAY_0: "day0.templates"}
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SwitchingType(ObjectType):
-    """Handles switching profiles. It reads them from the list of all profiles, since the provider reads none."""
+    """Handles switching profiles, which it reads from the list of all network profiles, each with its templates.
+
+    Cisco's Terraform provider defines no way to read them.
+    """
 
     async def _list_items(self, reading: ControllerReading) -> list[Any]:
         async def fetch(item: Any) -> Values:

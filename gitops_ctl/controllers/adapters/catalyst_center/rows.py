@@ -1,4 +1,7 @@
-"""Rows map the keys of the data model to the attributes of a provider's resource type, in both directions."""
+"""Convert values between a document's keys and the attributes of a Terraform provider resource, in both directions.
+
+A row, `AttributeRow`, describes one such key.
+"""
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -17,16 +20,16 @@ Translate: TypeAlias = Callable[[str, str], str]
 
 @dataclass(frozen=True, slots=True)
 class AttributeRow:
-    """Maps one key of the data model to an attribute of the provider. A dot in a key leads into a mapping.
+    """Maps one key of a document to an attribute of a Terraform provider resource. A dotted key is a nested one.
 
     Attributes:
         attribute: the provider's name for it, if that differs.
         id_of: the key names an object of this kind, and the attribute holds its id.
-        name_of: both name an object of this kind.
-        spellings: the provider's word for a choice, by the model's.
+        name_of: the key and the attribute both hold the name of an object of this kind.
+        spellings: the provider's word for a choice, by the document's.
         items: the rows of each item of a list.
         is_open: the controller adds items of its own to the list.
-        facts: those of the attribute, which `bind_rows` fills in.
+        facts: the provider's definition of the attribute, which `bind_rows` fills in.
     """
 
     attribute: str = ""
@@ -46,9 +49,9 @@ Rows: TypeAlias = Mapping[str, AttributeRow]
 
 
 def build_rows(keys: str = "", **others: AttributeRow) -> dict[str, AttributeRow]:
-    """Return rows by key, from words separated by spaces and from `others`.
+    """Return an `AttributeRow` by document key for each space-separated word in `keys`, plus those in `others`.
 
-    The word `vlan=vlan_id` maps a key to an attribute. The word `vlan_id` stands for both.
+    The word `vlan=vlan_id` maps the key `vlan` to the attribute `vlan_id`. Without `=`, both have the same name.
     """
     return {
         **{key: AttributeRow(attribute) for key, _, attribute in (word.partition("=") for word in keys.split())},
@@ -68,7 +71,11 @@ def bind_rows(rows: Rows, attributes: Sequence[ProviderAttribute]) -> Rows:
 
 
 def read_rows(intent: Intent, node: JsonObject, pointer: str, rows: Rows, children: Collection[str] = ()) -> Values:
-    """Return the normalized values of a mapping, and add its problems and its keys without a row to `intent`."""
+    """Return the values of the document mapping `node`, validated and normalized as `rows` describe.
+
+    Invalid values add problems to `intent`. Keys that have no row and are not in `children` are recorded as
+    unsupported.
+    """
     given, values = dict(_flatten(intent, node, pointer, rows, children)), {}
     for key, row in rows.items():
         if key in given:
@@ -144,7 +151,7 @@ def to_attributes(rows: Rows, values: JsonObject, find_id: Translate, current: A
 
 
 def to_values(rows: Rows, attributes: Attributes, find_name: Translate) -> Values:
-    """Return the attributes of a reply under the model's keys."""
+    """Return a reply's attributes under their document keys, omitting nulls. `find_name` turns ids into names."""
     return {
         key: [to_values(row.items, item, find_name) for item in value]
         if row.items
@@ -155,7 +162,10 @@ def to_values(rows: Rows, attributes: Attributes, find_name: Translate) -> Value
 
 
 def align_values(rows: Rows, declared: Values, found: Values) -> Values:
-    """Return `found` in the form of `declared` wherever the two mean the same."""
+    """Return the controller's values `found` in the form of `declared` where they mean the same, to avoid false drift.
+
+    Write-only keys always get the declared value.
+    """
     aligned = dict(found)
     for key, wanted in declared.items():
         row, value = rows[key], found.get(key)
@@ -183,9 +193,9 @@ def _is_same(wanted: Any, value: Any, row: AttributeRow) -> bool:
 
 
 def _match_items(declared: list[Values], found: list[Values]) -> tuple[list[Values], list[Values]]:
-    """Pair the items of two lists. Return the match of each declared item (empty if none), and the unmatched rest.
+    """Pair the items of two lists. Return the match of each declared item (empty if none), and the rest of `found`.
 
-    Items match if all declared keys are equal, or else if the first key is.
+    Items match if the values of all declared keys are equal, or else if that of the first key is.
     """
     others, matched = list(found), dict[int, Values]()
     for size in (None, 1):
@@ -198,7 +208,7 @@ def _match_items(declared: list[Values], found: list[Values]) -> tuple[list[Valu
 
 
 def list_references(rows: Rows, values: Values) -> Iterator[tuple[Key, bool]]:
-    """Yield each object that the values name, and whether a request needs its id."""
+    """Yield the key of each object that the values refer to, and whether a request needs its id."""
     for key, value in values.items():
         row = rows[key]
         for item in value if isinstance(value, list) else [value]:
@@ -209,7 +219,7 @@ def list_references(rows: Rows, values: Values) -> Iterator[tuple[Key, bool]]:
 
 
 def walk_rows(rows: Rows) -> Iterator[tuple[str, AttributeRow]]:
-    """Yield the rows at every depth."""
+    """Yield each row with its key, including the nested rows of list items."""
     for key, row in rows.items():
         yield key, row
         yield from walk_rows(row.items)

@@ -1,8 +1,9 @@
-"""The network settings and the credentials of a site.
+"""Parse, read and write the network settings of Catalyst Center sites, and the credentials assigned to them.
 
-A site names a profile of `network`, `telemetry` or `aaa_servers`. It is compared with the site's effective settings,
-whether the site sets or inherits them. The API has one request per site and setting, so only declared ones are read.
-A setting that differs and that the site does not set itself is missing, so the config adds it and can remove it again.
+A site names a profile: an item of `network`, `telemetry` or `aaa_servers` in `network_settings`. The profile is
+compared with the site's effective settings, whether the site sets or inherits them. The API has one request per site
+and setting, so only declared or previously written ones are read. An inherited setting that differs counts as missing,
+so the config adds it and can remove it again.
 """
 
 import json
@@ -94,7 +95,10 @@ _REFERENCES: Final[FieldTable] = dict.fromkeys(PROFILES, Field("", to_name))
 
 
 def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Site]) -> None:
-    """Add an entry for the credentials of a site, and for each setting of each profile that it names."""
+    """Add entries to `found` for each site's credentials, and for each setting in the profiles that the site names.
+
+    A profile is an item of `network`, `telemetry` or `aaa_servers` in `section`, which is `network_settings`.
+    """
     intent = found.intent
     count = len(intent.problems)
     profiles = {profile: _read_profiles(intent, section, profile) for profile in PROFILES}
@@ -129,13 +133,13 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
 
 
 def _list_servers(values: JsonObject) -> tuple[Key, ...]:
-    """Return the keys of the entries in `system_settings` that may define the AAA servers of a setting."""
+    """Return the keys of the `system_settings` entries that may define the AAA servers whose addresses `values` has."""
     addresses = (get_str(values, role, key) for role in _AAA_ROLES for key in ("primary_ip", "secondary_ip"))
     return tuple(Key(kind, item) for item in addresses if item for kind in ("aaa_server", "ise_server", "ise_trust"))
 
 
 def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[str, dict[str, Values]]:
-    """Return the values of each kind of setting, by the name of the profile."""
+    """Parse the list `section[profile]`, such as `network`. Return the values by item name, then by kind of setting."""
     tables = {setting.name: setting.table for setting in _SETTINGS if setting.profile == profile}
     fields = {name: field for table in tables.values() for name, field in table.items()}
     fields["name"] = Field("", to_name, required=True)
@@ -176,7 +180,7 @@ def _select_own_members(settings: Values, site_id: str) -> Values:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SettingType(Handler):
-    """Handles one network setting of a site, such as DNS. The members in `table` are the provider's attributes.
+    """Handles one network setting of a site, such as DNS. `table` maps its keys to Terraform provider attributes.
 
     Attributes:
         profile: the list of `network_settings` that has its keys.
@@ -242,9 +246,9 @@ class _SettingType(Handler):
     def _encode(
         self, operation: EntryOperation, settings: Values, observed: Mapping[Key, Observed], site_id: str
     ) -> Any:
-        """Return the request body.
+        """Return the body of the PUT that writes the setting. `settings` are the site's current effective values.
 
-        It replaces the setting, so it repeats the effective values that are not declared.
+        The request replaces the setting, so the body repeats those that are not declared.
         """
         present = decode_body(self.resource, {"response": settings})
         present["is_builtin"] = present.get("netflow_collector") in (None, "Builtin")
@@ -301,9 +305,10 @@ class _AaaType(_SettingType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _CredentialsType(_SettingType):
-    """Handles the assignment of credentials to a site.
+    """Handles the assignment of device credentials to a site.
 
-    The provider reads it from an internal API. The documented reply, which is used here, has the request's shape.
+    Cisco's Terraform provider reads it from an internal API. The documented reply, which is used here, has the
+    request's shape.
     """
 
     def _decode(self, reading: ControllerReading, settings: Values, declared: JsonObject, site_id: str) -> Observed:

@@ -1,4 +1,4 @@
-"""The site hierarchy: areas, buildings and floors. A site is identified by its path, such as `Global/Europe`."""
+"""Parse, read and write Catalyst Center's areas, buildings and floors, named by paths such as `Global/Europe`."""
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -95,7 +95,7 @@ KINDS: Final = tuple(EntryKind(name, "sites") for name in _TYPES)
 
 
 class Site(NamedTuple):
-    """A declared site that refers to reservations or settings."""
+    """A declared site that may refer to reservations, settings or credentials. `node` is its data in the document."""
 
     key: Key
     pointer: str
@@ -103,7 +103,10 @@ class Site(NamedTuple):
 
 
 def parse_sites(intent: Intent, sections: JsonObject) -> list[Site]:
-    """Add the sites to `intent`, and return those that refer to the section `network_settings`."""
+    """Add entries for the declared areas, buildings and floors to `intent`.
+
+    Return the root site Global, and the sites that refer to reservations, settings or credentials.
+    """
     section = read_mapping(intent, sections, "", "sites")
     read_fields(intent, section, "/sites", {}, children=("global", *(row.plural for row in _TYPES.values())))
     root = read_mapping(intent, section, "/sites", "global")
@@ -146,7 +149,7 @@ def _check_hierarchy(entries: list[Entry]) -> Iterator[IntentProblem]:
 
 
 async def observe_sites(api: ControllerApi, entries: Mapping[Key, Entry]) -> dict[Key, Observed]:
-    """Read all sites. Only the declared ones get values."""
+    """Read all sites, by key. Only those in `entries` get values. Raise ControllerError if Global is not listed."""
     items: list[Any] = await _list_sites(api)
     with pause_gc():
         keys = {item["id"]: _identify(item) for item in items}
@@ -162,7 +165,7 @@ async def observe_sites(api: ControllerApi, entries: Mapping[Key, Entry]) -> dic
 
 
 async def _list_sites(api: ControllerApi) -> list[JsonObject]:
-    """Read all sites, and read them again if there are fewer than the controller counted just before.
+    """Read all sites. Try up to three times while there are fewer than the controller counted just before, then raise.
 
     A site that is deleted between two pages hides another one, which only the earlier count reveals.
     """

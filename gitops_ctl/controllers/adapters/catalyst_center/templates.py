@@ -170,7 +170,10 @@ class TemplateIndex:
                 self._names.setdefault(str(node.get("name")), []).append(full)
 
     def find(self, name: str, project: str = "") -> list[str]:
-        """Return the full names, `PROJECT#NAME`, that a name may stand for. A match in `project` wins."""
+        """Return the full names, `PROJECT#NAME`, of the document's templates called `name`. A match in `project` wins.
+
+        A `name` that contains `#` is returned without a lookup.
+        """
         matches = [name] if "#" in name else self._names.get(name, [])
         return [f"{project}#{name}"] if f"{project}#{name}" in matches else matches
 

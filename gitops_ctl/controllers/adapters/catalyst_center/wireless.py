@@ -27,7 +27,10 @@ _RADIO_GROUPS: Final = (
 
 
 def _build_same_rows(source: str, skipped: str = "", **others: AttributeRow) -> dict[str, AttributeRow]:
-    """Return `others`, and a row of the same name for every other attribute of a resource type, except `skipped`."""
+    """Return `others`, plus a row with the same name for each other attribute of the provider resource `source`.
+
+    `skipped` names the attributes to leave out, separated by spaces.
+    """
     taken = {*skipped.split(), *(row.attribute for row in others.values())}
     return {
         **{item.name: AttributeRow() for item in load_resource(source).attributes if item.name not in taken},

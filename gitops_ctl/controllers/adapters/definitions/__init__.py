@@ -1,5 +1,5 @@
-"""Requests and replies of the objects that a Terraform provider defines.
+"""Build requests and decode replies from the resource definitions of a Terraform provider.
 
-`tools/controllers` derives the facts in `model.py` from a provider. `attributes.py` checks values against them, and
-`codec.py` runs them in both directions.
+`tools/controllers` extracts the definitions, whose types are in `model.py`. `attributes.py` checks values against them,
+and `codec.py` converts between values and JSON bodies.
 """

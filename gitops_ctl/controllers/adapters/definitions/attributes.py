@@ -25,14 +25,14 @@ class _FormError(ValueError):
 
 
 def format_text(value: Any) -> str:
-    """Return a scalar as Terraform writes it."""
+    """Return a scalar as text, as Terraform does: booleans as `true` or `false`, and whole floats without `.0`."""
     if isinstance(value, bool):
         return "true" if value else "false"
     return str(int(value) if isinstance(value, float) and value.is_integer() else value)
 
 
 def convert_scalar(value: Any, value_type: ValueType) -> Any:
-    """Return the value in that type, or raise ValueError with what it must be."""
+    """Convert a scalar to a boolean, number or text, as `value_type` says. Raise ValueError with what it must be."""
     if value is None or isinstance(value, (Mapping, list)):
         raise ValueError("a single value")
     text = format_text(value)

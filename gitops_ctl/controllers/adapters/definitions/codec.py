@@ -22,17 +22,23 @@ _VARIABLE_TYPES: Final = ("variableName", "variable")
 
 
 def encode_body(resource: ProviderResource, values: Attributes, *, is_update: bool = False) -> Any:
-    """Return the body of a request. It is a list if the paths of the resource start with a number."""
+    """Return the JSON body that creates the resource with these attribute values or, with `is_update`, updates it.
+
+    It is a list if the paths of the resource's attributes start with a number.
+    """
     return _encode_item(resource.attributes, values, is_update=is_update)
 
 
 def decode_body(resource: ProviderResource, body: Any, *, is_request: bool = False) -> Attributes:
-    """Return the attribute values in a reply or, with `is_request`, in a request body. A missing one is None."""
+    """Return the attribute values in a reply or, with `is_request`, in a request body.
+
+    A missing attribute gets its default or None. Write-only attributes are left out.
+    """
     return _decode_item(resource.attributes, body, is_request=is_request)
 
 
 def get_member(node: Any, path: str) -> Any:
-    """Return the value at a dotted path, or None."""
+    """Return the value at a dotted path, in which a number indexes a list, or None if it is missing."""
     for step in path.split(".") if path else ():
         if isinstance(node, dict):
             node = node.get(step)
@@ -74,7 +80,7 @@ def _test(condition: AttributeCondition, value: Any) -> bool:
 
 
 def select_release(resource: ProviderResource, release: tuple[int, ...]) -> ProviderResource:
-    """Return the resource type as a controller of that release has it, without the attributes of later ones."""
+    """Return the resource definition with only the attributes whose release conditions hold for `release`."""
 
     def select(attributes: tuple[ProviderAttribute, ...]) -> Iterator[ProviderAttribute]:
         for attribute in attributes:
@@ -185,7 +191,10 @@ def _encode_wrapped_item(attribute: ProviderAttribute, values: Attributes) -> An
 
 
 def _convert(attribute: ProviderAttribute, value: Any) -> Any:
-    """Give a value the attribute's type: a secret arrives as text, and replies quote some numbers."""
+    """Return a value converted to the attribute's type, or as it is if it cannot be converted.
+
+    A secret arrives as text, and replies quote some numbers.
+    """
 
     def convert(item: Any, value_type: ValueType) -> Any:
         with suppress(ValueError):

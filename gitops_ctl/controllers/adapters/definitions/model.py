@@ -1,4 +1,4 @@
-"""The facts about a provider's resource types, as stored in an adapter's `resources.json`."""
+"""The types of the Terraform resource definitions in an adapter's `resources.json`, and their loader."""
 
 from collections.abc import Mapping
 from functools import cache
@@ -83,5 +83,5 @@ class ResourceFile(msgspec.Struct):
 
 @cache
 def load_resources(path: Path) -> Mapping[str, ProviderResource]:
-    """Return the resource types of a facts file by name, without the provider's prefix."""
+    """Load and cache the resource definitions of a `resources.json`, by type name without the provider's prefix."""
     return msgspec.json.decode(path.read_bytes(), type=ResourceFile).resources

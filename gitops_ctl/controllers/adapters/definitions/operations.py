@@ -1,4 +1,4 @@
-"""The operations that mapping rules use. They work on values that remember their place in a document."""
+"""The functions that mapping rules can call, such as `equal` and `join`, and values that carry their JSON pointer."""
 
 from collections.abc import Callable, Mapping
 from typing import Any, Final, NamedTuple
@@ -16,10 +16,11 @@ class Located(NamedTuple):
 
 
 class RuleError(Exception):
-    """The data does not fit a rule. If only a key is missing, the rule `first` goes on to its next choice.
+    """A document's data does not fit a mapping rule.
 
     Attributes:
-        missing: the pointer that such a key would have.
+        is_missing: only a value is missing, so the rule `first` goes on to its next choice.
+        missing: the JSON pointer that the missing key would have.
     """
 
     def __init__(self, source: Any, message: str, *, is_missing: bool = False, missing: str = "") -> None:
@@ -40,7 +41,10 @@ def get_pointer(value: Any) -> str:
 
 
 def list_items(value: Any) -> list[Any]:
-    """Return the items of a list, each with its pointer if the list has one. Raise RuleError for another type."""
+    """Return the items of a list, each as a `Located` if the list is one. None is an empty list.
+
+    Raise RuleError for any other type.
+    """
     items = get_plain(value)
     if items is not None and not isinstance(items, list):
         raise RuleError(value, "must be a list")
@@ -68,7 +72,10 @@ def read_scalar(value: Any, value_type: ValueType = "String", *, may_be_secret: 
 
 
 def _is_equal(left: Any, right: Any) -> bool:
-    """Return True if two scalars are equal as text. A quoted `true` equals true, unlike in Terraform."""
+    """Return True if two scalars are equal as text, or both None. A quoted `true` equals true, unlike in Terraform.
+
+    If `right` is a boolean, raise RuleError for a `left` that is not one.
+    """
     if get_plain(left) is None or get_plain(right) is None:
         return get_plain(left) is get_plain(right)
     if type(right) is bool:

@@ -58,12 +58,12 @@ class _RuleFile(msgspec.Struct):
 
 @cache
 def load_rules(path: Path) -> Mapping[str, RuleSet]:
-    """Return the rules of a facts file by resource type."""
+    """Load and cache the mapping rules of a `rules.json`, by resource type."""
     return msgspec.json.decode(path.read_bytes(), type=_RuleFile).rules
 
 
 def format_reference(key: Key) -> str:
-    """Return the text that stands for an object's id until a request is built."""
+    """Return `kind:name`, the placeholder that stands for an object's id until a request is built."""
     return f"{key.kind}:{key.name}"
 
 
@@ -121,7 +121,10 @@ class ItemMapper:
         return values
 
     def list_unread_keys(self, rules: RuleSet) -> Iterator[str]:
-        """Yield the pointer of each known key that is set, but that `map_attributes` did not read for this item."""
+        """Yield the pointer of each key in `rules.keys` that the item sets, but that `map_attributes` did not read.
+
+        Null, false and an empty list count as not set.
+        """
 
         def walk(node: Any, pointer: str, tree: dict[str, Any]) -> Iterator[str]:
             if not tree:
@@ -261,7 +264,10 @@ def _build_key_tree(keys: tuple[str, ...]) -> dict[str, Any]:
 
 
 def find_unknown_keys(node: Any, pointer: str, keys: tuple[str, ...]) -> Iterator[str]:
-    """Yield the pointer of each key with a value that is neither one of these dotted paths nor on the way to one."""
+    """Yield the JSON pointer of each key below `node` that is neither in the dotted `keys` nor a parent of one.
+
+    Nulls and empty lists are ignored, and so is everything below one of `keys`. `pointer` is that of `node`.
+    """
 
     def walk(node: Any, pointer: str, tree: dict[str, Any]) -> Iterator[str]:
         if isinstance(node, list) and tree:

@@ -59,7 +59,10 @@ _OVERLAY_TEMPLATES: Final = ("Easy_Fabric", "Easy_Fabric_eBGP")
 
 
 class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
-    """Compares a fabric with `vxlan` data, applies its VRFs and networks, and lists the switches of all fabrics."""
+    """Compares a fabric with `vxlan` data and applies its VRFs and networks.
+
+    It also lists the switches of all fabrics, and creates, updates and prunes CiscoDevices for them.
+    """
 
     kinds = (
         *(EntryKind(section, section, changes=frozenset()) for section in settings.TABLES),

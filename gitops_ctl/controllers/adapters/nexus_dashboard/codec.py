@@ -15,12 +15,13 @@ Members: TypeAlias = Mapping[str, Any]
 
 @dataclass(frozen=True, slots=True)
 class TemplateSetting(Field):
-    """Maps a key with one value to a template member. `IP/PREFIX` names two: an address and its prefix length.
+    """Maps a document key with one value to a member of a Nexus Dashboard template.
+
+    A `member` such as `IP/PREFIX` names two members: an address and its prefix length.
 
     Attributes:
         when: conditions such as `RP_MODE=asm|bidir`, with spaces between. Unless all hold, the setting has no effect
-            and
-            the controller may store it as empty.
+            and the controller may store it as empty.
     """
 
     when: str = field(default="", kw_only=True)
@@ -35,10 +36,10 @@ class UnusedSetting(TemplateSetting):
 
 @dataclass(frozen=True, slots=True)
 class ItemList:
-    """Maps a key that holds a list of mappings to template members.
+    """Maps a document key that holds a list of mappings to members of a Nexus Dashboard template.
 
     Attributes:
-        member: holds the list as JSON under its own name. If empty, each column is a member with commas.
+        member: holds the list as JSON under its own name. If empty, each column is a comma-separated member.
         slots: for each of the first items, the members in which older releases hold its columns.
         is_mirrored: a write fills the slots too. Otherwise it empties them, as Cisco's modules do.
     """
@@ -57,7 +58,10 @@ SettingTable: TypeAlias = Mapping[str, "TemplateSetting | ItemList | SettingTabl
 def read_table(
     intent: Intent, node: JsonObject, pointer: str, table: SettingTable, children: Collection[str] = ()
 ) -> Values:
-    """Return the normalized values of a mapping, and add its problems and unsupported keys to `intent`."""
+    """Return the values of the document mapping `node`, validated and normalized as `table` describes.
+
+    Problems, unused keys and unsupported keys are added to `intent`. `children` are keys that the caller reads itself.
+    """
     leaves = {name: row for name, row in table.items() if isinstance(row, TemplateSetting)}
     values = read_fields(intent, node, pointer, leaves, children={*table, *children}) or {}
     for name, row in table.items():
@@ -76,7 +80,10 @@ def read_table(
 
 
 def decode_table(members: Members, table: SettingTable, declared: Members) -> Values:
-    """Return the controller's value for each declared key of the table."""
+    """Return the value that the controller's template `members` hold for each key of `declared` that is in `table`.
+
+    A setting that is empty because its `when` does not hold gets the declared value, so that it is not drift.
+    """
     values: Values = {}
     for name, wanted in declared.items():
         row = table.get(name)
@@ -120,7 +127,10 @@ def encode_table(values: Members, table: SettingTable, context: Members) -> dict
 
 
 def find_disabled_keys(values: Members, table: SettingTable) -> Iterator[tuple[str, str]]:
-    """Yield each key of a table without nested mappings that another key turns off, together with that key."""
+    """Yield each key in `values` whose `when` condition fails on another key in `values`, paired with that key.
+
+    `table` must have no nested mappings.
+    """
     settings = {name: row for name in values if isinstance(row := table[name], TemplateSetting)}
     for name, row in settings.items():
         for other, switch in settings.items():
@@ -130,7 +140,7 @@ def find_disabled_keys(values: Members, table: SettingTable) -> Iterator[tuple[s
 
 
 def read_json_member(members: Members, name: str) -> Any:
-    """Return the mapping in a member, which most replies hold as JSON text."""
+    """Return `members[name]`, decoded if it is JSON text, as in most replies. Return `{}` if it is missing or empty."""
     value = members.get(name) or {}
     return json.loads(value) if isinstance(value, str) else value
 

@@ -41,7 +41,7 @@ class Fabric:
         self._by_name = {get_switch_name(switch): switch for switch in listed}
 
     async def read_policies(self, api: ControllerApi, serial: str) -> list[Members]:
-        """Return the policies of a switch. They are requested once and then cached."""
+        """Return the policies of a switch, except those marked as deleted. They are requested once and then cached."""
         if serial not in self._policies:
             listed = await read_list(api, join_path(f"{REST_PATH}/control/policies/switches", serial))
             self._policies[serial] = [policy for policy in listed if not policy.get("deleted")]
@@ -55,17 +55,17 @@ class Fabric:
         return self.switches.get(ref.serial) or self._by_name.get(ref.name)
 
     def find_peer(self, switch: Members) -> Members | None:
-        """Return the other switch of a vPC pair."""
+        """Return the other switch of a vPC pair, or None if `switch` has no peer in this fabric."""
         return self.switches.get(switch.get("peerSerialNumber") or "") if switch.get("isVpcConfigured") else None
 
 
 def get_switch_name(switch: Members) -> str:
-    """Return the name that stands for a switch in the names of entries."""
+    """Return a switch's name in lower case, or its serial number if it has none. Entry keys use this name."""
     return str(switch.get("logicalName") or switch["serialNumber"]).lower()
 
 
 async def read_list(api: ControllerApi, path: str, params: Params = NO_PARAMS) -> list[Any]:
-    """Return a list of objects. This API has no pages, and may send an empty body for an empty list."""
+    """GET a JSON list of objects, or raise ControllerError. This API has no pages; an empty body is an empty list."""
     reply = await api.get(path, params)
     items = reply.json() if reply.body.strip() else []
     if not isinstance(items, list) or not all(isinstance(item, Mapping) for item in items):

@@ -111,14 +111,18 @@ _TABLES: Final[dict[str, SettingTable]] = {
 
 
 def parse_interface(intent: Intent, node: JsonObject, pointer: str, switch: str) -> None:
-    """Add the entry of an interface. `switch` is the name of its switch's entry."""
+    """Add the entry for the interface that `node` declares to `intent`. `switch` is the name of its switch's entry."""
     if identity := read_fields(intent, node, pointer, _IDENTITY, children=node):
         values = read_table(intent, node, pointer, _TABLES[identity["mode"]])
         intent.entries.append(Entry(Key("interface", f"{switch}/{identity['name']}"), pointer, values))
 
 
 def index_interfaces(groups: list[Members], switch: str) -> Iterator[tuple[tuple[str, str], Members]]:
-    """Yield the members of each interface by serial number and name. A vPC yields the port channel of each peer."""
+    """Yield each interface in the controller's reply as `((serial number, lowercase name), template members)`.
+
+    A vPC yields the port channel of each peer. Other interfaces are skipped if their policy is unknown. `switch` is the
+    serial number for an item that has none.
+    """
     for group in groups:
         mode = _POLICY_MODES.get(re.sub(r"_11_1\Z", "", group.get("policy") or ""), "")
         for item in (item for item in group.get("interfaces") or () if item.get("ifName")):
@@ -137,6 +141,6 @@ def index_interfaces(groups: list[Members], switch: str) -> Iterator[tuple[tuple
 
 
 def observe_interface(members: Members, entry: Entry) -> Observed:
-    """Return the values of an interface for the keys of its entry."""
+    """Return the values that an interface's template `members` hold for the keys that `entry` declares."""
     table = _TABLES[str(entry.values["mode"])]
     return Observed("", decode_table({**members, "name": entry.values["name"]}, table, entry.values))

@@ -1,4 +1,4 @@
-"""Plans the CiscoDevices for the switches of an inventory."""
+"""Plan which CiscoDevices to create, update and prune for the switches of a Nexus Dashboard inventory."""
 
 import hashlib
 import ipaddress
@@ -92,10 +92,11 @@ def plan_adoption(
 def plan_pruning(
     controller: JsonObject, inventory: ControllerInventory, devices: Sequence[JsonObject]
 ) -> list[tuple[JsonObject, PruneStep]]:
-    """Return what to do with each adopted device whose switch is not in the inventory.
+    """Return each adopted CiscoDevice whose switch is not in the inventory, with `keep`, `mark`, `delete` or `guard`.
 
-    A device is marked first, and deleted after the grace period. If too many are due, the inventory is more likely to
-    be wrong than the switches to be gone, so they are all guarded.
+    A device is marked first, and deleted after the grace period. It is kept if pruning is off or its fabric lists no
+    switch. If too many are due, the inventory is more likely to be wrong than the switches to be gone, so they get
+    `guard` instead of `delete`.
     """
     uid, serials = get_str(controller, "metadata", "uid"), {switch.get("switchId") for switch in inventory.devices}
     adopted = [device for device in devices if _is_adopted(device, uid)]
@@ -124,14 +125,17 @@ def _choose_prune_step(device: JsonObject, fabrics: Container[str], due_before_s
 
 
 def list_returned_devices(inventory: ControllerInventory, devices: Sequence[JsonObject]) -> list[JsonObject]:
-    """Return the marked devices whose switch is listed again, whether or not it is reachable."""
+    """Return the CiscoDevices that are annotated as missing but whose switch is listed again, reachable or not."""
     serials = {switch.get("switchId") for switch in inventory.devices}
     marked = (device for device in devices if MISSING_ANNOTATION in get_object(device, "metadata", "annotations"))
     return [device for device in marked if get_str(device, "spec", "physicalIdentity") in serials]
 
 
 def build_device_name(serial: str) -> str:
-    """Return the name that cisco-virtual-kubelet gives the same switch."""
+    """Return the CiscoDevice name for a switch's serial number, such as `nd-fdo123`, as cisco-virtual-kubelet does.
+
+    A name over 63 characters is shortened and gets a hash.
+    """
     name = f"nd-{re.sub('[^a-z0-9]', '-', serial.lower()).strip('-')}"
     if len(name) <= _MAX_NAME_LENGTH:
         return name

@@ -43,7 +43,7 @@ def _build_table(policy: JsonObject) -> SettingTable:
 
 
 def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: DeclaredSwitches) -> None:
-    """Add an entry for each policy on each switch."""
+    """Add an entry to `intent` for each policy that the section `policy` assigns to a switch through its groups."""
     section, count = read_mapping(intent, sections, "", "policy"), len(intent.problems)
     read_table(intent, section, "/policy", {}, ("policies", "groups", "switches"))
     policies, groups, targets = (
@@ -95,7 +95,10 @@ def _list_members(intent: Intent, pointer: str, group: Values, templates: Mappin
 
 
 async def observe_policies(api: ControllerApi, fabric: Fabric, entries: Sequence[Entry]) -> dict[Key, Observed]:
-    """Read the declared policies of each switch. Each is found by its description, `nac_` and its name."""
+    """Read the controller's values for the declared policies, by entry key. Missing ones are left out.
+
+    A policy is found on its switch by its description, which is `nac_` followed by its name.
+    """
     observed: dict[Key, Observed] = {}
     for entry in entries:
         _, switch_name, name = entry.key.name.split("/", 2)

@@ -1,4 +1,4 @@
-"""The normal forms of values. The controller stores each as text, often in another spelling than the data has."""
+"""Normalize values for comparison. Nexus Dashboard stores each as text, often spelled unlike the document."""
 
 import re
 import textwrap
@@ -28,7 +28,7 @@ to_ip: Final = build_optional(to_address)
 
 
 def to_flag(value: JsonValue) -> bool:
-    """Return a boolean, or the text `true` or `false` in any case, as a boolean."""
+    """Return a boolean, or the text `true` or `false` ignoring case, as a boolean. Otherwise raise ValueError."""
     return to_bool(value.lower() if isinstance(value, str) else value)
 
 
@@ -43,7 +43,10 @@ def to_role(value: JsonValue) -> str:
 
 
 def to_segment(value: JsonValue) -> str:
-    """Return a name that can be part of an entry's name and of a list in a query, or raise ValueError."""
+    """Return the value as a name that can be part of an entry key, a URL path and a comma-separated query.
+
+    Raise ValueError if it contains `/`, `,` or `+`, is `.` or `..`, or has more than 64 characters.
+    """
     name = to_name(value)
     if re.search("[/,+]", name) or name in (".", "..") or len(name) > 64:
         raise ValueError("a name of up to 64 characters without a slash, a comma or a plus sign")
@@ -64,7 +67,7 @@ def to_mac(value: JsonValue) -> str:
 
 
 def to_prefixes(value: JsonValue) -> str:
-    """Return the normalized text of addresses with a prefix length, which are separated by commas."""
+    """Normalize comma-separated addresses with a prefix length, or raise ValueError. Empty text stays empty."""
     with suppress(ValueError):
         if isinstance(value, str) and all("/" in part for part in value.split(",") if value):
             return ",".join(str(ip_interface(part.strip())) for part in value.split(",") if value)
@@ -72,12 +75,15 @@ def to_prefixes(value: JsonValue) -> str:
 
 
 def to_host_address(value: JsonValue) -> JsonValue:
-    """Return the address of a loopback, which the controller stores without a prefix length."""
+    """Return a normalized IP address without a trailing `/32` or `/128`, as the controller stores a loopback's.
+
+    Empty text stays empty. Anything else raises ValueError.
+    """
     return to_ip(re.sub(r"/(32|128)\Z", "", value) if isinstance(value, str) else value)
 
 
 def to_lines(value: JsonValue) -> str:
-    """Return CLI text without blank lines and without the indentation that all lines share."""
+    """Return CLI text without blank lines, trailing spaces and the indentation that all lines share."""
     lines = textwrap.dedent(to_text(value).replace("\r\n", "\n")).split("\n")
     return "\n".join(line.rstrip() for line in lines if line.strip())
 
@@ -106,7 +112,10 @@ def to_interfaces(value: JsonValue) -> list[str]:
 
 
 def to_ranges(value: JsonValue) -> str:
-    """Return number ranges sorted and merged, as in `1-5,9`, from such text or from mappings with `from` and `to`."""
+    """Return number ranges sorted and merged, as in `1-5,9`, from such text or from mappings with `from` and `to`.
+
+    `none` and `all` stay as they are, and an empty list becomes `none`. An invalid range raises ValueError.
+    """
     if value in ("none", "all", []):
         return str(value or "none")
     items = value.split(",") if isinstance(value, str) else value if isinstance(value, list) else [value]

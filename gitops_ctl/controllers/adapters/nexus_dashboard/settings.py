@@ -321,5 +321,5 @@ def parse_settings(intent: Intent, sections: JsonObject, managed: Collection[str
 
 
 def observe_settings(fabric: Fabric, entry: Entry) -> Observed:
-    """Return the fabric's values for the keys of a section."""
+    """Return the fabric's current values for the keys that a `fabric`, `global` or `underlay` entry declares."""
     return Observed("", decode_table(fabric.settings, TABLES[entry.key.kind], entry.values), raw=fabric)

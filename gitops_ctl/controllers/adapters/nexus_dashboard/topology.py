@@ -122,7 +122,7 @@ _PEER_TEMPLATE_MEMBERS: Final = ("NEIGHBOR_ASN", "BGP_PASSWORD", "BGP_PASSWORD_E
 
 @dataclass(slots=True)
 class DeclaredSwitches:
-    """The switches that attach groups can name.
+    """The switches of the section `topology`, to which attach groups and policies can refer.
 
     Attributes:
         refs: by name and by management address, in the order of the data.
@@ -158,7 +158,7 @@ def parse_topology(intent: Intent, sections: JsonObject, fabric: str) -> Declare
 
 
 def _choose_switch_table(node: JsonObject) -> SettingTable:
-    """Return the table for a switch: the one that compares its IPv6 management address if it has no IPv4 one.
+    """Return the table of a switch's keys. It compares the IPv6 address if `management` has no IPv4 address.
 
     The controller knows only one management address.
     """
@@ -167,7 +167,7 @@ def _choose_switch_table(node: JsonObject) -> SettingTable:
 
 
 class TopologyReader:
-    """Reads the declared switches, interfaces, vPC pairs and links of a fabric from the controller.
+    """Reads the declared switches, interfaces, vPC pairs, links and edge connections of a fabric from the controller.
 
     It requests at most two lists for each switch, and one list of links.
     """
@@ -275,16 +275,19 @@ class TopologyReader:
 
 
 def _decode_with_identity(members: Members, table: SettingTable, declared: Members) -> Values:
-    """Return the controller's value for each declared key.
+    """Return the value in the controller's template `members` for each declared key.
 
-    Keys without a member keep their declared value, because they were used to find the object.
+    Keys that `table` maps to no member keep their declared value, because they were used to find the object.
     """
     identity = {name: value for name, value in declared.items() if getattr(table[name], "member", None) == ""}
     return decode_table(members, table, {name: declared[name] for name in declared.keys() - identity}) | identity
 
 
 def _index_links(links: list[Members]) -> Iterator[tuple[tuple[str, str], Members]]:
-    """Yield each link from both of its ends, with the near end as the first peer."""
+    """Yield each link once for each end, as `((serial number, lowercase interface), members)`.
+
+    In the members, `PEER1` is that end, and `far_serial` and `far_interface` are the other.
+    """
     for link in links:
         ends = link.get("sw1-info") or {}, link.get("sw2-info") or {}
         members = link.get("nvPairs") or {}

@@ -69,7 +69,10 @@ class Overlay:
     async def read_attachments(
         self, api: ControllerApi, fabric: str, names: list[str]
     ) -> dict[str, dict[str, Members]]:
-        """Return the attachment records of the named VRFs or networks, by name and then by switch serial number."""
+        """Return the attachment records of the named VRFs or networks, by name and then by switch serial number.
+
+        Switches in the state `NA`, which do not have the object, are left out.
+        """
         rows: dict[str, dict[str, Members]] = {}
         for start in range(0, len(names), _NAMES_PER_QUERY):
             query = {f"{self.kind}-names": ",".join(names[start : start + _NAMES_PER_QUERY])}
@@ -80,13 +83,16 @@ class Overlay:
 
 
 def get_state(row: Members | None) -> str:
-    """Return the state of a VRF or network on a switch."""
+    """Return the uppercase state in an attachment record. `IN-SYNC` becomes `DEPLOYED`; no record gives `NA`."""
     state = str(row["lanAttachState"]).upper().replace("_", " ") if row else ABSENT
     return DEPLOYED if state == "IN-SYNC" else state
 
 
 def build_key(kind: str, fabric: str, name: str, switches: Iterable[str] = ()) -> Key:
-    """Return the key of a definition, or with `switches` that of an attachment or deployment."""
+    """Return the key of a VRF or network, `fabric/name`, or of its attachment or deployment on `switches`.
+
+    Their sorted names are appended, as in `fabric/blue/leaf-1+leaf-2`.
+    """
     return Key(kind, "/".join(filter(None, (fabric, name, "+".join(sorted(switches))))))
 
 

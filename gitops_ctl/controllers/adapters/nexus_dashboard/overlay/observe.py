@@ -27,7 +27,7 @@ _NAMED_PORTS: Final = re.compile(r"([^\s,(]+)\(([^)]*)\)")
 
 
 def split_ports(row: Members, switch: Members) -> tuple[list[str], bool]:
-    """Return the switch's own ports, and whether the network is also on the ports of a ToR switch below it."""
+    """Return the ports of `switch` in a network's attachment record, and whether it also lists a ToR switch's ports."""
     text = row.get("portNames") or ""
     named = {name.lower(): ports for name, ports in _NAMED_PORTS.findall(text)}
     own = named.pop(get_switch_name(switch), "")

@@ -1,4 +1,4 @@
-"""Turns the section `overlay` into entries."""
+"""Parse the VRFs, networks and attach groups of a document's section `overlay` into entries."""
 
 from collections.abc import Mapping
 from typing import Final
