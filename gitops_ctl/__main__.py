@@ -1,4 +1,4 @@
-"""The program: `gitops-ctl`, and `python -m gitops_ctl`.  It imports nothing before Ctrl-C has an answer."""
+"""The entry point of `gitops-ctl` and `python -m gitops_ctl`. The CLI is imported only once Ctrl-C is handled."""
 
 import gc
 import io

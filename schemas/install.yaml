@@ -521,8 +521,10 @@ spec:
                           maxItems: 32
                           type: array
                         inspection:
-                          description: What the commits of a pull request showed. Present if its reviewers adopted a squash
-                            or the commits of a bot.
+                          description: 'The authors of a pull request, and where its merge differs from what was reviewed.
+
+
+                            Present if its reviewers vouched for a squash or for the commits of a bot.'
                           properties:
                             openedBy:
                               description: The account that opened the pull request.
@@ -2067,7 +2069,7 @@ spec:
               kept:
                 description: The first objects that a prune keeps intentionally.
                 items:
-                  description: An object that has left Git and is not deleted.
+                  description: An object that was removed from Git but is kept in the cluster.
                   properties:
                     object:
                       description: The object, as in `held`.
@@ -3124,8 +3126,8 @@ spec:
                     description: 'Location of Cilium''s Helm values in Git. Allowed only with `handover: git`.'
                     properties:
                       sourceRef:
-                        description: The GitSource of the repository, in the same namespace. It needs no `trust` to serve
-                          proposals.
+                        description: The GitSource of the repository with Cilium's values, in the same namespace. It does
+                          not need `trust`.
                         properties:
                           name:
                             description: Name of the GitSource.
@@ -3433,7 +3435,7 @@ spec:
                     type: string
                     description: Time at which `observedMode` was first observed.
                   consumedConsent:
-                    description: The last consent that was used. It cannot start another operation.
+                    description: The last consent to a kube-proxy migration that was used. It cannot start another operation.
                     properties:
                       commit:
                         description: Commit that introduced the value of the consent annotation.
@@ -3466,7 +3468,8 @@ spec:
 
                       That consent starts no operation.'
                   drift:
-                    description: A difference between the cluster and its mode, detected after the migration ended.
+                    description: A difference between the cluster and its configured kube-proxy mode, detected after the migration
+                      ended.
                     properties:
                       reason:
                         description: CamelCase reason for the drift.
@@ -4530,7 +4533,7 @@ spec:
                       overrides:
                         description: CiliumNodeConfigs that override the mode on some Nodes.
                         items:
-                          description: A CiliumNodeConfig that overrides the mode on some Nodes.
+                          description: A CiliumNodeConfig that overrides Cilium's kube-proxy replacement setting on some Nodes.
                           properties:
                             object:
                               description: The CiliumNodeConfig, as `<namespace>/<name>`.
@@ -8541,7 +8544,7 @@ spec:
                   receipts:
                     description: The receipts of the prepared devices, one for every target.
                     items:
-                      description: Reference to the receipt of one prepared device.
+                      description: Reference to the record that the software was installed, but not activated, on one device.
                       properties:
                         deviceUID:
                           description: UID of the CiscoDevice.
@@ -8632,7 +8635,7 @@ spec:
                   receipts:
                     description: The receipts to invalidate.
                     items:
-                      description: Reference to the receipt of one prepared device.
+                      description: Reference to the record that the software was installed, but not activated, on one device.
                       properties:
                         deviceUID:
                           description: UID of the CiscoDevice.
@@ -11596,7 +11599,8 @@ spec:
                   claims:
                     description: The claims that the recovery released.
                     items:
-                      description: A claim that a recovery released.
+                      description: A request that the worker may have sent to the device, and whose outcome people attested
+                        in a recovery.
                       properties:
                         stage:
                           description: Stage of the claim.
@@ -16603,7 +16607,10 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: A ping, traceroute or show command on one device. `gitops-ctl diagnose` creates it; it is never in Git.
+        description: 'A ping, traceroute or show command on one device, or a query of its transcript or configuration history.
+
+
+          Commands such as `gitops-ctl diagnose` create it; it is never in Git.'
         properties:
           apiVersion:
             type: string
@@ -16614,7 +16621,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: The request. Immutable.
+            description: The operation, its device and the user who asks for it. Immutable.
             properties:
               deviceRef:
                 description: Reference to a CiscoDevice in the same namespace.
@@ -16629,7 +16636,8 @@ spec:
                 - name
                 type: object
               operation:
-                description: The read-only command to run on the device.
+                description: 'What to do: run a read-only command on the device, or return a stored transcript or configuration
+                  history.'
                 properties:
                   kind:
                     description: 'Kind of the operation. `ShowCommand` also covers ping and traceroute. `Transcript` returns

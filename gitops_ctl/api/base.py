@@ -168,7 +168,7 @@ def parse(model: type[K], obj: JsonObject, *, code: ErrorCode = ErrorCode.SCHEMA
 
 
 def parse_or_none(model: type[K], obj: JsonObject) -> K | None:
-    """Like `parse`, but return None if `obj` is empty or invalid."""
+    """Validate `obj` and return it as a `model`, or return None if it is empty or invalid."""
     try:
         return parse(model, obj) if obj else None
     except Refused:
@@ -176,7 +176,7 @@ def parse_or_none(model: type[K], obj: JsonObject) -> K | None:
 
 
 def digest_spec(model: type[K], obj: JsonObject) -> str:
-    """Return the digest of an object's spec, or an empty string for an invalid one.
+    """Return the digest of an object's `spec`, parsed as `model`, or an empty string if it is empty or invalid.
 
     Defaults are filled in, so a document in Git and the live object that was applied from it have the same digest.
     """
@@ -236,7 +236,7 @@ def _format_message(problem: ErrorDetails) -> str:
 
 
 def _describe_non_text(value: object, location: tuple[int | str, ...]) -> str:
-    """Return the error message for a value that should be text. It names the type, since the value may be a secret."""
+    """Return the error message for a value that should be text. It never quotes the value, which may be a secret."""
     if isinstance(value, (bool, int, float)):
         return "must be text; put it in quotes"
     if not isinstance(value, Mapping):

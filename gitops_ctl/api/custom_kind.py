@@ -10,7 +10,7 @@ CATEGORY = "gitops"
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """A printer column. Priority 0 is always shown; priority 1 only with `-o wide`."""
+    """A column of `kubectl get` for a custom resource. Priority 0 is always shown; priority 1 only with `-o wide`."""
 
     name: str
     path: str

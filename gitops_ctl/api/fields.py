@@ -1,4 +1,4 @@
-"""Field types and validators shared by several kinds. Every string type has a maximum length."""
+"""Field types, validators and small models shared by several kinds. The string types have a maximum length."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

@@ -19,7 +19,10 @@ def get_reconcile_request(obj: JsonObject) -> str:
 
 
 def reconcile_triggers(obj: JsonObject) -> tuple[object, ...]:
-    """Return the values whose change should trigger a reconcile. The controller's own writes do not alter them."""
+    """Return the values whose change should trigger a reconcile of an object.
+
+    They are its UID, generation, deletion time and `requested-at` annotation. A status write alters none of them.
+    """
     metadata = get_object(obj, "metadata")
     return (
         get_str(metadata, "uid"),

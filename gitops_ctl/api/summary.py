@@ -14,7 +14,9 @@ _CONSENT_HOLDS: Final = ("ConsentMissing", "RecreateRequired")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ObjectSummary:
-    """The state of one object. Times are RFC 3339, and a field is empty for the kinds that do not have it.
+    """The parts of one object's state that metrics and notifications need.
+
+    Times are RFC 3339, and a field is empty for the kinds that do not have it.
 
     Attributes:
         ready_since: when the status of Ready last changed, or else when the object was created.
@@ -23,12 +25,12 @@ class ObjectSummary:
         checked_at: when the device or network controller was last read.
         repaired_at: when drift on the device was last repaired.
         refused_commit: the oldest rejected commit of a GitSource.
-        consent_holds: the objects that a Sync holds for lack of a consent, each with its message.
+        consent_holds: the objects that a Sync does not apply for lack of a consent, each with its message.
         url: the pull request of a Proposal.
         attempted: identifies the configuration that the status is about.
         plan_digest: the hexadecimal digest of the plan of a config or rollout.
         halt: the digest of the failure that halts an IOSXEConfig, and its message.
-        pauses: those of a Sync, also if they have ended.
+        pauses: the write pauses of a Sync, including those that have ended.
     """
 
     uid: str = ""
@@ -62,7 +64,7 @@ NO_SUMMARY: Final = ObjectSummary()
 
 
 def summarize(obj: JsonObject) -> ObjectSummary:
-    """Summarize a live object."""
+    """Extract the fields that metrics and notifications need from a live object of any gitops-ctl kind."""
     status, created = get_object(obj, "status"), get_str(obj, "metadata", "creationTimestamp")
     conditions, grant = get_objects(status, "conditions"), get_object(status, "grant")
     is_halted = get_str(grant, "state") == "Halted"

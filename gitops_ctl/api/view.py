@@ -32,7 +32,10 @@ _EMPTY_SCALARS: Final = {str: "", int: 0, float: 0.0, bool: False}
 
 
 class _JsonView:
-    """The base of the class that is generated for each model. Two views are equal if their JSON is."""
+    """Base of the generated classes that read raw JSON by the fields of a model.
+
+    Two views are equal if they have the same class and equal JSON. Comparing one with a parsed model raises TypeError.
+    """
 
     __slots__ = ("_json",)
     __hash__ = None  # type: ignore[assignment]
@@ -47,12 +50,12 @@ class _JsonView:
 
 
 def view_as(model: type[M], obj: JsonObject | None) -> M:
-    """Return a view that reads `obj` by the fields of `model`. None is read as an empty object."""
+    """Wrap `obj` so that it is read by the fields of `model`, without validation. None counts as an empty object."""
     return cast("M", _build_view_class(model)(obj or EMPTY))
 
 
 def get_json(view: Model | None) -> JsonObject:
-    """Return the JSON behind a view, with the fields that the model does not know. None gives an empty object."""
+    """Return the raw JSON that a result of `view_as` wraps, including unknown fields. None gives an empty object."""
     return EMPTY if view is None else cast("_JsonView", view)._json
 
 
@@ -81,7 +84,10 @@ def _build_property(key: str, field: FieldInfo) -> property:
 
 
 def _build_converter(annotation: Any) -> tuple[_Convert, object]:
-    """Return the converter for a type, and the value of a required field of that type that is missing."""
+    """Return the function that converts JSON to a field's type, and the empty value that stands in for a missing field.
+
+    The function returns None for a JSON value of another type.
+    """
     origin, arguments = get_origin(annotation), get_args(annotation)
     if origin is Annotated:
         return _build_converter(arguments[0])

@@ -1,8 +1,9 @@
-"""Decide whether a Sync holds the writes to a device, a network controller or a Talos cluster. No I/O.
+"""Decide whether a Sync blocks the writes to a device, a network controller or a Talos cluster. No I/O.
 
-A Sync holds them all while it is suspended, and some or all while it has a pause. Pauses are stored in an annotation of
-the Sync. So one request pauses a whole fleet, and no commit and no manager is needed. The manager gives no new grant
-under a hold. The workers also read the Sync just before a write, which covers a grant that they already have.
+A Sync blocks them all while it is suspended, and some or all while it has a pause. Pauses are stored in an annotation
+of the Sync. So one request pauses a whole fleet, and no commit and no manager is needed. The manager grants no new
+write while writes are blocked. The workers also read the Sync just before a write, which covers a grant that they
+already have.
 """
 
 from collections.abc import Iterable
@@ -26,7 +27,7 @@ _Time = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
 class Pause(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """One `gitops-ctl pause`.
+    """A pause of writes, as `gitops-ctl pause` stores it in an annotation of a Sync.
 
     Attributes:
         namespace: that of the paused objects; empty for all.
@@ -51,7 +52,7 @@ class Pause(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return is_named and self.namespace in ("", target.namespace)
 
     def describe(self) -> str:
-        """Say who paused, for how long and why."""
+        """Return the phrase `paused by NAME`, followed by the end time and the reason if the pause has them."""
         until = f" until {to_rfc3339(self.until)}" if self.until else ""
         return f"paused by {self.by}{until}{f' ({self.reason})' if self.reason else ''}"
 
@@ -101,7 +102,7 @@ def parse_pauses(sync: JsonObject) -> tuple[Pause, ...]:
 
 
 def encode_pauses(pauses: Iterable[Pause]) -> str | None:
-    """Return the value of the annotation, or None to remove it."""
+    """Encode pauses as the JSON value of a Sync's pause annotation. With no pauses, return None, which removes it."""
     listed = list(pauses)
     return msgspec.json.encode(listed, order="deterministic").decode() if listed else None
 
@@ -115,6 +116,6 @@ def get_owning_sync(obj: JsonObject) -> NamespacedName | None:
 
 
 def parse_owning_sync(owner_id: str) -> NamespacedName | None:
-    """Return the Sync in the value of an owner annotation."""
+    """Return the namespace and name of the Sync in an `owner-id` annotation value, or None if it is malformed."""
     parts = owner_id.partition(":")[0].split("/")
     return NamespacedName(parts[1], parts[3]) if len(parts) == 4 and all(map(is_subdomain, parts[1::2])) else None

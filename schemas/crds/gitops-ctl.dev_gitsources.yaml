@@ -513,8 +513,10 @@ spec:
                           maxItems: 32
                           type: array
                         inspection:
-                          description: What the commits of a pull request showed. Present if its reviewers adopted a squash
-                            or the commits of a bot.
+                          description: 'The authors of a pull request, and where its merge differs from what was reviewed.
+
+
+                            Present if its reviewers vouched for a squash or for the commits of a bot.'
                           properties:
                             openedBy:
                               description: The account that opened the pull request.

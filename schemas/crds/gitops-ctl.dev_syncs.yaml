@@ -1285,7 +1285,7 @@ spec:
               kept:
                 description: The first objects that a prune keeps intentionally.
                 items:
-                  description: An object that has left Git and is not deleted.
+                  description: An object that was removed from Git but is kept in the cluster.
                   properties:
                     object:
                       description: The object, as in `held`.

@@ -194,8 +194,8 @@ spec:
                     description: 'Location of Cilium''s Helm values in Git. Allowed only with `handover: git`.'
                     properties:
                       sourceRef:
-                        description: The GitSource of the repository, in the same namespace. It needs no `trust` to serve
-                          proposals.
+                        description: The GitSource of the repository with Cilium's values, in the same namespace. It does
+                          not need `trust`.
                         properties:
                           name:
                             description: Name of the GitSource.
@@ -503,7 +503,7 @@ spec:
                     type: string
                     description: Time at which `observedMode` was first observed.
                   consumedConsent:
-                    description: The last consent that was used. It cannot start another operation.
+                    description: The last consent to a kube-proxy migration that was used. It cannot start another operation.
                     properties:
                       commit:
                         description: Commit that introduced the value of the consent annotation.
@@ -536,7 +536,8 @@ spec:
 
                       That consent starts no operation.'
                   drift:
-                    description: A difference between the cluster and its mode, detected after the migration ended.
+                    description: A difference between the cluster and its configured kube-proxy mode, detected after the migration
+                      ended.
                     properties:
                       reason:
                         description: CamelCase reason for the drift.

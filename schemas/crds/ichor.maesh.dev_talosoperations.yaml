@@ -599,7 +599,7 @@ spec:
                       overrides:
                         description: CiliumNodeConfigs that override the mode on some Nodes.
                         items:
-                          description: A CiliumNodeConfig that overrides the mode on some Nodes.
+                          description: A CiliumNodeConfig that overrides Cilium's kube-proxy replacement setting on some Nodes.
                           properties:
                             object:
                               description: The CiliumNodeConfig, as `<namespace>/<name>`.

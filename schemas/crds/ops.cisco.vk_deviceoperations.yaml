@@ -45,7 +45,10 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: A ping, traceroute or show command on one device. `gitops-ctl diagnose` creates it; it is never in Git.
+        description: 'A ping, traceroute or show command on one device, or a query of its transcript or configuration history.
+
+
+          Commands such as `gitops-ctl diagnose` create it; it is never in Git.'
         properties:
           apiVersion:
             type: string
@@ -56,7 +59,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: The request. Immutable.
+            description: The operation, its device and the user who asks for it. Immutable.
             properties:
               deviceRef:
                 description: Reference to a CiscoDevice in the same namespace.
@@ -71,7 +74,8 @@ spec:
                 - name
                 type: object
               operation:
-                description: The read-only command to run on the device.
+                description: 'What to do: run a read-only command on the device, or return a stored transcript or configuration
+                  history.'
                 properties:
                   kind:
                     description: 'Kind of the operation. `ShowCommand` also covers ping and traceroute. `Transcript` returns

@@ -641,7 +641,7 @@ spec:
                   receipts:
                     description: The receipts of the prepared devices, one for every target.
                     items:
-                      description: Reference to the receipt of one prepared device.
+                      description: Reference to the record that the software was installed, but not activated, on one device.
                       properties:
                         deviceUID:
                           description: UID of the CiscoDevice.
@@ -732,7 +732,7 @@ spec:
                   receipts:
                     description: The receipts to invalidate.
                     items:
-                      description: Reference to the receipt of one prepared device.
+                      description: Reference to the record that the software was installed, but not activated, on one device.
                       properties:
                         deviceUID:
                           description: UID of the CiscoDevice.

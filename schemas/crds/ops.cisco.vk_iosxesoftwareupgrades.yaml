@@ -1728,7 +1728,8 @@ spec:
                   claims:
                     description: The claims that the recovery released.
                     items:
-                      description: A claim that a recovery released.
+                      description: A request that the worker may have sent to the device, and whose outcome people attested
+                        in a recovery.
                       properties:
                         stage:
                           description: Stage of the claim.

@@ -20,5 +20,5 @@ CONFIG_SPECS: Final = {
 
 
 def parse_config(obj: JsonObject) -> IOSXEConfig:
-    """Parse a device configuration as its kind; raises Refused."""
+    """Parse a device configuration with the model of its `kind`, by default IOSXEConfig. Raises Refused if invalid."""
     return parse(CONFIG_MODELS.get(get_str(obj, "kind"), IOSXEConfig), obj)

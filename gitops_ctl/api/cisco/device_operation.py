@@ -1,4 +1,4 @@
-"""The DeviceOperation kind: one read-only command for a device, who asked for it, and its output.
+"""The DeviceOperation kind: one read-only command or query about a device, who asked for it, and its output.
 
 Field names follow cisco-virtual-kubelet, which has no `requestedBy`.
 """
@@ -42,7 +42,7 @@ OperationPhase = Literal["Pending", "Running", "Succeeded", "Failed"]
 
 
 class HistoryQuery(Model):
-    """A query of the device's configuration history. The result is encoded, for gitops-ctl to read."""
+    """A query of the configuration history of one or more devices. The result is encoded, for gitops-ctl to read."""
 
     read: Literal["Changes", "Search", "Branch", "Part"]
     """What to return: the entries of a period, matching lines, all entries with their content, or more of an answer."""
@@ -63,7 +63,7 @@ class HistoryQuery(Model):
 
 
 class OperationRequest(Model):
-    """The read-only command to run on the device."""
+    """What to do: run a read-only command on the device, or return a stored transcript or configuration history."""
 
     kind: Literal["ShowCommand", "Transcript", "History"]
     """Kind of the operation. `ShowCommand` also covers ping and traceroute. `Transcript` returns the device's last failed
@@ -75,7 +75,7 @@ class OperationRequest(Model):
 
 
 class DeviceOperationSpec(Model):
-    """The request. Immutable."""
+    """The operation, its device and the user who asks for it. Immutable."""
 
     device_ref: DeviceRef
     operation: OperationRequest
@@ -118,7 +118,10 @@ class DeviceOperationStatus(Model):
 
 
 class DeviceOperation(Model):
-    """A ping, traceroute or show command on one device. `gitops-ctl diagnose` creates it; it is never in Git."""
+    """A ping, traceroute or show command on one device, or a query of its transcript or configuration history.
+
+    Commands such as `gitops-ctl diagnose` create it; it is never in Git.
+    """
 
     api_version: Literal["ops.cisco.vk/v1alpha1"]
     kind: Literal["DeviceOperation"]

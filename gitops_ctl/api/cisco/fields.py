@@ -199,7 +199,10 @@ class Window(CiscoModel):
 
 
 def is_in_order(first: str | None, second: str | None, *, strictly: bool = False) -> bool:
-    """Return True if two RFC 3339 times are in order, or if either is None."""
+    """Return True if the RFC 3339 time `first` is not after `second`, or if either is None.
+
+    With `strictly`, equal times are not in order.
+    """
     if first is None or second is None:
         return True
     before, after = from_rfc3339(first), from_rfc3339(second)

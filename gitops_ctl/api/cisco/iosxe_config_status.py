@@ -1,7 +1,8 @@
 """Status of an IOSXEConfig.
 
-The manager writes `grant`; the device's network worker writes everything else. Both send the resourceVersion that they
-read, so a worker cannot record an attempt under a grant that the manager has just withdrawn, or the other way round.
+The manager writes `grant`, its permission to change the device; the device's network worker writes everything else.
+Both send the resourceVersion that they read, so a worker cannot record an attempt under a grant that the manager has
+just withdrawn, or the other way round.
 """
 
 from collections.abc import Mapping

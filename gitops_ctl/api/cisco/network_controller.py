@@ -196,7 +196,7 @@ class DeviceAdoption(Model):
 
     @property
     def pruning(self) -> DeviceRemoval | None:
-        """The limits within which adopted devices are deleted, or None if none is."""
+        """The limits on deleting adopted devices, or None if adoption is off or its policy keeps them."""
         removal = self.removal or DeviceRemoval()
         return removal if self.enabled and (removal.policy == "Prune" or self.prune_policy == "Delete") else None
 
@@ -253,7 +253,7 @@ class NetworkControllerSpec(Model):
 
     @property
     def ca_ref(self) -> ConfigMapKeyRef | None:
-        """The CA bundle, if one is set."""
+        """The ConfigMap key that holds the CA bundle of the endpoint, or None if none is set."""
         return self.tls.ca_config_map_ref if self.tls else None
 
 
@@ -316,7 +316,7 @@ class ConfigGrants(Model):
     """One entry for each config in apply mode."""
 
     def find(self, name: str) -> ConfigGrant | None:
-        """Return the entry of a config."""
+        """Return the write decision for the NetworkControllerConfig `name`, or None if it has none."""
         return next((grant for grant in self.configs if grant.name == name), None)
 
 

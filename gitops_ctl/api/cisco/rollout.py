@@ -44,7 +44,7 @@ class Approval(CiscoModel):
 
 
 class ReceiptRef(CiscoModel):
-    """Reference to the receipt of one prepared device."""
+    """Reference to the record that the software was installed, but not activated, on one device."""
 
     device_uid: Uid
     """UID of the CiscoDevice."""

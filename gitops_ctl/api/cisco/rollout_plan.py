@@ -123,7 +123,7 @@ class ImageSource(CiscoModel):
 
     @property
     def is_catch_all(self) -> bool:
-        """True if this source serves every device that no other source matches."""
+        """True if this source has no device selector or an empty one, and so serves the devices of no other source."""
         return self.device_selector is None or self.device_selector.is_empty
 
 

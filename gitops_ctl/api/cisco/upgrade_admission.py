@@ -1,7 +1,8 @@
-"""The admission and control records that the manager and the worker exchange on an upgrade.
+"""Status records of an IOSXESoftwareUpgrade by which the manager permits, pauses or cancels the worker's changes.
 
-A claim and a revocation are writes to the same object, so the first one wins. The transition rules make every record
-one-way, so that no writer, even a stale or restored one, can withdraw an authorization that was already used.
+The worker records a claim before it changes the device. A claim and the manager's revocation are writes to the same
+object, so the first one wins. The transition rules keep the records from going back, so that no writer, even a stale or
+restored one, can withdraw an authorization that was already used.
 """
 
 from typing import Annotated, ClassVar, Final, Literal
@@ -265,7 +266,7 @@ class UpgradeClaim(MutationClaim):
 
 
 class RecoveredClaim(CiscoModel):
-    """A claim that a recovery released."""
+    """A request that the worker may have sent to the device, and whose outcome people attested in a recovery."""
 
     stage: Stage
     """Stage of the claim."""

@@ -1,4 +1,4 @@
-"""The receipt of a prepared device, and the records that invalidate it."""
+"""The receipt that proves that software is installed but not activated on a device, and its invalidation records."""
 
 from typing import Annotated, Literal
 

@@ -223,7 +223,10 @@ class Reviewer(Model):
 
 
 class PullInspection(Model):
-    """What the commits of a pull request showed. Present if its reviewers adopted a squash or the commits of a bot."""
+    """The authors of a pull request, and where its merge differs from what was reviewed.
+
+    Present if its reviewers vouched for a squash or for the commits of a bot.
+    """
 
     opened_by: ShortText = ""
     """The account that opened the pull request."""

@@ -1,4 +1,4 @@
-"""The Inventory kind: a sharded superset of the objects that a Sync has in its cluster.
+"""The Inventory kind: a list of every object that a Sync may have in its cluster, split into shards.
 
 It has no status, because the manager is its only writer and every write changes the inventory itself.
 """

@@ -1,4 +1,4 @@
-"""The kinds of the `gitops-ctl.dev` API group and their parse functions."""
+"""Re-exports the GitSource, Sync, Inventory and Proposal models, with parse functions for all but Inventory."""
 
 from gitops_ctl.api.base import Model, parse
 from gitops_ctl.api.fields import ConditionEntry, ObjectMeta

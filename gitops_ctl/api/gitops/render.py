@@ -261,7 +261,10 @@ class ExcludedObjects(Model):
 
 
 class Render(Model):
-    """Turns the files of a Sync into objects. Any field but an empty `helm` or `kustomize` must be declared in Git."""
+    """How a Sync builds its objects from files: with Helm, Jsonnet and Kustomize, or with a plugin.
+
+    Any field but an empty `helm` or `kustomize` must be declared in Git.
+    """
 
     remote: RemoteDirectory | None = None
     helm: HelmOptions | None = None
@@ -299,5 +302,5 @@ class Render(Model):
 
     @property
     def reads_path(self) -> bool:
-        """False if a remote chart or directory stands in for `spec.path`."""
+        """True if the render reads the Sync's `spec.path`; False if a remote chart or directory replaces it."""
         return self.remote is None and (self.helm is None or self.helm.chart is None)

@@ -235,7 +235,7 @@ class HeldObject(Model):
 
 
 class KeptObject(Model):
-    """An object that has left Git and is not deleted."""
+    """An object that was removed from Git but is kept in the cluster."""
 
     object: ObjectName
     """The object, as in `held`."""

@@ -1,4 +1,4 @@
-"""TrustPolicy and Consent, the documents that exist only in Git.
+"""Models of the TrustPolicy and Consent documents, which exist only in Git and not in the cluster.
 
 These models validate structure and bounds. The `trust` package resolves names, assigns keys to people and matches
 changes to rules.

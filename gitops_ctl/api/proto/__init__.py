@@ -1,1 +1,4 @@
-"""Generated messages and services of the machines' protocols.  Only workers import them; `python -m tools.generate_stubs` writes them."""
+"""Generated protobuf messages and gRPC stubs of gNOI and Talos.
+
+Only workers import them. `python -m tools.generate_stubs` writes them.
+"""

@@ -109,10 +109,12 @@ def build_structural_schema(model: type[Model]) -> dict[str, JsonValue]:
 
 
 def inline_schema(node: JsonObject, root: JsonObject, *, ancestors: tuple[str, ...] = ()) -> dict[str, JsonValue]:
-    """Return `node` with references inlined, nullable unions collapsed and unsupported keywords removed.
+    """Convert the JSON Schema `node` for a CRD: inline references, collapse nullable unions and adapt keywords.
+
+    `root` is the schema whose `$defs` resolve the references. `ancestors` names the definitions that are being inlined.
 
     Raises:
-        NotStructural: the model is recursive or has a union.
+        NotStructural: the model is recursive, or has a union other than with null or of integer and string.
     """
     reference = get_str(node, "$ref")
     if reference:
@@ -178,7 +180,7 @@ def _convert_exclusive_bound(keyword: str, limit: float, *, integral: bool) -> d
 
 
 def _convert_default(value: JsonValue, node: JsonObject, root: JsonObject) -> dict[str, JsonValue]:
-    """Return the `default` keyword of a CRD field, or an empty mapping if the default is null or empty.
+    """Return the `default` keyword of a CRD field, or an empty mapping if the default is null, `""` or `[]`.
 
     A nested object defaults to `{}`, so that the defaults of its fields apply.
     """
@@ -234,7 +236,10 @@ def _list_definitions(schema: JsonObject) -> dict[str, JsonObject]:
 
 
 def _require_bounds(properties: JsonObject, root_schema: JsonObject) -> None:
-    """Require a bound on every string, list, map and number, so that CEL cost estimates are finite."""
+    """Raise NotStructural if a string, list, map or number in `properties` has no upper bound and is no enum.
+
+    The bounds keep the API server's CEL cost estimates finite.
+    """
     problems: list[str] = []
     stack = [(name, node) for name, node in properties.items() if isinstance(node, Mapping)]
     while stack:

@@ -55,7 +55,7 @@ def _to_json(schema: JsonObject) -> str:
 
 
 def find_stale_files(directory: Path) -> tuple[str, ...]:
-    """Return the sorted paths of the files that are missing, outdated or obsolete."""
+    """Return the sorted paths, relative to `directory`, of the schema files that are missing, outdated or obsolete."""
     fresh = render_files()
     existing = {str(path.relative_to(directory)) for kind in ("crds", "json") for path in directory.glob(f"{kind}/*")}
     stale = {path for path, text in fresh.items() if path not in existing or (directory / path).read_text() != text}
@@ -63,7 +63,7 @@ def find_stale_files(directory: Path) -> tuple[str, ...]:
 
 
 def write_files(directory: Path) -> None:
-    """Write every generated file to `directory` and delete obsolete ones."""
+    """Write the generated CRDs and JSON Schemas that are missing or outdated in `directory`; delete obsolete ones."""
     fresh = render_files()
     for path in find_stale_files(directory):
         target = directory / path

@@ -177,7 +177,10 @@ def _check_default(node: JsonObject, path: str) -> Iterator[str]:
 
 
 def _find_mismatches(value: JsonValue, node: JsonObject) -> Iterator[str]:
-    """Yield the unknown fields and type errors in a default value. Bounds are checked by JSON Schema."""
+    """Yield a message for each unknown field and type error of a default value against the schema `node`.
+
+    Bounds are checked elsewhere, by JSON Schema.
+    """
     if not _has_type(get_str(node, "type"), value):
         yield f"{value!r} is not of type {node.get('type')}"
     elif isinstance(value, Mapping):

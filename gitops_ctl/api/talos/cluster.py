@@ -34,7 +34,7 @@ DEFAULT_PROXY_IMAGE = "registry.k8s.io/kube-proxy:v{version}"
 
 
 class ValuesSource(Model):
-    """The GitSource of the repository, in the same namespace. It needs no `trust` to serve proposals."""
+    """The GitSource of the repository with Cilium's values, in the same namespace. It does not need `trust`."""
 
     name: DnsName
     """Name of the GitSource."""
@@ -167,7 +167,7 @@ class TalosClusterSpec(Model):
 
 
 class ConsumedConsent(Model):
-    """The last consent that was used. It cannot start another operation."""
+    """The last consent to a kube-proxy migration that was used. It cannot start another operation."""
 
     commit: ObjectIdText
     """Commit that introduced the value of the consent annotation."""
@@ -178,7 +178,7 @@ class ConsumedConsent(Model):
 
 
 class CniDrift(Model):
-    """A difference between the cluster and its mode, detected after the migration ended."""
+    """A difference between the cluster and its configured kube-proxy mode, detected after the migration ended."""
 
     reason: Reason
     """CamelCase reason for the drift."""

@@ -1,4 +1,4 @@
-"""Limits and defaults of Talos rollouts, apart from the models, so that `check` need not import pydantic."""
+"""Limits and defaults of Talos patch rollouts. They are kept out of the models, so that `check` needs no pydantic."""
 
 MAX_PATCHES = 256
 MAX_PATCH_MACHINES = 500

@@ -1,4 +1,4 @@
-"""`status.observed` of a TalosOperation: what the cluster worker observes during a migration.
+"""`status.observed` of a TalosOperation: what the cluster worker observes during a migration or maintenance.
 
 The worker only reports; the CNI controller interprets. Workload timestamps come from the API server and the kubelets.
 """
@@ -48,7 +48,7 @@ class WorkloadCounts(Model):
 
 
 class NodeOverride(Model):
-    """A CiliumNodeConfig that overrides the mode on some Nodes."""
+    """A CiliumNodeConfig that overrides Cilium's kube-proxy replacement setting on some Nodes."""
 
     object: Annotated[str, Field(min_length=1, max_length=317)]
     """The CiliumNodeConfig, as `<namespace>/<name>`."""

@@ -4,7 +4,10 @@ from collections.abc import Sequence
 
 
 def describe_migration(cluster: str, *, before: str, after: str, machines: Sequence[str]) -> str:
-    """Describe the effect of the migration on machines and connections."""
+    """Return the text that tells a signer what a change of kube-proxy mode does to machines and connections.
+
+    `before` and `after` are the two modes, and `machines` the names of the cluster's machines.
+    """
     return (
         f"Migrate kube-proxy on cluster {cluster} from {before} to {after}. Configuration is applied without a "
         f"reboot; the kubelet and control plane components restart on each machine. {len(machines)} machine(s): "

@@ -42,7 +42,7 @@ _NOT_INTRODUCED: Final = "no signer with the verb install has introduced its cur
 
 
 class AuthorizationReader:
-    """Looks up TalosClusters in the accepted revision of their Sync."""
+    """Reads what Git declares and authorizes for a TalosCluster, from the accepted revision of its Sync."""
 
     def __init__(self, client: KubeClient, *, revisions: AcceptedRevisions, read: ReadDocuments) -> None:
         self._clock = client.clock
@@ -51,7 +51,10 @@ class AuthorizationReader:
         self._patches: dict[tuple[str, str], tuple[str, Sequence[Document]]] = {}
 
     async def read(self, obj: JsonObject) -> ClusterAuthorization:
-        """Return the authorization in Git for a live TalosCluster.
+        """Return what the accepted Git revision declares and authorizes for a live TalosCluster.
+
+        The result has only an `unavailable_reason` if Git does not declare the cluster, or its Sync is suspended or
+        pauses it.
 
         Raises:
             TransientError, BlockedError: its Sync cannot be read, so nothing is known.
@@ -91,7 +94,11 @@ def _list_patches(documents: DocumentSet) -> Sequence[Document]:
 def build_authorization(
     document: Document, *, revision: AcceptedRevision, live: Cluster, held: str, patches: Sequence[Document]
 ) -> ClusterAuthorization:
-    """Build the authorization from the live cluster, and its document and patches in an accepted revision."""
+    """Collect what an accepted revision declares for a TalosCluster, and which of it was signed with the right verb.
+
+    `document` is the cluster's manifest, and `patches` are its TalosConfigPatches. `live` is the object in Kubernetes.
+    `held` says why the Sync does not apply the manifest, or is empty.
+    """
     declared_cluster = parse_cluster(document.tree)
     introduced = revision.provenance.get(document.place, CONSENT)
     is_valid = introduced is not None and introduced.verb == "consent"
@@ -135,7 +142,10 @@ def _split_maintenance(
 
 
 def _find_origin(cluster: Document, request: MaintenanceRequest, *, revision: AcceptedRevision) -> FieldOrigin | str:
-    """Return who introduced a request of the TalosCluster with the verb `install`, or why it does not count."""
+    """Return the commit and signer that introduced a maintenance request with the verb `install`.
+
+    If there is none, return the reason as a string.
+    """
     pointer = f"/spec/{request.field}"
     origin = revision.provenance.get(cluster.place, pointer)
     if origin is not None and origin.verb == "install":
@@ -148,7 +158,10 @@ def _find_origin(cluster: Document, request: MaintenanceRequest, *, revision: Ac
 def _find_patch_origin(
     patch: Document, rollout: MaintenanceRequest, *, revision: AcceptedRevision
 ) -> FieldOrigin | str:
-    """Return who introduced the spec of a TalosConfigPatch with the verb `install`, or why it does not count."""
+    """Return the commit and signer that introduced the spec of a TalosConfigPatch, which needs the verb `install`.
+
+    If there is none, or the patch cannot be part of `rollout`, return the reason as a string.
+    """
     subject = f"the TalosConfigPatch {patch.id.name}"
     if misfit := describe_patch_problem(parse_config_patch(patch.tree), rollout):
         return f"{subject} {misfit}"
@@ -168,9 +181,10 @@ def _hash_authorized_helm(document: Document, *, revision: AcceptedRevision) -> 
 def _authorized_controls(
     document: Document, *, revision: AcceptedRevision, live: OperationControls
 ) -> OperationControls:
-    """Return the controls that match in Git and in the cluster and were introduced with the verb `control`.
+    """Return the `resume`, `cancel` and `breakLock` controls that are in effect; the others are 0 or False.
 
-    For `cancel`, Git alone is enough: cancelling changes nothing, and the commit that requests it may be held.
+    A control must have been introduced with the verb `control`, and have the same value in Git and in `live`. For
+    `cancel`, Git alone is enough: cancelling changes nothing, and the Sync may not apply the commit that requests it.
     """
 
     def counts(field_name: str) -> bool:

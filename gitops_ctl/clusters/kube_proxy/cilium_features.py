@@ -18,7 +18,7 @@ _OFF: Final = frozenset({"", "false", "0", "none"})
 
 @dataclass(frozen=True, slots=True)
 class CiliumFeature:
-    """One feature and how it is turned on.
+    """A Cilium feature that may need the kube-proxy replacement, and the settings that turn it on.
 
     Attributes:
         name: the Helm value, with dots between its keys.
@@ -35,7 +35,7 @@ class CiliumFeature:
     independent_since: tuple[int, int] | None = None
 
     def is_enabled_by(self, value: JsonValue) -> bool:
-        """Return True if `value` turns the feature on. A value that is substituted later may, so it counts."""
+        """Return True if `value` turns the feature on, or may do so because it has a `${...}` variable."""
         text = str(value).strip().lower()
         return text in self.modes or "${" in text if self.modes else text not in _OFF
 
@@ -63,20 +63,27 @@ FEATURE_NAMES: Final = tuple(feature.name for feature in FEATURES)
 
 
 def find_in_config(data: Mapping[str, JsonValue], *, version: tuple[int, ...] | None) -> tuple[str, ...]:
-    """Return the features that the data of `cilium-config` turns on and that need the replacement."""
+    """Return the names of the features that `cilium-config` data turns on and that need the kube-proxy replacement.
+
+    `version` is Cilium's. If it is None, every enabled feature counts.
+    """
     return _find(lambda feature: (data.get(key) for key in feature.keys), version)
 
 
 def find_in_values(lookup: Callable[[str], JsonValue], *, version: tuple[int, ...] | None) -> tuple[str, ...]:
-    """Return the features that Helm values turn on and that need the kube-proxy replacement.
+    """Return the names of the features that Helm values turn on and that need the kube-proxy replacement.
 
-    `lookup` gives the effective value of a dotted name, or None.
+    `lookup` gives the effective value of a dotted name, or None. If Cilium's `version` is None, every enabled feature
+    counts.
     """
     return _find(lambda feature: map(lookup, (feature.name, *(f"extraConfig.{key}" for key in feature.keys))), version)
 
 
 def describe_blocking(features: Iterable[str], *, ignored: Collection[str]) -> str:
-    """Return a sentence that names the features which are not ignored, or an empty string if there are none."""
+    """Return a message that the `features` not in `ignored` stop working without the kube-proxy replacement.
+
+    Returns an empty string if there are none.
+    """
     names = ", ".join(name for name in features if name not in ignored)
     return names and f"these Cilium features stop working without the kube-proxy replacement: {names}"
 

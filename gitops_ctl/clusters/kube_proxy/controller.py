@@ -1,7 +1,7 @@
-"""Controller for kube-proxy migrations: informers, work queue and workers.
+"""Controller for the kube-proxy migrations and maintenance of TalosClusters: informers, work queue and workers.
 
-A TalosCluster is enqueued when it or one of its machines, patches, operations or proposals changes, when a source accepts a
-revision, and when a timer expires.
+A TalosCluster is enqueued when it or one of its machines, patches, operations or proposals changes, when a source in
+its namespace accepts a revision, and when a timer expires.
 """
 
 from collections.abc import Callable
@@ -51,7 +51,7 @@ class CniOptions:
 
 
 class CniController(ManagedController):
-    """Runs the kube-proxy migrations of all clusters until `stop` is called."""
+    """Runs the kube-proxy migrations and maintenance operations of the watched TalosClusters until it is stopped."""
 
     def __init__(
         self,

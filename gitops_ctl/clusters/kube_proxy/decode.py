@@ -1,6 +1,6 @@
-"""Parse the Kubernetes objects of a migration into the values of `model`.
+"""Parse TalosClusters, TalosMachines and TalosOperations into the immutable values of the `model` module.
 
-The API server has already validated the objects, so nothing is rejected here. A field that is missing or has the wrong
+The API server has already validated the objects, so nothing is raised here. A field that is missing or has the wrong
 type counts as absent.
 """
 
@@ -116,7 +116,7 @@ def parse_machine(obj: JsonObject) -> Machine:
 
 
 def parse_operation(obj: JsonObject) -> ClusterOperation | None:
-    """Parse a TalosOperation. Return None if its kind is unknown."""
+    """Parse a TalosOperation. Return None if its kind or target is unknown, or it lacks the request of its kind."""
     kind, target = get_str(obj, "spec", "kind"), parse_mode(get_str(obj, "spec", "target"))
     maintenance = parse_requests(obj).get(kind)
     if (kind != KIND and maintenance is None) or target is None:
@@ -165,7 +165,7 @@ def parse_observation(obj: JsonObject) -> ClusterObservation | None:
 
 
 def parse_mode(text: str) -> Mode | None:
-    """Parse a mode. Return None if the string is not valid."""
+    """Return the kube-proxy mode named `enabled` or `replaced`, or None for any other text."""
     return _parse_enum(Mode, text)
 
 

@@ -49,7 +49,7 @@ class ValuesStatus:
 
 
 def describe_awaiting(observed: ClusterObservation, *, target: Mode, location: ValuesStatus) -> str:
-    """Describe which values the owner of the CNI must set, and where."""
+    """Return the message of a migration that waits for Cilium's Helm values: the live value, what to set, and where."""
     parts = [
         f"live kube-proxy-replacement is {format_live_value(observed.cilium)}",
         f"set {describe_values(observed, target=target)}",
@@ -65,9 +65,10 @@ def describe_awaiting(observed: ClusterObservation, *, target: Mode, location: V
 
 
 def describe_values(observed: ClusterObservation, *, target: Mode) -> str:
-    """Describe the values that the target mode needs.
+    """Return a phrase with the Cilium Helm values that must be set for the `target` mode.
 
-    A host and port that already work are kept, and they are never changed when kube-proxy comes back.
+    It asks for the API server's host and port only when Cilium is to replace kube-proxy and has no host yet. It asks
+    for `rollOutCiliumPods` if the agents would not restart otherwise.
     """
     cilium = observed.cilium
     if target is Mode.ENABLED:
@@ -82,17 +83,23 @@ def describe_values(observed: ClusterObservation, *, target: Mode) -> str:
 
 
 def needs_roll_out(cilium: ObservedCilium | None) -> bool:
-    """Return True if the values must request an agent restart, because the live pod template has no checksum."""
+    """Return True if Cilium's Helm values must set `rollOutCiliumPods` for the agents to restart.
+
+    That is so if Cilium was not observed, or its agents' pod template has no configuration checksum.
+    """
     return cilium is None or not cilium.checksum
 
 
 def prism_port(observed: ClusterObservation) -> int:
-    """Return the KubePrism port that the machines use, or the default port if none reports one."""
+    """Return the first KubePrism port that a machine reports, or the default port if none reports one."""
     return next((machine.prism_port for machine in observed.machines.values() if machine.prism_port), DEFAULT_PORT)
 
 
 def describe_roll_out(name: str, roll_out: RollOutCounts | None, lagging: Iterable[str] = ()) -> str:
-    """Describe the progress of a rollout. It contains counters, so use it only for a paused operation."""
+    """Describe how many Pods of the workload `name` are updated and ready, and name the `lagging` ones.
+
+    A `roll_out` of None means that it was not found. The counts change often, so use this only for a paused operation.
+    """
     if roll_out is None:
         return f"{name}: not found"
     pods = format_list(tuple(lagging))
@@ -101,7 +108,7 @@ def describe_roll_out(name: str, roll_out: RollOutCounts | None, lagging: Iterab
 
 
 def describe_not_ready(observed: ClusterObservation, missing: Iterable[str]) -> str:
-    """Describe why Cilium is not ready, with counts and pod names."""
+    """Describe why Cilium is not ready: the unmet requirements in `missing`, and the rollout of its agents."""
     parts = list(missing)
     if observed.cilium is not None:
         parts.append(describe_roll_out("Cilium agents", observed.cilium.agents, observed.cilium.lagging))
@@ -109,7 +116,10 @@ def describe_not_ready(observed: ClusterObservation, missing: Iterable[str]) -> 
 
 
 def describe_both_dataplanes(observed: ClusterObservation, missing: Iterable[str]) -> str:
-    """Describe why kube-proxy is not ready, and whether Cilium still serves Services."""
+    """Describe the unmet requirements in `missing`, and the rollout of both kube-proxy and the Cilium agents.
+
+    It adds that Cilium still serves Services if Cilium is configured to replace kube-proxy.
+    """
     proxy, cilium = observed.proxy, observed.cilium
     parts = list(missing)
     if proxy is not None:
@@ -127,7 +137,7 @@ def describe_problems(problems: Iterable[ClusterProblem]) -> str:
 
 
 def describe_lock_wait(lock: ClusterLock) -> str:
-    """Describe the holder of the cluster lock."""
+    """Return the message of an operation that waits for the cluster lock: who holds it, and since when."""
     return f"waiting for the cluster lock, held by {lock.kind} {lock.holder} since {lock.since}"
 
 
@@ -145,18 +155,24 @@ def describe_timeout(clock: Timer, last: StatusMessage) -> str:
 
 
 def describe_leftover_control(name: str) -> str:
-    """Describe a control field that prevents a new operation from starting."""
+    """Ask the user to reset the field `name` of `spec.cni.operation`, which blocks a new operation while it is true."""
     return f"spec.cni.operation.{name} is still true; remove it from the TalosCluster in Git, or set it to false"
 
 
 def resume_hint(cluster: Cluster, handled: int) -> str:
-    """Describe how to resume a paused operation."""
+    """Tell the user which value of `spec.cni.operation.resume` retries a paused step.
+
+    It is one more than the cluster's value or `handled`, the last value that was acted on, whichever is larger.
+    """
     value = max(cluster.controls.resume, handled) + 1
     return f"to retry this step, set spec.cni.operation.resume: {value} in Git"
 
 
 def describe_changes(operation: ClusterOperation) -> str:
-    """Describe what a cancelled operation has already changed. For a migration, it assumes the mode is not set yet."""
+    """Describe what a cancelled operation may already have changed.
+
+    For a migration, it assumes that no machine was switched yet.
+    """
     if operation.maintenance is not None and operation.claims:
         claimed = {claim.rpartition("/")[2].partition("#")[0] for claim in operation.claims}
         machines = sorted(claimed | {row.name for row in operation.state.progress if row.applied_at})
@@ -185,7 +201,10 @@ def describe_break_ignored() -> str:
 def describe_lock_broken(
     operation: ClusterOperation, progress: Iterable[MachineProgress], open_claims: Iterable[str]
 ) -> str:
-    """Describe the state that remains after a user breaks the lock."""
+    """Describe what remains after a user breaks the cluster lock: the changed machines, and that nothing was undone.
+
+    `open_claims` are the IDs of the requests that the worker started and has reported no result for.
+    """
     verb = "migrated" if operation.maintenance is None else "changed"
     migrated = [row.name for row in progress if row.hash_applied or row.applied_at]
     text = (
@@ -196,7 +215,7 @@ def describe_lock_broken(
 
 
 def describe_service_failure(operation: ClusterOperation, message: str) -> str:
-    """Describe a Service probe that fails after kube-proxy was removed."""
+    """Say that the Service `kubernetes` is unreachable after kube-proxy was removed, and how to go back."""
     return (
         f"the cluster worker cannot reach the Service kubernetes: {message or 'no response'}; "
         f"{_describe_rollback(operation)}"
@@ -204,7 +223,7 @@ def describe_service_failure(operation: ClusterOperation, message: str) -> str:
 
 
 def describe_no_dataplane(operation: ClusterOperation, observed: ClusterObservation, missing: Iterable[str]) -> str:
-    """Describe a Cilium that is not ready after kube-proxy was removed."""
+    """Say why Cilium is not ready after kube-proxy was removed, and how to go back."""
     return f"{describe_not_ready(observed, missing)}; {_describe_rollback(operation)}"
 
 
@@ -216,7 +235,10 @@ def _describe_rollback(operation: ClusterOperation) -> str:
 
 
 def describe_success(target: Mode, *, note: str = "") -> str:
-    """Describe a finished migration, without claiming that the nodes are free of old rules."""
+    """Say which component serves Services after a finished migration, followed by `note`.
+
+    After a migration to Cilium, it warns that old kube-proxy rules remain and that UDP clients may need a restart.
+    """
     text = (
         f"Cilium serves Services and kube-proxy is removed; {RULES_REMAIN}; UDP clients that were connected may have to be restarted"
         if target is Mode.REPLACED

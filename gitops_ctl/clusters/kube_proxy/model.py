@@ -87,13 +87,13 @@ class Action(enum.StrEnum):
 
     @property
     def is_maintenance(self) -> bool:
-        """True if the action is an effect of a maintenance operation, and of no migration."""
+        """True if only maintenance operations (patch rollouts and upgrades) use the action, and no migration does."""
         on_nodes = (Action.DRAIN, Action.UNCORDON)
         return self in (Action.PREPARE, Action.CONFIGURE, Action.STAGE, Action.REBOOT, Action.SYNC, *on_nodes)
 
     @property
     def is_effect(self) -> bool:
-        """True if the worker executes the action and writes a receipt, which is all but observing and probing."""
+        """True for all actions but observing and probing. The worker writes a receipt for these."""
         return self not in (Action.OBSERVE, Action.PROBE)
 
 
@@ -126,7 +126,10 @@ Role = Literal["controlplane", "worker"]
 
 @dataclass(frozen=True, slots=True)
 class WorkerRequest:
-    """One attempt at an effect, or one observation. `id` has the form `<step>/<machine or cluster>#<n>`."""
+    """A request to the cluster worker for one attempt at a change, or for one observation.
+
+    `id` has the form `<step>/<machine or cluster>#<n>`. The hashes are those of the machine's configuration.
+    """
 
     id: str
     action: Action
@@ -147,7 +150,7 @@ class WorkerRequest:
 
 @dataclass(frozen=True, slots=True)
 class Receipt:
-    """The worker's report on a request."""
+    """The result that the cluster worker reports for the request with this `id`."""
 
     id: str
     result: RequestResult
@@ -158,7 +161,7 @@ class Receipt:
 
     @property
     def refusal_reason(self) -> str:
-        """The reason with which a refusal pauses the operation."""
+        """The reason with which a refused request pauses the operation: the worker's, or else `ApplyRefused`."""
         return self.reason or "ApplyRefused"
 
 
@@ -173,7 +176,7 @@ class Timer:
 
 @dataclass(frozen=True, slots=True)
 class AgentBaseline:
-    """The agents' pod template before the CNI was changed."""
+    """Checksum and generation of the Cilium agents' pod template before a change, to prove a restart later."""
 
     checksum: str
     generation: int
@@ -242,9 +245,13 @@ class OperationState:
 
 @dataclass(frozen=True, slots=True)
 class ClusterOperation:
-    """A TalosOperation. `consent` is the commit of the consent or request that it consumes, recorded at creation.
+    """A parsed TalosOperation: a kube-proxy migration, or maintenance such as a patch rollout or an upgrade.
 
-    `maintenance` is None for a migration. Otherwise `target` is only the mode that the cluster declared.
+    Attributes:
+        target: the mode to migrate to. For maintenance, it is only the mode that the cluster declared.
+        consent: the commit of the consent or request that the operation consumes, recorded at creation.
+        claims: the IDs of the requests that the worker has started to execute.
+        maintenance: None for a migration.
     """
 
     key: NamespacedName
@@ -275,7 +282,7 @@ class ClusterOperation:
 
     @property
     def helm_claims(self) -> frozenset[str]:
-        """The claims of requests for a Helm Job."""
+        """The IDs of the requests for Cilium's Helm Job that the worker has started to execute."""
         return frozenset(claim for claim in self.claims if f"-{AWAIT_CNI}/" in claim)
 
 
@@ -298,7 +305,7 @@ class ClusterLock(Record, frozen=True):
 
 @dataclass(frozen=True, slots=True)
 class ConsumedConsent:
-    """The most recently consumed consent."""
+    """The last consent that started a migration: its commit, its target mode and the UID of the operation."""
 
     commit: str
     target: Mode
@@ -317,8 +324,11 @@ class ModeDrift(Record, frozen=True):
 class ClusterRecord:
     """The reconciler's part of a TalosCluster's status.
 
-    `lock` may belong to an operation of any kind. See `plan.start` for `inherited`.
-    `authorized_helm` is the hash of the `spec.cni.helm` that the worker may deploy.
+    Attributes:
+        lock: may belong to an operation of any kind.
+        inherited: the commit of the consent that was already in Git when the cluster was first seen, which starts no
+            operation. Empty if there was none, and None until it is recorded.
+        authorized_helm: the hash of the `spec.cni.helm` that the worker may deploy.
     """
 
     mode: Mode | None = None
@@ -332,10 +342,10 @@ class ClusterRecord:
 
 @dataclass(frozen=True, slots=True)
 class Cluster:
-    """A TalosCluster.
+    """A parsed live TalosCluster.
 
-    `consent` is the live annotation, which is valid only if provenance confirms it. `locator` is `spec.cni.values`.
-    `helm_report` is what the worker has reported about the current `helm`, if anything.
+    `consent` is the value of the live consent annotation, which counts only if a signed commit introduced it. `locator`
+    is `spec.cni.values`. `helm_report` is what the worker has reported about the current `helm`, if anything.
     """
 
     key: NamespacedName
@@ -360,7 +370,11 @@ class Cluster:
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """A TalosMachine. `pending` lists what its supplied base would change; None until it has been observed."""
+    """A parsed TalosMachine.
+
+    `has_base` means that `configSecretRef` supplies a configuration. `pending` lists where that differs from the active
+    one; it is None until the machine has been observed.
+    """
 
     name: str
     role: Role
@@ -376,7 +390,7 @@ class Machine:
 
 @dataclass(frozen=True, slots=True)
 class ConsentCommit:
-    """The commit and the person that introduced a consent."""
+    """The commit and the person that introduced a consent to a migration, or a request for maintenance."""
 
     commit: str
     person: str
@@ -399,16 +413,16 @@ class SignedMaintenance:
 
 @dataclass(frozen=True, slots=True)
 class ClusterAuthorization:
-    """What the accepted revision declares for a cluster. It is read from Git, never from the cluster.
+    """What the accepted Git revision declares and authorizes for a TalosCluster.
 
     Attributes:
-        revision: the accepted commit. If empty, no effect is allowed and `unavailable_reason` says why.
-        mode: the desired mode in Git.
-        consent: the value of the annotation in Git.
-        introduced: who introduced that value with the verb `consent`; None if it is void, see `void_reason`.
+        revision: the accepted commit. If empty, nothing may be changed, and `unavailable_reason` says why.
+        mode: the desired kube-proxy mode in Git.
+        consent: the value of the consent annotation in Git.
+        introduced: who introduced that value with the verb `consent`; None if nobody did, see `void_reason`.
         controls: only those that were introduced with the verb `control`.
         source, file: the location of the object in Git; `file` is empty if it cannot be edited.
-        held: why the Sync holds the object; empty if it does not.
+        held: why the Sync does not apply the object; empty if it does.
         helm: the hash of `spec.cni.helm` if it was introduced with the verb `install`; else see `helm_void_reason`.
         maintenance: the signed requests by kind. `maintenance_void_reasons` explains the declared ones that are not.
     """

@@ -57,7 +57,7 @@ class RollOutCounts(Record, frozen=True):
 
 
 class NodeModeOverride(Record, frozen=True):
-    """A CiliumNodeConfig that sets the mode for some nodes."""
+    """A CiliumNodeConfig that overrides Cilium's kube-proxy replacement setting on some nodes."""
 
     object: str
     value: str
@@ -74,9 +74,11 @@ class HelmJob(Record, frozen=True):
 
 
 class ObservedCilium(Record, frozen=True):
-    """Cilium as observed by the worker. `value` is None if the key is missing, other fields if their object is.
+    """The state of Cilium as observed by the cluster worker.
 
     Attributes:
+        value: `kube-proxy-replacement` in the ConfigMap cilium-config; None if the key is missing.
+        agents, operator: None if the DaemonSet or Deployment is missing.
         checksum, template_generation, template_written: properties of the agents' pod template.
         written: the last write to cilium-config by a field manager that owns the key.
         oldest_start: the earliest start of an agent container; None while any of them is not running.
@@ -101,7 +103,7 @@ class ObservedCilium(Record, frozen=True):
 
     @property
     def running_job(self) -> str:
-        """The name of a Helm Job that may still change Cilium; empty if there is none."""
+        """The name of the first running Helm Job, which may still change Cilium; empty if none is running."""
         return next((job.name for job in self.helm_jobs if job.state == "Running"), "")
 
 
@@ -118,7 +120,7 @@ class ObservedKubeProxy(Record, frozen=True):
 
 
 class PendingChange(Record, frozen=True):
-    """One difference between a machine's configuration and its supplied base."""
+    """One difference between a machine's active and desired configuration. `cls` is what it needs, such as a reboot."""
 
     path: str
     cls: str = field(name="class")

@@ -36,7 +36,10 @@ def build_values_proposal(
     rationale: str,
     expires: datetime,
 ) -> tuple[DesiredProposal, JsonObject]:
-    """Return the proposal that changes the values for the target mode, and its owner reference."""
+    """Return the proposal with the `edits` to Cilium's Helm values, and an owner reference to the operation.
+
+    `source` names the GitSource. `rationale` is added to the explanation for reviewers.
+    """
     machines = sorted(operation.observed.machines) if operation.observed is not None else []
     summary = describe_migration(
         cluster.key.name, before=operation.target.other, after=operation.target, machines=machines
@@ -62,7 +65,10 @@ def build_values_proposal(
 def build_cleanup_proposal(
     cluster: Cluster, operation: ClusterOperation, *, authorization: ClusterAuthorization, document: int
 ) -> tuple[DesiredProposal, JsonObject]:
-    """Return the proposal that removes a consumed consent. Anyone who may edit the file may merge it."""
+    """Return the proposal that removes a used consent annotation from Git, and an owner reference to the cluster.
+
+    `document` is the index of the TalosCluster in its file. Anyone who may edit the file may merge the proposal.
+    """
     edit = YamlEdit(document=document, pointer=CONSENT, op="remove", before=authorization.consent)
     reason = (
         f"The kube-proxy migration of cluster {cluster.key.name} to {operation.target} has succeeded and used "
@@ -81,7 +87,11 @@ def build_cleanup_proposal(
 
 
 def needs_cleanup(cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization) -> bool:
-    """Return True if the consent that a successful operation consumed is still in Git."""
+    """Return True if a pull request should remove the consent annotation that `operation` used.
+
+    The operation must have succeeded, the cluster must enable `consentCleanup`, and the same consent must still be in
+    Git, in a file that can be edited.
+    """
     consumed, introduced = cluster.record.consumed, authorization.introduced
     return (
         cluster.cleanup
@@ -96,7 +106,7 @@ def needs_cleanup(cluster: Cluster, operation: ClusterOperation, authorization: 
 
 
 def build_pull_request_status(proposal: JsonObject) -> JsonObject:
-    """Return the operation's `status.pullRequest`. It is informational; no decision depends on it."""
+    """Build a TalosOperation's `status.pullRequest` from the status of a Proposal. No decision depends on it."""
     status = get_object(proposal, "status")
     fields: dict[str, str | int] = {
         "url": get_str(status, "url"),

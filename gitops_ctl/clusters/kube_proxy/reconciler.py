@@ -1,9 +1,9 @@
 """Reconciler for TalosClusters: reads a cluster's objects, runs the planner, and makes one write at a time.
 
-It never connects to a machine or a target cluster (guarantee 5), and the only specs it writes are those of the
-TalosOperations and Proposals that it creates. Anything that decides about an effect is read from the API server in
-every iteration, so no plan is based on a cache that has missed the last write. Statuses that carry state are written
-with a compare-and-swap (H13).
+It never connects to a machine or a target cluster, and the only specs it writes are those of the TalosOperations and
+Proposals that it creates. The TalosCluster and its unfinished operations are read from the API server in every
+iteration, so no plan is based on a cache that has missed the last write. Statuses that carry state are written with a
+compare-and-swap.
 """
 
 from collections.abc import Callable
@@ -111,7 +111,7 @@ class CniDependencies:
 
 @dataclass(frozen=True, slots=True)
 class _Snapshot:
-    """The objects read in one iteration."""
+    """A TalosCluster, its operations by UID and its machines as read in one iteration, and the planner's inputs."""
 
     obj: JsonObject
     operations: dict[str, JsonObject]
@@ -124,14 +124,16 @@ class _Snapshot:
 
 
 class TalosClusterReconciler:
-    """Reconciles TalosClusters."""
+    """Starts and advances the kube-proxy migrations and maintenance of TalosClusters, and writes their statuses."""
 
     def __init__(self, deps: CniDependencies) -> None:
         self._deps = deps
         self._created: dict[NamespacedName, set[str]] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Read, plan and write until nothing is left to write, then return the requeue delay in seconds.
+        """Read, plan and write for one TalosCluster until nothing is left to write.
+
+        Returns the requeue delay in seconds, or None if no requeue is needed.
 
         Raises:
             GitopsError: a read or write failed. Earlier writes remain, and the next reconcile continues from them.
@@ -189,7 +191,10 @@ class TalosClusterReconciler:
         return operations
 
     async def _locate_values(self, cluster: Cluster, operations: tuple[ClusterOperation, ...]) -> ValuesStatus:
-        """Locate the Cilium values, but only while an operation is waiting for them to change."""
+        """Return where Cilium's Helm values are in Git, and the URL of the pull request that changes them.
+
+        Returns a general description if no operation waits for such a change, or if a Helm Job deploys Cilium.
+        """
         if cluster.helm is not None:
             return UNKNOWN_LOCATION  # nobody is asked to change them
         for operation in operations:
@@ -200,7 +205,10 @@ class TalosClusterReconciler:
         return UNKNOWN_LOCATION
 
     async def _write(self, snapshot: _Snapshot, decision: MigrationDecision) -> bool:
-        """Make the first write of a decision. Return False if there was nothing to write."""
+        """Carry out one part of a decision: create an operation, else write the cluster's status, else the operations'.
+
+        Returns False if there was nothing to write.
+        """
         self._deps.require_leader()
         if decision.create is not None:
             await self._create(snapshot, decision.create, decision.maintenance)
@@ -317,7 +325,10 @@ class TalosClusterReconciler:
         )
 
     async def _sync_proposals(self, inputs: MigrationInputs, operation: ClusterOperation) -> None:
-        """Apply the Proposal that an operation needs, and withdraw those that are obsolete."""
+        """Apply the Proposal that an operation needs, and withdraw those that are obsolete.
+
+        Does nothing while the cluster has no usable accepted revision, or if the Proposal cannot be built.
+        """
         if not inputs.authorization.revision:
             return  # even if the values are in another source that has an accepted revision
         try:

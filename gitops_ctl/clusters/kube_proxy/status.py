@@ -65,7 +65,7 @@ def build_operation_status(state: OperationState, *, obj: JsonObject, now: datet
 
 
 def build_conditions(state: OperationState) -> list[Condition]:
-    """Return the four conditions of an operation."""
+    """Return the conditions AwaitingCNIChange, VerifyingNewSide, Paused and Succeeded of a TalosOperation."""
     phase, current = state.phase, state.status
     parts = [current.message, "" if state.note in current.message else state.note]
     text = "; ".join(part for part in parts if part)
@@ -101,7 +101,10 @@ def strip_worker_fields(status: JsonObject) -> JsonObject:
 
 
 def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
-    """Return the reconciler's fields of a cluster's status, omitting a lock held by another kind of operation."""
+    """Return the reconciler's fields of a TalosCluster's status, without conditions.
+
+    A lock is left out if its holder is of a kind that this controller does not run.
+    """
     cni: dict[str, JsonValue] = {}
     if record.mode is not None:
         cni["kubeProxy"] = record.mode.value
@@ -132,7 +135,11 @@ def build_ready_condition(
     running: ClusterOperation | None,
     authorization: ClusterAuthorization,
 ) -> Condition:
-    """Return a cluster's Ready condition: a problem, drift, the running operation, or what is left to do."""
+    """Return a TalosCluster's Ready condition.
+
+    It reports the first that applies: `problem`, drift, the `running` operation, an unfinished maintenance request, or
+    a Helm release that is not up to date. With none of these, it is True.
+    """
     drift = cluster.record.drift
     if problem is not None:
         return Condition("Ready", "False", problem.reason, problem.message)
@@ -165,7 +172,10 @@ def _build_helm_condition(cluster: Cluster, authorization: ClusterAuthorization)
 
 
 def operation_name(cluster: Cluster, introduced: ConsentCommit, maintenance: MaintenanceRequest | None = None) -> str:
-    """Return a name derived from the consent, so that a repeated create finds the existing operation."""
+    """Return the name of a new TalosOperation, from the cluster, the authorizing commit and the mode or kind.
+
+    The name is deterministic, so a repeated create finds the existing operation.
+    """
     purpose = cluster.mode.value if maintenance is None else maintenance.kind
     seed = f"{cluster.uid}\0{introduced.commit}\0{purpose}"
     return f"{cluster.key.name[:200]}-{purpose}-{hashlib.sha256(seed.encode()).hexdigest()[:10]}"
@@ -174,7 +184,10 @@ def operation_name(cluster: Cluster, introduced: ConsentCommit, maintenance: Mai
 def build_operation(
     cluster: Cluster, *, introduced: ConsentCommit, commit: str, maintenance: MaintenanceRequest | None = None
 ) -> JsonObject:
-    """Return the TalosOperation for `maintenance`, or else for the mode and consent in an accepted revision."""
+    """Return the manifest of a new TalosOperation: for `maintenance`, or if that is None, for a migration.
+
+    `introduced` is the commit and person that authorized it, and `commit` is the accepted revision.
+    """
     verb = "consent" if maintenance is None else "install"
     return {
         "apiVersion": ICHOR_API_VERSION,

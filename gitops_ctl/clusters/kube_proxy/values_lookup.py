@@ -48,7 +48,10 @@ OpenSnapshot = Callable[[], CloneLease]
 
 @dataclass(frozen=True, slots=True)
 class _SearchResult:
-    """The result of one search. `is_final` is true if the same commit would give the same result again."""
+    """Where Cilium's Helm values were found in the GitSource `source`, and the edits that they need.
+
+    `is_final` is true if the same commit would give the same result again.
+    """
 
     location: ValuesStatus
     plan: ValuesPlan | None = None
@@ -57,7 +60,7 @@ class _SearchResult:
 
 
 class ValuesLookup:
-    """Searches Git on behalf of the reconciler and caches the last search of each operation."""
+    """Finds Cilium's Helm values in Git and builds a migration's Proposals. Caches each operation's last search."""
 
     def __init__(self, client: KubeClient, *, revisions: AcceptedRevisions, clones: CloneCache) -> None:
         self._client = client
@@ -68,7 +71,10 @@ class ValuesLookup:
     async def locate_values(
         self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
     ) -> ValuesStatus:
-        """Return where the Cilium values must be changed. The content of the repository never causes an exception."""
+        """Return where Cilium's Helm values must be changed: in Git with `handover: git`, else in TalosConfigPatches.
+
+        If they cannot be found or changed, the result's `problem` says why.
+        """
         if cluster.handover != "git":
             return await self._locate_patches(cluster)
         try:
@@ -79,7 +85,9 @@ class ValuesLookup:
     async def desired_proposal(
         self, cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
     ) -> JsonObject | None:
-        """Return the Proposal that an operation currently needs, or None.
+        """Return the manifest of the Proposal that an operation needs now, or None.
+
+        It changes Cilium's Helm values while a migration waits for that, or removes the used consent after a success.
 
         Raises:
             GitopsError: that cannot be determined right now.
@@ -185,7 +193,13 @@ class ValuesLookup:
         return _SearchResult(ValuesStatus(f"{parse_url(url, allow_file=True).display}, {inside}"), plan, name)
 
     def _resolve_revision(self, namespace: str, source: JsonObject) -> tuple[str, OpenSnapshot]:
-        """Return the commit to search and a function that opens its clone."""
+        """Return the commit of a GitSource in which to search, and a function that opens its clone.
+
+        That is the accepted revision or, for a source without `trust`, the last observed tip.
+
+        Raises:
+            NotFound: the source has not been read yet, or has `trust` and no usable accepted revision.
+        """
         key = NamespacedName(namespace, get_str(source, "metadata", "name"))
         if not self._revisions.request_current(key):
             raise NotFound("its source has not been read yet", subject=key.name)
@@ -201,7 +215,7 @@ class ValuesLookup:
 
     @staticmethod
     def _read_files(open_snapshot: OpenSnapshot, commit: str) -> Files:
-        """Return the regular files of a commit that are small enough to contain values."""
+        """Return the content, by path, of a commit's regular files of at most `MAX_BYTES`."""
         with open_snapshot() as clone, clone.open() as store:
             entries = walk_tree(store, store.links(commit).tree, limits=LIMITS)
             desired = [entry for entry in entries if entry.mode in _REGULAR and store.size(entry.id) <= MAX_BYTES]
@@ -213,7 +227,10 @@ class ValuesLookup:
             return next((store.blob(entry.id) for entry in walk_tree(store, store.links(commit).tree, path=path)), b"")
 
     async def _locate_patches(self, cluster: Cluster) -> ValuesStatus:
-        """Name the TalosConfigPatches that contain the CNI as an inline manifest."""
+        """Name the cluster's TalosConfigPatches that mention Cilium, as the place where its values must be changed.
+
+        If there is none, the result's `problem` says so.
+        """
         path = f"/apis/{ICHOR_GROUP}/{VERSION}/namespaces/{cluster.key.namespace}/talosconfigpatches"
         items = (await self._client.list_all(path)).items
         names = sorted(
@@ -234,7 +251,11 @@ def _origin(source: JsonObject) -> RepositoryOrigin:
 
 
 def _find_document(data: bytes, cluster: Cluster) -> int | None:
-    """Return the zero-based index of the cluster's document, or None if it has no consent to remove."""
+    """Return the zero-based index of the cluster's TalosCluster document in the YAML file `data`.
+
+    Returns None if the file cannot be read, lacks the document, or has another consent annotation than the live
+    cluster.
+    """
     try:
         documents = read_documents(data)
         for number, obj in enumerate(documents):

@@ -50,7 +50,7 @@ exec helm "$@"
 
 @dataclass(frozen=True, slots=True)
 class HelmRun:
-    """One run of Helm.
+    """The inputs of one Job that deploys Cilium with Helm for the kube-proxy mode `mode`.
 
     Attributes:
         spec: the spec with the effective values.
@@ -69,13 +69,20 @@ class HelmRun:
 
 
 def with_effective_values(spec: HelmSpec, mode: Mode, *, address: JsonObject) -> HelmSpec:
-    """Return the spec with the values that Helm gets. `address` says how the agents reach the API server."""
+    """Return `spec` with the Helm values that the controller adds: those of `address`, the mode, and an agent restart.
+
+    `address` holds the values that say how the agents reach the API server.
+    """
     managed = {"kubeProxyReplacement": mode is Mode.REPLACED, "rollOutCiliumPods": True}
     return replace(spec, values={**spec.values, **address, **managed})
 
 
 def build_job(run: HelmRun, *, cluster: str, request: str = "") -> JsonObject:
-    """Return the Job. `cluster` names the TalosCluster, and `request` the request of a migration, if there is one."""
+    """Return the manifest of the Job that deploys Cilium with Helm.
+
+    `cluster` is the name of the TalosCluster, and `request` the ID of the migration's request, if there is one. Both
+    become annotations.
+    """
     annotations = {ANNOTATION_HASH: run.spec.hash, ANNOTATION_CLUSTER: cluster}
     if request:
         annotations[ANNOTATION_REQUEST] = request
@@ -177,7 +184,7 @@ def _build_arguments(spec: HelmSpec) -> list[str]:
 
 
 def observe_jobs(jobs: Iterable[JsonObject]) -> list[HelmJobObservation]:
-    """Summarize the Jobs, running ones first."""
+    """Return the name, values hash and state of each of Cilium's Helm Jobs, running ones first, then by name."""
     return sorted(map(_observe_job, jobs), key=lambda job: (job.state != "Running", job.name))
 
 

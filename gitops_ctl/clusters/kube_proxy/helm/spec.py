@@ -1,4 +1,4 @@
-"""`spec.cni.helm` of a TalosCluster as a value, and the Helm values that it must not contain."""
+"""Parse `spec.cni.helm` of a TalosCluster, and find the settings in it that forbid running Cilium's Helm Job."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -48,7 +48,7 @@ class HelmSpec:
 
 
 def parse_helm_spec(cluster: JsonObject) -> HelmSpec | None:
-    """Return the Helm Job of a TalosCluster, or None if it has not opted in."""
+    """Parse `spec.cni.helm` of a TalosCluster. Return None if it is absent or `handover` is not `helmJob`."""
     helm = get_object(cluster, "spec", "cni", "helm")
     if not helm or get_str(cluster, "spec", "cni", "handover") != "helmJob":
         return None

@@ -1,4 +1,5 @@
-"""Maintenance of a Talos cluster: the operations that share the migration's lock, planner and worker.
+"""Maintenance of a Talos cluster: rollouts of machine configuration patches, and Kubernetes upgrades.
 
-`spec` is what a TalosCluster requests, `start` decides when that becomes an operation, and `steps` runs it.
+They share the lock, planner and worker of the kube-proxy migration. `spec` is what a TalosCluster requests, `start`
+decides when that becomes an operation, and `steps` runs it.
 """

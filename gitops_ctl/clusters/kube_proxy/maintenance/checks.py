@@ -26,7 +26,11 @@ def is_staged(actual: ObservedMachine) -> bool:
 
 
 def needs_reboot(inputs: StepInputs, actual: ObservedMachine) -> bool:
-    """Return True if the machine's change takes effect through a reboot."""
+    """Return True if a patch rollout must reboot the machine to give it the desired configuration.
+
+    That is so if the configuration differs, and `reboot` is `always`, the change is already staged, or a changed path
+    needs a reboot. An upgrade never reboots.
+    """
     rollout = inputs.operation.maintenance
     if not isinstance(rollout, ConfigRollout) or not needs_change(actual):
         return False
@@ -34,7 +38,7 @@ def needs_reboot(inputs: StepInputs, actual: ObservedMachine) -> bool:
 
 
 def describe_health(machine: Machine, observed: ClusterObservation) -> str:
-    """Describe the first health check that a machine fails, or return an empty string if it is healthy."""
+    """Describe the first health check that a machine fails or has no result for. Empty if it is healthy."""
     actual = observed.machines.get(machine.name)
     gates = {gate.name: gate for gate in actual.gates} if actual is not None else {}
     for name in (*_GATES, *(("static-pods",) if machine.is_control_plane else ())):
@@ -104,7 +108,11 @@ def check_change(inputs: StepInputs, machine: Machine, actual: ObservedMachine) 
 def check_other_machines(
     inputs: StepInputs, machine: Machine, observed: ClusterObservation, *, reboots: bool
 ) -> ClusterProblem | None:
-    """Return why this machine must not be changed now: etcd's quorum, or another unhealthy machine. Else None."""
+    """Return why the state of the other machines forbids changing `machine` now, or None if it does not.
+
+    A control plane must not put etcd's quorum at risk; `reboots` says whether its change needs a reboot. Every other
+    machine that is not on hold must be healthy.
+    """
     others = [other for other in inputs.machines if other.name != machine.name]
     if machine.is_control_plane:
         planes = [observed.machines.get(other.name) for other in others if other.is_control_plane]

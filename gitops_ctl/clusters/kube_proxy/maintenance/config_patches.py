@@ -1,6 +1,6 @@
 """Combine `spec.machineConfig` of a TalosCluster with its TalosConfigPatches into one rollout.
 
-Only a TalosConfigPatch with `spec.rollOut` takes part, because one without it is the record of another tool.
+Only a TalosConfigPatch with `spec.rollOut: true` takes part. The others only describe what another tool applies.
 """
 
 import re
@@ -19,7 +19,7 @@ _MAX_NAME_LENGTH: Final = 63
 
 
 def get_target_cluster(obj: JsonObject) -> str:
-    """Return the TalosCluster that rolls a TalosConfigPatch out, or an empty string if none does."""
+    """Return the name of the TalosCluster that a TalosConfigPatch targets; empty unless `spec.rollOut` is true."""
     return get_str(obj, "spec", "targets", "clusterRef", "name") if get_bool(obj, "spec", "rollOut") else ""
 
 
@@ -33,7 +33,11 @@ def parse_config_patch(obj: JsonObject) -> ConfigPatch:
 def add_config_patches(
     requests: Mapping[str, MaintenanceRequest], objects: Iterable[JsonObject]
 ) -> Mapping[str, MaintenanceRequest]:
-    """Return a cluster's requests with these TalosConfigPatches appended, by name, to its configuration rollout."""
+    """Return a cluster's maintenance requests, by kind, with the TalosConfigPatches `objects` added to its rollout.
+
+    They are appended in the order of their names. A rollout is created if there is none, and dropped if it has no
+    patch.
+    """
     own = requests.get(ConfigRollout.kind)
     rollout = own if isinstance(own, ConfigRollout) else ConfigRollout.from_json(EMPTY)
     patches = (*rollout.patches, *sorted(map(parse_config_patch, objects), key=lambda patch: patch.name))
@@ -42,7 +46,10 @@ def add_config_patches(
 
 
 def describe_patch_problem(patch: ConfigPatch, rollout: MaintenanceRequest) -> str:
-    """Describe why a patch's name, machines or position exceed what a TalosOperation holds; empty if it fits."""
+    """Describe why a TalosConfigPatch cannot be part of `rollout`, or return an empty string if it can.
+
+    Its name may be invalid or taken, it may name too many machines, or it may exceed the limit on patches.
+    """
     assert isinstance(rollout, ConfigRollout)
     if len(patch.name) > _MAX_NAME_LENGTH or not re.fullmatch(patterns.LABEL, patch.name):
         return f"needs a name of at most {_MAX_NAME_LENGTH} lower-case letters, digits and hyphens; rename it"

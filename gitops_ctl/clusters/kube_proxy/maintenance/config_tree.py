@@ -40,10 +40,11 @@ def is_null(value: ConfigTree) -> bool:
 
 
 def parse_trees(text: bytes) -> list[ConfigTree]:
-    """Return the documents that are not empty.
+    """Parse YAML into one tree for each document that is not null. Every scalar stays a string.
 
     Raises:
-        PatchRefused: the text is not valid YAML, or uses a part of YAML that cannot be written back.
+        PatchRefused: the text is not valid YAML, is too large or deep, or uses a part of YAML that cannot be written
+            back.
     """
     composer, counter, trees = BoundedComposer(text, depth=_MAX_DEPTH), count(), []
     try:
@@ -56,7 +57,7 @@ def parse_trees(text: bytes) -> list[ConfigTree]:
 
 
 def format_tree(tree: ConfigTree) -> bytes:
-    """Return one document, without a `---` line."""
+    """Serialize a tree as one YAML document without a `---` line. Scalars that were quoted stay strings."""
     start, end = (yaml.StreamStartEvent(), yaml.DocumentStartEvent()), (yaml.DocumentEndEvent(), yaml.StreamEndEvent())
     text: str = yaml.emit([*start, *_list_events(tree), *end], indent=4, width=2**30, allow_unicode=True)
     return text.removesuffix("...\n").encode() if text.endswith("\n...\n") else text.encode()

@@ -1,9 +1,9 @@
-"""Talos's strategic merge patches, made repeatable.
+"""Parse and apply Talos's strategic merge patches, so that applying them again changes nothing.
 
 The rules are those of pkg/machinery/config/merge in Talos. Talos patches a configuration once, but a rollout patches
 the active one each time. So an item that a list already has is not appended again, and deleting what is absent is no
-error. A selector counts with all of its fields, because its first one alone would take another item in each rollout.
-Where Talos would pick one of several items, or ignore a value, the patch is refused.
+error. A deletion selects a list item by all of its fields, because the first one alone would take another item in each
+rollout. Where Talos would pick one of several items, or ignore a value, the patch is refused.
 """
 
 import re
@@ -60,10 +60,10 @@ _MODE_HINT: Final = "which only a migration may change; use spec.cni.kubeProxy"
 
 
 def parse_patch(text: str) -> list[ConfigMapping]:
-    """Return the documents of a patch.
+    """Parse and validate the YAML documents of a Talos machine configuration patch.
 
     Raises:
-        PatchRefused: it is no strategic merge patch, or touches what a rollout must leave alone.
+        PatchRefused: it is empty or no strategic merge patch, or changes the machine's role or whether kube-proxy runs.
     """
     documents = []
     for tree in parse_trees(text.encode()):
@@ -79,10 +79,10 @@ def parse_patch(text: str) -> list[ConfigMapping]:
 
 
 def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]) -> list[ConfigMapping]:
-    """Return the documents with the patches applied repeatedly, until applying them again changes nothing.
+    """Return a machine configuration's documents with the patches applied repeatedly, until that changes nothing.
 
     Raises:
-        PatchRefused: a value or a selector does not fit the configuration, or the patches have no such state.
+        PatchRefused: a value or a selector does not fit the configuration, or the result keeps changing.
     """
     result = list(documents)
     for _ in range(_MAX_PASSES):  # deleting and adding an item moves it, which takes a second pass to settle
@@ -134,7 +134,10 @@ def _require_allowed(document: ConfigMapping) -> None:
 
 
 def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
-    """Yield each path of a patch, and whether the patch deletes it."""
+    """Yield the dotted path of `value` and of everything below it in a patch, each with whether it is deleted.
+
+    Raises PatchRefused for an invalid `$patch` directive.
+    """
     if isinstance(value, dict) and _DIRECTIVE in value:
         if value[_DIRECTIVE] != "delete" or (path.endswith("[]") and len(value) == 1):
             raise PatchRefused(f"{path}: $patch must be delete, and in a list it needs a field that selects the item")
@@ -151,7 +154,10 @@ def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
 def _merge_document(
     documents: list[ConfigMapping], patch: ConfigMapping, *, remaining: Sequence[ConfigMapping]
 ) -> None:
-    """Apply one document of a patch, its deletions first. `remaining` is this document and those after it."""
+    """Apply one document of a patch to `documents` in place, its deletions first.
+
+    `remaining` is this patch document and those after it.
+    """
     index = next((i for i, document in enumerate(documents) if get_identity(document) == get_identity(patch)), None)
     if _is_deletion(patch):
         if index is not None:
@@ -186,7 +192,11 @@ def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequen
 
 
 def _require_one_item(path: str, items: Sequence[ConfigTree], fields: ConfigMapping) -> None:
-    """Raise PatchRefused if a selector matches several items, or names an item whose other fields differ from it."""
+    """Raise PatchRefused if the `fields` by which a patch deletes a list item are ambiguous.
+
+    They are if several `items` match, or if the first field is an identifier such as `name` and an item has its value
+    but differs in the other fields. No match is fine.
+    """
     if (count := sum(_has_fields(item, fields) for item in items)) > 1:
         raise PatchRefused(
             f"{path} has {count} items with this {format_list(list(fields))}; start the selector with a field whose "

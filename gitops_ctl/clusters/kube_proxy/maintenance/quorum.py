@@ -11,7 +11,7 @@ _FEWEST_FOR_A_REBOOT: Final = 3
 
 
 def check_etcd_size(voters: Collection[str]) -> ClusterProblem | None:
-    """Return a problem if etcd loses its quorum whenever one member is down."""
+    """Return a problem if etcd has fewer than three voting members, so that one reboot loses its quorum; else None."""
     if len(voters) >= _FEWEST_FOR_A_REBOOT:
         return None
     return ClusterProblem(
@@ -24,10 +24,11 @@ def check_etcd_size(voters: Collection[str]) -> ClusterProblem | None:
 def check_quorum(
     node: str, *, voters: Collection[str], healthy: Collection[str], reboots: bool
 ) -> ClusterProblem | None:
-    """Return why the control plane `node` must not be changed now.
+    """Return why changing the control plane `node` now would risk etcd's quorum, or None if it would not.
 
-    `voters` are etcd's own voting members, so one without a TalosMachine counts as down. `healthy` are the Nodes of the
-    control planes whose services, etcd among them, pass their health checks.
+    Every other voting member must be healthy, and if the change `reboots` the machine, there must be at least three.
+    `voters` are etcd's own voting members, so one without a TalosMachine counts as down, and an empty list is a
+    problem. `healthy` are the Nodes of the control planes whose services, etcd among them, pass their health checks.
     """
     if not voters:
         return ClusterProblem(REASON, "no control plane returned the members of etcd")

@@ -1,8 +1,9 @@
 # This Source Code Form is subject to the terms of the Mozilla Public License, v. 2.0. If a copy of the MPL was not
 # distributed with this file, You can obtain one at https://mozilla.org/MPL/2.0/.
-"""What `talosctl upgrade-k8s` knows about releases. All numbers are minor versions.
+"""The Kubernetes versions that each Talos release supports, and the settings that each Kubernetes release removes.
 
-The facts are from pkg/machinery/compatibility in siderolabs/talos, and kubernetes/upgrade in siderolabs/go-kubernetes.
+All numbers are minor versions. The facts are those that `talosctl upgrade-k8s` uses, from pkg/machinery/compatibility
+in siderolabs/talos, and kubernetes/upgrade in siderolabs/go-kubernetes.
 """
 
 from collections.abc import Mapping

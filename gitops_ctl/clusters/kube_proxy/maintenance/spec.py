@@ -12,9 +12,10 @@ from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object
 
 
 class MaintenanceRequest(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):
-    """Base class of the requests. `kind` is that of the operation, and `field` the name in a spec.
+    """Base class of a TalosCluster's requests for maintenance: a patch rollout or a Kubernetes upgrade.
 
-    A field with a default is left out of the JSON, so that adding one keeps the digests that earlier releases recorded.
+    `kind` is the `spec.kind` of the TalosOperation, and `field` the name of the request's field in `spec`. A field with
+    a default is left out of the JSON, so that adding one keeps the digests that earlier releases recorded.
     """
 
     kind: ClassVar[str]
@@ -22,7 +23,7 @@ class MaintenanceRequest(msgspec.Struct, frozen=True, rename="camel", omit_defau
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
-        """Parse the field. Git may omit the defaults that the API server fills in."""
+        """Parse the request from its field in `spec`, adding the defaults that Git may omit."""
         raise NotImplementedError
 
     def to_json(self) -> JsonObject:
@@ -89,7 +90,7 @@ REQUEST_TYPES: Final[tuple[type[MaintenanceRequest], ...]] = (ConfigRollout, Kub
 
 
 class MaintenanceRecord(Record, frozen=True):
-    """The cluster's record of the last request of one kind that took its lock, and of whether it succeeded."""
+    """An entry in a TalosCluster's status: the last maintenance request of one kind that started, and its success."""
 
     kind: str
     commit: str
@@ -100,6 +101,6 @@ class MaintenanceRecord(Record, frozen=True):
 
 
 def parse_requests(obj: JsonObject) -> Mapping[str, MaintenanceRequest]:
-    """Return the requests in the spec of a TalosCluster or TalosOperation, by kind."""
+    """Return the maintenance requests in the spec of a TalosCluster or TalosOperation, by kind."""
     fields = ((request_type, get_object(obj, "spec", request_type.field)) for request_type in REQUEST_TYPES)
     return {request_type.kind: request_type.from_json(value) for request_type, value in fields if value}

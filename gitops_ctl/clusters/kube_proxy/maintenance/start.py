@@ -32,7 +32,11 @@ from gitops_ctl.core.conditions import format_list
 def find_new_request(
     cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
 ) -> tuple[MaintenanceRequest, ConsentCommit] | None:
-    """Return a signed request that the Sync has applied and that has no operation yet, and the commit to start it."""
+    """Return a signed maintenance request that needs a new operation, and the commit and person that introduced it.
+
+    The live cluster must have the same request as Git, and the commit must not have started an operation yet. Returns
+    None if there is no such request.
+    """
     for kind, signed in authorization.maintenance.items():
         if cluster.maintenance.get(kind) != signed.request or authorization.held:
             continue
@@ -66,7 +70,7 @@ def check_request_unused(record: ClusterRecord, operation: ClusterOperation) -> 
 def record_start(
     record: ClusterRecord, operation: ClusterOperation, authorization: ClusterAuthorization
 ) -> ClusterRecord:
-    """Return the record with the commits of a maintenance operation's request marked as used."""
+    """Return the cluster's status record with `operation` as the last of its kind, and its commits marked as used."""
     request = operation.maintenance
     assert request is not None
     is_current = is_still_requested(operation, authorization)
@@ -79,7 +83,10 @@ def record_start(
 
 
 def record_results(record: ClusterRecord, operations: Sequence[ClusterOperation]) -> ClusterRecord:
-    """Return the record with the operations that succeeded marked, so that they may be deleted."""
+    """Return the cluster's status record with each maintenance entry marked if its operation succeeded.
+
+    The result is then known even after the operation is deleted.
+    """
     succeeded = {operation.uid for operation in operations if operation.state.phase is Phase.SUCCEEDED}
     entries = (
         structs.replace(entry, succeeded=entry.succeeded or entry.uid in succeeded) for entry in record.maintenance
@@ -88,7 +95,10 @@ def record_results(record: ClusterRecord, operations: Sequence[ClusterOperation]
 
 
 def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> ClusterProblem | None:
-    """Return why a request of an idle cluster has not been carried out, or None if all have."""
+    """Return why a maintenance request of a cluster has not been carried out, or None if all have.
+
+    Call it only while no operation runs.
+    """
     for kind, request in cluster.maintenance.items():
         entry = next((entry for entry in cluster.record.maintenance if entry.kind == kind), None)
         signed, name = authorization.maintenance.get(kind), f"spec.{request.field}"

@@ -1,8 +1,8 @@
-"""The steps of a maintenance operation.
+"""The steps of a maintenance operation on a Talos cluster: check, prepare, change each machine, and verify.
 
-One machine at a time is between its first request and passing its gates, and none starts while another is unhealthy.
-A change that needs a reboot takes four requests, each with one effect: stage it, drain the Node, reboot the machine,
-and uncordon the Node once the machine is healthy.
+Machines are changed one at a time, and none starts while another is unhealthy. A change that needs a reboot takes up to
+four requests to the worker: stage it, drain the Node, reboot the machine, and uncordon the Node once the machine is
+healthy.
 """
 
 from collections.abc import Iterable
@@ -81,7 +81,8 @@ def prepare(inputs: StepInputs, _observed: ClusterObservation) -> StepOutcome:
 def request_for_cluster(inputs: StepInputs, action: Action, message: str) -> StepOutcome:
     """Request an action for the whole cluster from the worker, wait for its receipt, and then pass or pause.
 
-    If the first request was claimed but changed nothing, a second one follows.
+    `message` is the status while waiting. If the worker started the first request but then refused it, a second one
+    follows.
     """
     request = inputs.state.request(action) or new_request(inputs, action)
     receipt = inputs.operation.receipts.get(request.id)
@@ -113,7 +114,10 @@ def change_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOut
 
 
 def verify_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Finish once one observation shows every machine healthy and with the change."""
+    """Finish the operation once every machine that is not on hold is healthy and has the change.
+
+    Waits while one is unhealthy, and pauses if one has lost the change.
+    """
     machines = [machine for machine in inputs.machines if not machine.held]
     if sick := [text for machine in machines if (text := describe_result(machine, observed))]:
         return wait_step(format_list(sick), Timeout("gate/others", HEALTHY_S, "GateFailed", format_list(sick)))
@@ -153,7 +157,10 @@ def _rank_machine(context: MachinesContext, machine: Machine, observed: ClusterO
 
 
 def _start(inputs: StepInputs, context: MachinesContext, machine: Machine, observed: ClusterObservation) -> None:
-    """Make the next request for a machine, or record what blocks it."""
+    """Add the next worker request for a machine to `context`, or record there why it must wait or has failed.
+
+    A machine that already has the desired configuration moves on to verification.
+    """
     entry, actual = context.progress[machine.name], observed.machines.get(machine.name)
     if actual is None or not actual.reachable:
         _wait(context, unobserved_problem(machine, actual), timer="gate/api", seconds=REACHABLE_S)
@@ -195,7 +202,11 @@ def _request_change(inputs: StepInputs, context: MachinesContext, actual: Observ
 
 
 def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, observed: ClusterObservation) -> None:
-    """Wait until a machine runs its new configuration and has been healthy for long enough."""
+    """Mark a machine as done in `context` once it runs the new configuration and has been healthy for long enough.
+
+    Until then, record a wait, or a request to uncordon its Node. The machine fails if it has an unexpected
+    configuration, or does not recover in time.
+    """
     entry, actual = context.progress[machine.name], observed.machines.get(machine.name)
     active = actual.hash_active if actual is not None else ""
     if active not in ("", entry.hash_before, entry.hash_desired):

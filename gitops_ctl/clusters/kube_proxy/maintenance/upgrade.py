@@ -31,7 +31,11 @@ _UNSUPPORTED = "UpgradeNotSupported"
 
 
 def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Run the checks of every maintenance operation and of the Kubernetes versions, and return the step's outcome."""
+    """Check that a Kubernetes upgrade may start, and return the step's outcome.
+
+    It runs the checks of every maintenance operation, checks the versions, and requires that no control plane is on
+    hold.
+    """
     request = inputs.operation.maintenance
     assert isinstance(request, KubernetesUpgrade)
     held = _check_holds(inputs)
@@ -62,7 +66,10 @@ def check_versions(version: str, observed: ClusterObservation) -> Iterator[Clust
 
 
 def upgrade_component(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Upgrade the component that the step is named after. The next step starts with all machines pending."""
+    """Upgrade the current step's Kubernetes component one machine at a time, and return the step's outcome.
+
+    When the step passes, the progress is cleared, so that the next step starts with all machines pending.
+    """
     outcome = upgrade_kubelets(inputs, observed)
     return replace(outcome, progress=()) if outcome.verdict is StepVerdict.PASS else outcome
 
@@ -74,9 +81,9 @@ def upgrade_kubelets(inputs: StepInputs, observed: ClusterObservation) -> StepOu
 
 
 def sync_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Have the worker update kube-proxy to its new image, if kube-proxy runs.
+    """Have the worker update kube-proxy to its new image, once all control planes are healthy.
 
-    Talos renders the new manifest, but never updates the objects.
+    Talos renders the new manifest, but never updates the objects. The step passes at once if kube-proxy does not run.
     """
     # Only healthy control planes, seen in a readable cluster, show whether kube-proxy is rendered and runs.
     planes = (machine for machine in inputs.machines if machine.is_control_plane)
@@ -89,7 +96,7 @@ def sync_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOut
 
 
 def verify_upgrade(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait for the Pods of kube-proxy, and then verify the machines."""
+    """Wait until kube-proxy, if it runs, is ready. Then finish once the machines are healthy and upgraded."""
     if _runs_kube_proxy(inputs, observed) and (missing := "; ".join(check_kube_proxy(observed.proxy))):
         return wait_step(missing, Timeout("kube-proxy", VERIFY_S, "KubeProxyNotReady", missing))
     return steps.verify_machines(inputs, observed)

@@ -19,9 +19,10 @@ from gitops_ctl.clusters.kube_proxy.plan.steps_machines import IN_FLIGHT
 def find_queue_reason(
     record: ClusterRecord, controls: OperationControls, *, live: OperationControls
 ) -> StatusMessage | None:
-    """Return why a new operation may not take the lock yet, or None if it may.
+    """Return why a new operation may not take the cluster lock yet, or None if it may.
 
-    Another holder keeps it waiting, and so does a leftover `cancel` or `breakLock`, even an unauthorized one.
+    It waits while the lock is held, and while `cancel` or `breakLock` is still set, either in the authorized `controls`
+    or in the `live` object.
     """
     left = (("cancel", controls.cancel or live.cancel), ("breakLock", controls.break_lock or live.break_lock))
     for name, value in left:
@@ -31,7 +32,11 @@ def find_queue_reason(
 
 
 def check_cancellation(inputs: StepInputs) -> OperationState | None:
-    """Return the final state if a user's `cancel`, `breakLock` or change of target applies; otherwise None."""
+    """Return the operation's Cancelled state if a user's commit ends it now; otherwise None.
+
+    `breakLock` ends a paused operation. `cancel` or a changed target ends a migration that has not set the cluster's
+    mode yet, and maintenance between two machines.
+    """
     controls, operation, state = inputs.authorization.controls, inputs.operation, inputs.state
     if controls.break_lock and state.phase is Phase.PAUSED:
         claims = sorted(operation.claims - frozenset(operation.receipts))
@@ -46,9 +51,11 @@ def check_cancellation(inputs: StepInputs) -> OperationState | None:
 
 
 def check_target_changed(inputs: StepInputs) -> OperationState | None:
-    """Cancel an operation once the cluster or the accepted revision has another mode or request.
+    """Return the operation's Cancelled state if its target is no longer requested; otherwise None.
 
-    The revision alone is enough, because a change back without a new consent is held and never reaches the cluster.
+    Maintenance ends when the accepted revision no longer has its request. A migration ends when the cluster or the
+    accepted revision has another mode. The revision alone is enough, because a Sync does not apply a change back
+    without a new consent.
     """
     operation = inputs.operation
     if operation.maintenance is not None:
@@ -64,7 +71,7 @@ def check_target_changed(inputs: StepInputs) -> OperationState | None:
 
 
 def describe_ignored_controls(inputs: StepInputs) -> str:
-    """Describe a control that is set but has no effect now."""
+    """Say why a `cancel` or `breakLock` that did not end the operation has no effect now. Empty if neither is set."""
     controls = inputs.authorization.controls
     if controls.cancel and inputs.operation.maintenance is not None:
         return "spec.cni.operation.cancel takes effect when the current machine is done"
@@ -74,14 +81,16 @@ def describe_ignored_controls(inputs: StepInputs) -> str:
 
 
 def finish(state: OperationState, phase: Phase, status: StatusMessage) -> OperationState:
-    """Return the final state of an operation."""
+    """Return `state` with the final `phase` and `status`, and without timers, requests and note."""
     return replace(state, phase=phase, timers=(), requests=(), status=status, note="")
 
 
 def _may_cancel(inputs: StepInputs) -> bool:
-    """Return True if a migration has not set the cluster's mode yet, or maintenance is between two machines.
+    """Return True if the operation can be cancelled now.
 
-    A Helm Job before that point is like a merged pull request: Cilium and kube-proxy then run side by side.
+    A migration can until it sets the cluster's mode or touches a machine. A Helm Job before that point is like a merged
+    pull request: Cilium and kube-proxy then run side by side. Maintenance can while it is paused or between two
+    machines, if every request that the worker has started has a result.
     """
     operation, state = inputs.operation, inputs.state
     if operation.maintenance is not None:

@@ -20,9 +20,9 @@ REASON: Final = "KubeProxyDrift"
 def detect_drift(
     cluster: Cluster, machines: Sequence[Machine], operations: Sequence[ClusterOperation], *, now: datetime
 ) -> ModeDrift | None:
-    """Return the drift from the mode that the last migration reached, or None if there is none.
+    """Return the drift from the kube-proxy mode that the last migration reached, or None if there is none.
 
-    A failed observation does not clear known drift, because unknown never counts as healthy (guarantee 6).
+    A failed observation does not clear known drift, because unknown never counts as healthy.
     """
     newest = newest_operation(operations)
     if newest is None or not is_mode_reached(cluster, operations):

@@ -12,7 +12,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 
 
 def acquire(record: ClusterRecord, operation: ClusterOperation, *, now: datetime) -> ClusterRecord:
-    """Return the record with the lock held by `operation`."""
+    """Return a copy of the cluster's status record with the lock held by `operation`. It checks and writes nothing."""
     return replace(record, lock=ClusterLock(operation.key.name, operation.uid, operation.kind, to_rfc3339(now)))
 
 
@@ -22,7 +22,10 @@ def is_held_by(record: ClusterRecord, operation: ClusterOperation) -> bool:
 
 
 def is_stale(cluster: Cluster, operations: Sequence[ClusterOperation], *, break_lock: bool) -> bool:
-    """Return True if the lock must be released: its holder has finished, or was deleted and `breakLock` is set."""
+    """Return True if the cluster lock must be released: its holder has finished, or is gone and `break_lock` is set.
+
+    A lock held by a kind of operation that this package does not run is never stale.
+    """
     lock = cluster.record.lock
     if lock is None or lock.kind not in KINDS:
         return False
@@ -31,14 +34,17 @@ def is_stale(cluster: Cluster, operations: Sequence[ClusterOperation], *, break_
 
 
 def find_orphan(cluster: Cluster, operations: Sequence[ClusterOperation]) -> ClusterLock | None:
-    """Return the lock if its operation was deleted. Only a user can release it then."""
+    """Return the cluster lock if its holder, a migration or maintenance operation, was deleted; otherwise None.
+
+    Only a user can release such a lock.
+    """
     lock = cluster.record.lock
     is_orphan = lock is not None and lock.kind in KINDS and all(operation.uid != lock.uid for operation in operations)
     return lock if is_orphan else None
 
 
 def next_operation(cluster: Cluster, operations: Sequence[ClusterOperation]) -> ClusterOperation | None:
-    """Return the operation to run: the lock holder, or else the oldest unfinished one."""
+    """Return the unfinished operation that holds the cluster lock, else the oldest unfinished one, else None."""
     waiting = sorted(
         (operation for operation in operations if not operation.is_finished),
         key=lambda item: (item.created, item.key.name),

@@ -28,7 +28,7 @@ class ReplacementValue(enum.Enum):
 
 
 def parse_replacement(value: str | None) -> ReplacementValue:
-    """Parse a `kube-proxy-replacement` value. A missing key counts as false."""
+    """Classify Cilium's `kube-proxy-replacement` value as TRUE, FALSE, or MIXED if it is neither. None is FALSE."""
     normalized = (value or "").strip().lower()
     if normalized in _TRUE:
         return ReplacementValue.TRUE
@@ -44,7 +44,10 @@ def current_mode(cluster: Cluster, observed: ClusterObservation | None) -> Mode:
 
 
 def is_configured_for(cilium: ObservedCilium | None, target: Mode) -> bool:
-    """Return True if the live value matches the target: true for `replaced`, false for `enabled`."""
+    """Return True if Cilium's live `kube-proxy-replacement` is true for the target `replaced`, or false for `enabled`.
+
+    Returns False if its configuration was not observed.
+    """
     if cilium is None or not cilium.present:
         return False
     replacement = parse_replacement(cilium.value)
@@ -52,7 +55,11 @@ def is_configured_for(cilium: ObservedCilium | None, target: Mode) -> bool:
 
 
 def check_cilium(observed: ClusterObservation | None, target: Mode, baseline: AgentBaseline | None) -> tuple[str, ...]:
-    """Return the reasons why not every agent runs the target mode yet; empty if all do. No reason has a counter."""
+    """Return the reasons why Cilium is not yet ready in the `target` mode on every node; empty if it is.
+
+    `baseline` is the agents' pod template before the change, which helps to prove a restart. No reason contains a
+    count, so the status does not change with each Pod.
+    """
     cilium = observed.cilium if observed is not None else None
     if cilium is None:
         return ("the state of Cilium cannot be read",)
@@ -84,11 +91,12 @@ def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: AgentB
 
 
 def find_restart_proof(cilium: ObservedCilium, baseline: AgentBaseline | None) -> str:
-    """Return the evidence that the agents have read the current configuration, or an empty string.
+    """Name the evidence that the Cilium agents have read the current configuration, or return an empty string.
 
-    The evidence is a changed template `checksum`, `containers` that started after the change, or a newer template
-    `generation`. A pod template counts only if it was written with or after the configuration: an earlier one was
-    rolled out for another reason, and its pods may have read the old values. The API server stores only whole seconds.
+    It is `checksum` if that of the pod template differs from the `baseline`, `containers` if all started after the
+    change, or `generation` if the template is newer than the baseline. A pod template counts only if it was written
+    with or after the configuration: an earlier one was rolled out for another reason, and its pods may have read the
+    old values. The API server stores only whole seconds.
     """
     written, start = _truncate_to_second(cilium.written), _truncate_to_second(cilium.oldest_start)
     rolled = _truncate_to_second(cilium.template_written)
@@ -108,9 +116,10 @@ def _truncate_to_second(timestamp: datetime | None) -> datetime | None:
 def next_baseline(
     known: AgentBaseline | None, cilium: ObservedCilium | None, target: Mode, *, now: datetime
 ) -> AgentBaseline | None:
-    """Return the agents' pod template as last observed before Cilium's mode matched the target.
+    """Return the baseline for proving an agent restart: the pod template last seen before Cilium had the target mode.
 
-    If the value matched from the start, the first observation is the baseline.
+    `known` is the baseline so far, and is kept if Cilium was not observed. If the mode matched from the start, the
+    first observation is the baseline.
     """
     if cilium is None or (known is not None and is_configured_for(cilium, target)):
         return known
@@ -131,7 +140,7 @@ def check_kube_proxy(proxy: ObservedKubeProxy | None) -> tuple[str, ...]:
 
 
 def is_proxy_gone(proxy: ObservedKubeProxy | None) -> bool:
-    """Return True if no kube-proxy object and no kube-proxy pod is left in the cluster."""
+    """Return True if no kube-proxy object or pod is left in the cluster. False if they were not observed."""
     return proxy is not None and not proxy.present and not proxy.objects and proxy.pods == 0
 
 

@@ -1,6 +1,6 @@
-"""Plan the next write for a cluster from its objects, the accepted revision and the time.
+"""Plan the next write for a TalosCluster from its objects, the accepted revision and the time.
 
-A decision contains at most one write that others depend on: first the cluster's record (lock, consent, mode), then the
+A decision contains at most one write that others depend on: first the cluster's status (lock, consent, mode), then the
 operation. The caller makes the write, reads again and plans again until nothing is left to write.
 """
 
@@ -87,7 +87,7 @@ _MAX_DETAIL_LENGTH: Final = 1700
 
 @dataclass(frozen=True, slots=True)
 class MigrationInputs:
-    """The inputs of the planner. `location` is where the Cilium values must be changed."""
+    """The planner's inputs for one TalosCluster. `location` is where Cilium's Helm values must be changed."""
 
     cluster: Cluster
     machines: tuple[Machine, ...]
@@ -118,7 +118,10 @@ class MigrationDecision:
 
 
 def plan(inputs: MigrationInputs) -> MigrationDecision:
-    """Return the next decision for a cluster."""
+    """Decide the next write for a TalosCluster: update its status, create an operation, or advance its operations.
+
+    It does no I/O. A cluster that is being deleted gets an empty decision.
+    """
     cluster, operations = inputs.cluster, inputs.operations
     if cluster.deleted:
         return MigrationDecision()
@@ -144,7 +147,11 @@ def plan(inputs: MigrationInputs) -> MigrationDecision:
 
 
 def _update_record(inputs: MigrationInputs) -> ClusterRecord | None:
-    """Return the cluster's record if it must change before any operation is looked at."""
+    """Return the cluster's new status record if it must change before any operation is planned; otherwise None.
+
+    It makes one change: it notes a consent that predates the cluster, updates the hash of the authorized Helm spec, or
+    releases a stale lock.
+    """
     cluster, authorization = inputs.cluster, inputs.authorization
     if (inherited := detect_inherited_consent(cluster, authorization)) is not None:
         return replace(cluster.record, inherited=inherited)
@@ -164,7 +171,7 @@ def _plan_idle(inputs: MigrationInputs) -> MigrationDecision:
 
 
 def _plan_queued(operation: ClusterOperation, cluster: Cluster) -> tuple[ClusterOperation, OperationState]:
-    """Return an operation that waits for another one, together with its new state `Locked`."""
+    """Return an operation that waits for another one, and its state with the status reason `Locked`."""
     held = cluster.record.lock
     message = (
         messages.describe_lock_wait(held) if held is not None else "waiting for an earlier operation on the cluster"
@@ -189,7 +196,11 @@ def _plan_current(inputs: MigrationInputs, operation: ClusterOperation) -> Migra
 
 
 def _plan_pending(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
-    """Move from Pending to the first step: record the consent, check the controls, then take the lock."""
+    """Decide the next write for a Pending operation: record its consent, take the lock, or enter the first step.
+
+    It waits without an accepted revision, and for the lock or a leftover control. It is cancelled if it is not
+    authorized or its target has changed.
+    """
     record, state, controls = inputs.cluster.record, operation.state, inputs.authorization.controls
     if not inputs.authorization.revision:
         return _decide(
@@ -257,7 +268,7 @@ def _step_within_deadline(inputs: MigrationInputs, operation: ClusterOperation) 
 
 
 def _operation_timer(inputs: MigrationInputs, state: OperationState) -> Timer:
-    """Return the timer that spans all steps, starting it if necessary.
+    """Return the timer that limits the whole operation, or a new one whose length grows with the number of machines.
 
     The timer of a single wait restarts when its condition recurs, so alternating conditions would never time out.
     """
@@ -266,10 +277,10 @@ def _operation_timer(inputs: MigrationInputs, state: OperationState) -> Timer:
 
 
 def _recover_step(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
-    """Recover from an unknown step name by restarting at the first step; every step begins with an observation.
+    """Return the state that puts an operation with an unknown step name back at its first step.
 
-    If the mode is already set, this operation may have set it. Its machines are then listed so that it counts as
-    started.
+    This is safe because every step begins with an observation. A paused operation stays paused. If the cluster's mode
+    is already the target, this migration may have set it. Its machines are then listed so that it counts as started.
     """
     first = list_steps(operation)[0]
     is_mode_set = operation.maintenance is None and inputs.cluster.record.mode is operation.target
@@ -282,7 +293,10 @@ def _recover_step(inputs: MigrationInputs, operation: ClusterOperation) -> Opera
 
 
 def _run_step(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
-    """Evaluate the current step, and either advance or wait."""
+    """Evaluate the operation's current step on a fresh observation, and return the write that follows.
+
+    That is the operation's next state, or the cluster's new mode if the step needs it set first.
+    """
     step, step_inputs = current_step(operation), _step_inputs(inputs, operation)
     if steps_since_mode(operation) >= 0 and inputs.cluster.record.mode is not operation.target:
         # Also in later steps: if the cluster's status was lost, the worker would reject every request.
@@ -302,7 +316,10 @@ def _run_step(inputs: MigrationInputs, operation: ClusterOperation) -> Migration
 
 
 def _wait_for_worker(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
-    """Return the state while the worker has not delivered the requested observation."""
+    """Return the state of an operation whose step lacks a fresh observation from the cluster worker.
+
+    It requests one if the step has not yet, and pauses if the worker takes too long.
+    """
     state = operation.state
     request = state.request(Action.OBSERVE)
     if request is None or not request.id.startswith(f"{state.step}/"):
@@ -331,7 +348,10 @@ def _apply_outcome(inputs: MigrationInputs, operation: ClusterOperation, outcome
 
 
 def _merge_outcome(operation: ClusterOperation, outcome: StepOutcome) -> OperationState:
-    """Merge an outcome's progress and requests into the state. Claimed requests without a receipt always stay."""
+    """Return the operation's state with the machine progress and the requests of a step's outcome.
+
+    Of the earlier requests, the observe request stays, and so do those that the worker has started but not finished.
+    """
     state = operation.state
     requested = frozenset(request.id for request in outcome.requests)
     kept = [request for request in state.requests if request.action is Action.OBSERVE or _is_open(operation, request)]
@@ -363,9 +383,10 @@ def _advance(inputs: MigrationInputs, operation: ClusterOperation, passed: StepO
 
 
 def _enter_step(inputs: MigrationInputs, operation: ClusterOperation, step: OperationStep) -> OperationState:
-    """Return the initial state of a step, also on a retry: no step timers, and a new observe request.
+    """Return the operation's state at the start or retry of `step`: no step timers, and a new observe request.
 
-    Claimed requests stay until their receipt has been processed.
+    A step that only sets the cluster's mode needs no observation. Requests that the worker has started stay until their
+    receipt has been processed.
     """
     before = operation.state
     kept = tuple(request for request in before.requests if request.action.is_effect and request.id in operation.claims)
@@ -395,7 +416,11 @@ def _request_observation(inputs: MigrationInputs, operation: ClusterOperation, s
 
 
 def _pause(inputs: MigrationInputs, operation: ClusterOperation, status: StatusMessage) -> OperationState:
-    """Pause the operation: stop its timers and withdraw unclaimed requests."""
+    """Return the operation's Paused state, whose message has the failure in `status` and how to resume.
+
+    Timers stop, and requests for changes that the worker has not started are withdrawn. A paused operation stays as it
+    is.
+    """
     state = operation.state
     if state.phase is Phase.PAUSED:
         return state
@@ -406,7 +431,11 @@ def _pause(inputs: MigrationInputs, operation: ClusterOperation, status: StatusM
 
 
 def _suspend(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
-    """Suspend while no accepted revision allows effects: request nothing new and withdraw unclaimed requests."""
+    """Return the state of a running operation while no accepted revision allows changes.
+
+    Requests for changes that the worker has not started are withdrawn, and all timers stop but the one of the wait for
+    Cilium's change.
+    """
     kept = _withdraw_unclaimed(inputs, operation)
     if kept.phase is Phase.PAUSED:
         return kept
@@ -416,9 +445,10 @@ def _suspend(inputs: MigrationInputs, operation: ClusterOperation) -> OperationS
 
 
 def _withdraw_unclaimed(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
-    """Return the state without unclaimed effects. Their request numbers are never reused.
+    """Return the operation's state without the requests for changes that the worker has not started.
 
-    The step's timers are dropped too, so that a repeated request gets its full time.
+    If there were any, a new observe request keeps their numbers from being reused. The step's timers are then dropped
+    too, so that a repeated request gets its full time.
     """
     state = operation.state
     kept = tuple(
@@ -430,12 +460,12 @@ def _withdraw_unclaimed(inputs: MigrationInputs, operation: ClusterOperation) ->
 
 
 def _is_open(operation: ClusterOperation, request: WorkerRequest) -> bool:
-    """Return True if the worker has claimed the request but not written a receipt."""
+    """Return True if the request is for a change that the worker has started but has reported no result for."""
     return request.action.is_effect and request.id in operation.claims and request.id not in operation.receipts
 
 
 def _is_unused(operation: ClusterOperation, request: WorkerRequest) -> bool:
-    """Return True if an effect was requested and has neither a claim nor a receipt."""
+    """Return True if the request is for a change that the worker has neither started nor reported a result for."""
     return request.action.is_effect and request.id not in operation.claims and request.id not in operation.receipts
 
 
@@ -448,7 +478,7 @@ def _step_inputs(inputs: MigrationInputs, operation: ClusterOperation) -> StepIn
 
 
 def _decide(inputs: MigrationInputs, operation: ClusterOperation, state: OperationState) -> MigrationDecision:
-    """Return a decision for one operation that requeues when its next timer expires."""
+    """Return the decision to write `state` to the operation, and to requeue when its next timer expires."""
     stored = next(item for item in inputs.operations if item.uid == operation.uid)
     deadlines = [timer.deadline for timer in state.timers if timer.deadline > inputs.now]
     return MigrationDecision(states=((stored, state),), requeue_at=min(deadlines, default=None))

@@ -1,7 +1,7 @@
-"""Compute the status of a machine whose supplied base configuration has not been applied yet.
+"""Compute a TalosMachine's status from the differences between its active and its supplied configuration.
 
-A change that the migration will apply must not look like a reason to reboot: a node that is rebooted into the new mode
-bypasses every check of the migration.
+The supplied one is the "base" in `configSecretRef`. A change that the kube-proxy migration will apply must not look
+like a reason to reboot: a node that is rebooted into the new mode bypasses every check of the migration.
 """
 
 from dataclasses import dataclass
@@ -32,7 +32,10 @@ class MachineReport:
 
 
 def build_machine_report(cluster: Cluster, machine: Machine) -> MachineReport:
-    """Return the status of a machine. Reboot paths are listed only if a reboot is the way to apply them."""
+    """Return a TalosMachine's Ready condition, and the pending configuration paths that need a reboot.
+
+    No path is listed if a pending kube-proxy migration will apply all of them without a reboot.
+    """
     if machine.pending is None:
         return MachineReport(Condition("Ready", "Unknown", "NotObserved", "no cluster worker has observed it yet"))
     waiting = [item for item in machine.pending if item.cls in REBOOT] if machine.has_base else []
@@ -55,7 +58,10 @@ def build_machine_report(cluster: Cluster, machine: Machine) -> MachineReport:
 
 
 def _api_server_paths(machine: Machine) -> tuple[str, ...]:
-    """Return the pending paths that restart the API server and therefore block a control plane's migration."""
+    """Return the pending configuration paths that restart the API server of a control plane; empty for a worker.
+
+    They block the migration of that machine.
+    """
     pending = (machine.pending or ()) if machine.is_control_plane else ()
     return tuple(item.path for item in pending if item.cls == _API_SERVER)
 

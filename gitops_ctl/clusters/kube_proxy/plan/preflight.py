@@ -1,6 +1,6 @@
-"""Preflight checks of a migration. All failures are collected and reported together.
+"""Preflight checks of a kube-proxy migration. All failures are collected and reported together.
 
-A check that cannot be made counts as failed (guarantee 6).
+A check that cannot be made counts as failed.
 """
 
 from collections.abc import Iterator, Sequence
@@ -55,7 +55,8 @@ def run_preflight_checks(
 def check_features(cluster: Cluster, observed: ClusterObservation) -> ClusterProblem | None:
     """Return a problem if enabled Cilium features need the kube-proxy replacement to stay on; otherwise None.
 
-    Once the replacement is off, kube-proxy is urgently needed, so nothing blocks any more.
+    Features in `ignoredFeatures` do not count. Once the replacement is off, kube-proxy is urgently needed, so nothing
+    blocks any more.
     """
     cilium = observed.cilium
     if cilium is None or not is_configured_for(cilium, Mode.REPLACED):
@@ -80,7 +81,10 @@ def is_done_already(
 
 
 def is_machine_current(actual: ObservedMachine, target: Mode) -> bool:
-    """Return True if a machine has the target's kube-proxy setting, or if its configuration needs no change."""
+    """Return True if a machine has the target's kube-proxy setting, or if its configuration needs no change.
+
+    Returns False if it could not be fully observed.
+    """
     if not actual.reachable or actual.problem is not None or not actual.hash_active:
         return False
     return actual.hash_desired == actual.hash_active or actual.proxy == target.proxy_state
@@ -180,14 +184,17 @@ def _check_cilium(observed: ClusterObservation) -> Iterator[ClusterProblem]:
 
 
 def _is_target_serving(observed: ClusterObservation, target: Mode) -> bool:
-    """Return True if the kube-proxy objects match the target and the target's component is ready."""
+    """Return True if kube-proxy is ready (target `enabled`), or is gone while Cilium is ready (target `replaced`)."""
     if target is Mode.REPLACED:
         return is_proxy_gone(observed.proxy) and not check_cilium(observed, target, None)
     return not check_kube_proxy(observed.proxy)
 
 
 def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation) -> Iterator[ClusterProblem]:
-    """Check that KubePrism listens on every node where Cilium will look for the API server. Unknown fails."""
+    """Yield a problem for each machine whose KubePrism is unobserved, unhealthy or not on the port that Cilium uses.
+
+    Nothing is checked if Cilium reaches the API server through a host other than the loopback address.
+    """
     host = observed.cilium.service_host if observed.cilium is not None else ""
     if host.lower() not in _LOOPBACK:
         return  # a working address is kept, so KubePrism does not matter
@@ -209,7 +216,7 @@ def _kube_prism_problem(machine: Machine, description: str) -> ClusterProblem:
 
 
 def _desired_port(observed: ClusterObservation) -> int:
-    """Return the API server port in the Cilium values after the migration: that of a kept host, or KubePrism's."""
+    """Return the port on which Cilium will reach the API server: its current one if it has a host, else KubePrism's."""
     cilium = observed.cilium
     kept = cilium.service_port if cilium is not None and cilium.service_host else ""
     return int(kept) if kept.isdecimal() else prism_port(observed)
@@ -218,7 +225,10 @@ def _desired_port(observed: ClusterObservation) -> int:
 def _check_contract(
     cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation
 ) -> Iterator[ClusterProblem]:
-    """Check that every machine supports the configuration form to be written. `spec.contract` overrides the form."""
+    """Yield a problem for each reachable machine whose Talos is too old for the configuration format to be written.
+
+    `spec.contract` selects the format. Without it, machines that use different formats are a problem too.
+    """
     known = [
         actual
         for machine in machines
@@ -242,7 +252,11 @@ def _check_contract(
 
 
 def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
-    """Yield a problem for each denied version. With a Helm Job, the version that it deploys counts for Cilium."""
+    """Yield a problem for each Cilium, Kubernetes or Talos version that is in a range of `deniedVersions`.
+
+    A version that cannot be compared with the range is a problem too. With a Helm Job, the version that it deploys
+    counts for Cilium.
+    """
     cilium = observed.cilium.version if observed.cilium is not None else ""
     cilium = cluster.helm.version if cluster.helm is not None else cilium
     talos = [(actual.version, name) for name, actual in sorted(observed.machines.items()) if actual.reachable]
