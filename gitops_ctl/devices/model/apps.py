@@ -1,4 +1,4 @@
-"""What the manager and both worker planes agree on about Pods that run on devices."""
+"""Names and conditions of the Pods that run as applications on devices, shared by the manager and the workers."""
 
 import re
 from typing import Final
@@ -24,12 +24,15 @@ def hosts_apps(spec: JsonObject) -> bool:
 
 
 def get_app_name(pod_uid: str) -> str:
-    """Return the name of a Pod's application. IOS-XE allows 40 letters, digits and underscores."""
+    """Return the name of a Pod's application on the device: `gitops_` and the Pod's UID without dashes.
+
+    IOS-XE allows 40 letters, digits and underscores.
+    """
     return _APP_PREFIX + pod_uid.replace("-", "")
 
 
 def is_app_name(name: str) -> bool:
-    """Return True if `get_app_name` can return this name."""
+    """Return True for a name of the form that `get_app_name` gives: `gitops_` and 32 hex digits."""
     return _APP_NAME.fullmatch(name) is not None
 
 
@@ -39,7 +42,10 @@ def get_container_id(app: str) -> str:
 
 
 def is_run_by_worker(pod: JsonObject) -> bool:
-    """Return True if the node worker has reported on this Pod. No other kubelet sets `DEVICE_CLEAN`."""
+    """Return True if a Pod's status has the container ID that a device's node worker reports for it.
+
+    No other kubelet sets the condition `DEVICE_CLEAN`.
+    """
     own = get_container_id(get_app_name(get_str(pod, "metadata", "uid")))
     return any(get_str(item, "containerID") == own for item in get_objects(pod, "status", "containerStatuses"))
 

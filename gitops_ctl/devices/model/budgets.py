@@ -18,7 +18,7 @@ from msgspec import Struct
 
 
 class Occupant(Struct, frozen=True):
-    """One reason why a device counts.
+    """A device that counts against the disruption budgets. It is listed once for each reason.
 
     Attributes:
         device: identifies it. A device that is listed for several reasons counts once.
@@ -41,7 +41,10 @@ class BudgetScope(NamedTuple):
     group: str = ""
 
     def list_holders(self, occupants: Iterable[Occupant]) -> Collection[str]:
-        """Return one name for each device that counts in this scope."""
+        """Return one name for each device among the occupants that counts against this scope's budget.
+
+        A device without the scope's topology label counts, because it could be in any domain.
+        """
         key, value, group = self
         if group:
             return {item.device: item.name for item in occupants if group in item.groups}.values()

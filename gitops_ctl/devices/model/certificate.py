@@ -1,4 +1,4 @@
-"""The rules of `certificateProvisioning` that `check` and the worker share."""
+"""Validates a CiscoDevice's `certificateProvisioning` block, for `gitops-ctl check` and the device worker."""
 
 import re
 from typing import Final
@@ -10,7 +10,7 @@ _CERTIFICATE_ID: Final = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
 
 
 def find_provisioning_problem(spec: JsonObject) -> str:
-    """Return why no certificate can be installed for a CiscoDevice spec with the block, or an empty string."""
+    """Return why the `certificateProvisioning` block of a CiscoDevice spec cannot be used, or an empty string."""
     if get_device_secrets(spec).tls:
         return "certificateProvisioning brings the CA of gNOI in its own Secret; remove spec.gnoi.tls"
     if not _CERTIFICATE_ID.fullmatch(get_str(get_provisioning(spec), "certificateID")):

@@ -1,6 +1,7 @@
-"""The claim gate: decides whether a worker may continue an upgrade and claim its next mutation.
+"""Decides whether a worker may continue a software upgrade and claim its next step that changes the device.
 
-No I/O. The worker passes in the upgrade, device and Node, read uncached, and its own runtime state.
+A worker claims a step by recording it before it sends it. No I/O: the worker passes in the upgrade, device and Node,
+read uncached, and its own runtime state.
 """
 
 from collections.abc import Iterator
@@ -64,19 +65,29 @@ class WorkerRuntime:
 
 @dataclass(frozen=True, slots=True)
 class BindingProblems:
-    """Problems with an upgrade's binding. A `runtime` problem forbids new claims, but not finishing one."""
+    """Mismatches between what an upgrade is bound to and the live objects or the worker. Empty if there is none.
+
+    An `identity` problem forbids all work. A `runtime` problem forbids new claims, but not finishing one.
+    """
 
     identity: str = ""
     runtime: str = ""
 
 
 def build_held_gate(upgrade: Upgrade, state: str = "Paused") -> ClaimGate:
-    """Return the gate of a granted upgrade that may start nothing, as while the writes to its device are paused."""
+    """Return the gate of a granted upgrade that may claim no new step, as while the writes to its device are paused.
+
+    With an unresolved claim, it is `Claimed` and that step may finish. Otherwise it has the given `state`.
+    """
     return ClaimGate("Claimed", may_progress=True) if upgrade.has_unresolved_claim else ClaimGate(state)
 
 
 def evaluate_gate(upgrade: Upgrade, bindings: BindingProblems) -> ClaimGate:
-    """Decide what the worker may do with an upgrade."""
+    """Decide whether the worker may continue an upgrade and claim a new step, and which state it reports.
+
+    A mismatch of identity denies the upgrade. A mismatch of the worker's runtime lets only an unresolved claim finish.
+    Otherwise the manager's admission and its pause and cancel controls decide.
+    """
     if bindings.identity:
         return ClaimGate("Denied", publishes=False, message=bindings.identity)
     if not bindings.runtime:
@@ -133,7 +144,11 @@ def _evaluate_revoked(upgrade: Upgrade) -> ClaimGate:
 def check_bindings(
     upgrade: Upgrade, device: Device | None, node: DeviceNode | None, runtime: WorkerRuntime
 ) -> BindingProblems:
-    """Compare the binding with the live objects and the worker. Report the first mismatch of each type."""
+    """Compare what an upgrade is bound to with the live device, its Node and this worker.
+
+    Return the first mismatch of identity, such as another chassis, and the first of the worker's runtime, such as
+    another Pod or a changed Secret.
+    """
     if device is None:
         return BindingProblems(identity=f"CiscoDevice {upgrade.device_name} does not exist")
     identity = next(_check_identity(upgrade, device, node, runtime), "")
@@ -188,9 +203,9 @@ def _check_node(upgrade: Upgrade, device: Device, node: DeviceNode | None) -> It
 
 
 def _check_admission(upgrade: Upgrade, admission: UpgradeAdmission | None) -> Iterator[str]:
-    """Yield a message for each mismatch between the admission and the binding, and for an unknown protocol.
+    """Yield a message for each field in which the manager's admission differs from the upgrade's binding.
 
-    Without an admission there is nothing to compare, and `evaluate_gate` denies the upgrade.
+    An unsupported protocol yields one too. Without an admission nothing is yielded, and `evaluate_gate` decides.
     """
     if admission is None:
         return

@@ -32,7 +32,7 @@ JOURNAL_READY: Final = "Ready"
 
 
 class DeviceCondition(Record, frozen=True):
-    """A stored condition."""
+    """One entry of a CiscoDevice's `status.conditions`."""
 
     type: str
     status: str
@@ -51,14 +51,14 @@ class NodeIdentity(Record, frozen=True):
 
 
 class ProjectionStatus(Record, frozen=True):
-    """The last label projection that was applied to the Node."""
+    """The hash of the device labels that were last copied to its Node, and when that last succeeded."""
 
     label_hash: str = field(name="effectiveLabelHash")
     last_successful: datetime | None = field(name="lastSuccessfulTime")
 
 
 class ConditionObservation(Record, frozen=True):
-    """The time at which a condition was last checked by its producer."""
+    """The status and generation of a device condition when its producer last checked it, and the time of that check."""
 
     type: str
     status: str
@@ -67,7 +67,11 @@ class ConditionObservation(Record, frozen=True):
 
 
 class HealthObservation(Record, frozen=True):
-    """Health evidence. `network` is the latest sample, `accepted` the one the manager accepted."""
+    """The manager's last record of a device's health: the Node's heartbeat and the checks of its conditions.
+
+    `network` is the worker's latest sample of interfaces and neighbors, and `accepted` the one that the manager
+    accepted.
+    """
 
     observed_at: datetime | None
     heartbeat: datetime | None = field(name="nodeReadyHeartbeatTime")
@@ -78,7 +82,7 @@ class HealthObservation(Record, frozen=True):
 
 
 class TopologyLock(Record, frozen=True):
-    """Lock that freezes the device for one acquisition by one rollout."""
+    """A rollout's lock on a device, with the generation, Node and labels that must not change while it is held."""
 
     state: str
     policy_epoch: int
@@ -113,7 +117,7 @@ class OperationRef(Record, frozen=True):
 
 
 class MaintenanceSession(Record, frozen=True):
-    """The manager's response to a maintenance request."""
+    """The manager's answer, in a CiscoDevice's status, to an upgrade's request to take the device into maintenance."""
 
     phase: str
     protocol_version: str
@@ -135,9 +139,9 @@ class MaintenanceSession(Record, frozen=True):
 
 
 class WorkerRevision(Record, frozen=True):
-    """Record of which worker Pod loaded which configuration.
+    """Record of which worker Pod loaded which revision of its settings and Secrets, and which revision is desired.
 
-    `ready_at` is a heartbeat time for the node plane, and the Pod's ready time for the network plane.
+    `ready_at` is a heartbeat time for the node worker, and the Pod's ready time for the network worker.
     """
 
     desired: str = field(name="desiredRevision")
@@ -150,14 +154,14 @@ class WorkerRevision(Record, frozen=True):
 
     @property
     def is_proven(self) -> bool:
-        """True if the only Pod reported, after it started, that it loaded the desired revision."""
+        """True if an identified Pod has loaded the desired revision, and was ready at or after its start."""
         if not self.desired or self.desired != self.observed or not self.deployment_uid or not self.pod_uid:
             return False
         return self.pod_started is not None and self.ready_at is not None and self.ready_at >= self.pod_started
 
 
 class JournalStatus(Record, frozen=True):
-    """The state of the network worker's claim journal, as the worker reported it."""
+    """The reported state of the journal in which the network worker records each upgrade step before it sends it."""
 
     id: str
     sequence: int
@@ -183,7 +187,7 @@ class PreflightCheck(Record, frozen=True):
 
 
 class Preflight(Record, frozen=True):
-    """The read-only checks for one rollout. `result` is Passed, Warned or Failed."""
+    """The results of a device's read-only checks before one rollout. `result` is Passed, Warned or Failed."""
 
     rollout_uid: str
     plan_hash: str
@@ -208,9 +212,9 @@ class Retirement(Record, frozen=True):
 
 
 class Device(Struct, frozen=True):
-    """A CiscoDevice.
+    """A decoded CiscoDevice.
 
-    `physical_identity` is the declared value, `node_name` is resolved to its default, and `spec` and `status` are raw
+    `physical_identity` is the declared value. `node_name` defaults to the device's name. `spec` and `status` are raw
     JSON.
     """
 
@@ -243,12 +247,12 @@ class Device(Struct, frozen=True):
 
     @property
     def owning_sync(self) -> NamespacedName | None:
-        """The Sync whose pauses hold the writes to this device."""
+        """The Sync that owns this device according to its annotation, or None. Its pauses hold the device's writes."""
         return parse_owning_sync(self.annotations.get(ANNOTATION_OWNER_ID, ""))
 
     @property
     def is_journal_lost(self) -> bool:
-        """True if the worker no longer has the claim journal that it used for this device."""
+        """True if the worker reports that its journal of this device's upgrade steps is not `Ready`."""
         journal = self.worker_report.journal if self.worker_report is not None else None
         return journal is not None and journal.state != JOURNAL_READY
 

@@ -35,7 +35,10 @@ def compact_json(value: JsonValue) -> bytes:
 
 
 def encode_plain(value: JsonValue) -> bytes:
-    """Encode like `compact_json`, but skip normalization. Only for dicts, lists, strings and integers."""
+    """Encode like `compact_json`, without converting or checking the value.
+
+    Only for dicts, lists, strings, integers, booleans and None.
+    """
     data = _encode(value)
     for character, escaped in _ESCAPES.items():
         data = data.replace(character, escaped)
@@ -43,7 +46,7 @@ def encode_plain(value: JsonValue) -> bytes:
 
 
 def _to_plain(value: JsonValue) -> JsonValue:
-    """Convert containers to dicts and lists, and whole floats to integers (JSON has one number type)."""
+    """Convert containers to dicts and lists, and whole floats to integers. Raise ValueError for any other float."""
     if type(value) in _SCALAR_TYPES:
         return value
     if isinstance(value, float):

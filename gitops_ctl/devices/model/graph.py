@@ -1,4 +1,7 @@
-"""Parses `graph.json` of the policy ConfigMap, in the format of cisco-virtual-kubelet. It is part of no hash."""
+"""Parses the declared network topology, `graph.json` of the policy ConfigMap: links and the names of neighbors.
+
+The format is that of cisco-virtual-kubelet. The graph is part of no hash.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -20,7 +23,10 @@ _MAX_LENGTH: Final = 256
 
 @dataclass(frozen=True, slots=True)
 class PeerMapping:
-    """The physical identity behind the name or the ID of a neighbor. An external peer is not a device of the fleet."""
+    """Maps the name or ID under which a protocol (`source`) reports a neighbor to its physical identity.
+
+    An external peer is not a device of the fleet.
+    """
 
     source: str
     name: str
@@ -47,13 +53,20 @@ class DeclaredLink:
 
 @dataclass(frozen=True, slots=True)
 class DeclaredGraph:
-    """The mappings by source, case-folded name and routing domain, and the links."""
+    """The declared network topology: its links, and the physical identities behind the names of neighbors.
+
+    `mappings` is keyed by protocol, case-folded name and routing domain.
+    """
 
     mappings: Mapping[tuple[str, str, str], PeerMapping]
     links: tuple[DeclaredLink, ...]
 
     def find_mapping(self, source: str, name: str, domain: str = "") -> PeerMapping | None:
-        """Return the mapping of a neighbor. A sample lists one that both CDP and LLDP report only under CDP."""
+        """Return the mapping of a neighbor's name, ignoring case, or None.
+
+        A mapping of the default routing domain is the fallback. A CDP neighbor also matches an LLDP mapping, because a
+        sample lists one that both protocols report only under CDP.
+        """
         other = "lldp" if source in DISCOVERY_SOURCES else source
         return self.mappings.get((source, name.casefold(), domain)) or self.mappings.get((other, name.casefold(), ""))
 

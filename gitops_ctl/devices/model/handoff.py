@@ -39,10 +39,10 @@ def get_request(device: JsonObject) -> str:
 
 
 def get_handoff_phase(device: JsonObject) -> HandoffPhase:
-    """Return the phase of a device's handoff.
+    """Return how far a CiscoDevice has come in its release from the manager and the workers; `NONE` if not begun.
 
-    A device that has the request from the start counts as Complete. A cluster that is rebuilt from Git has no status,
-    and must not take the device back.
+    A device that has the request annotation and was never enrolled counts as `COMPLETE`. A cluster that is rebuilt from
+    Git has no status, and must not take the device back.
     """
     status = get_object(device, "status")
     if get_str(status, RECORD, "recordedBy") == RECORDED_BY:

@@ -33,7 +33,10 @@ class HealthProblem:
 
 @dataclass(frozen=True, slots=True)
 class FleetMember:
-    """A device as budgets count it. `domains` holds sorted (key, value) pairs, `groups` sorted risk groups."""
+    """A device as the disruption budgets count it.
+
+    `domains` holds its topology labels as sorted (key, value) pairs, and `groups` its sorted risk groups.
+    """
 
     physical_id: str
     device_uid: str
@@ -60,19 +63,22 @@ class MemberHealth:
     problem: HealthProblem | None
 
     def to_member(self, now: datetime, *, freshness_s: int) -> FleetMember:
-        """Return the member at `now`. Evidence older than `freshness_s` makes it unavailable."""
+        """Return the device as a `FleetMember` at `now`.
+
+        It is unavailable if it is in maintenance, its health is unproven, or the evidence is older than `freshness_s`.
+        """
         observed, fresh = self.health_time, self.fresh_member
         is_stale = observed is None or min(observed, now) < now - timedelta(seconds=freshness_s)
         return self.stale_member if is_stale or fresh is None else fresh
 
     @property
     def fresh_member(self) -> FleetMember | None:
-        """The member while its evidence is fresh, or None if it is unavailable regardless."""
+        """The device as an available `FleetMember`, or None if it is in maintenance or its health is unproven."""
         return None if self.health_time is None or self.in_maintenance else self._build_member(unavailable=False)
 
     @property
     def stale_member(self) -> FleetMember:
-        """The member once its evidence is stale."""
+        """The device as an unavailable `FleetMember`, which applies once its health evidence is too old."""
         return self._build_member(unavailable=True)
 
     def _build_member(self, *, unavailable: bool) -> FleetMember:
@@ -85,7 +91,10 @@ def conditions_hash(phase: str, conditions: Iterable[JsonObject]) -> str:
 
 
 def conditions_hash_input(phase: str, conditions: Iterable[JsonObject]) -> dict[str, JsonValue]:
-    """Return the input of `conditions_hash`: conditions sorted by type, omitting a generation of 0."""
+    """Return the input of `conditions_hash`: the phase, and the conditions sorted by type.
+
+    Each condition has the six standard fields, without an `observedGeneration` of 0.
+    """
     by_type = sorted(conditions, key=lambda item: get_str(item, "type"))
     return {"phase": phase, "conditions": [_normalize_condition(item) for item in by_type]}
 
@@ -103,18 +112,18 @@ def freshness_limit(policy_s: int, plan_s: int = 0) -> int:
 
 
 def get_health_time(device: Device, node: DeviceNode | None, now: datetime) -> datetime | HealthProblem:
-    """Return the time of the oldest evidence for the device's health, capped at `now`.
+    """Return the time of the oldest evidence for the device's health, capped at `now`, or why there is no valid one.
 
-    The Node may show a newer heartbeat only because it was read later, so the snapshot's heartbeat is used.
+    The Node may show a newer heartbeat only because it was read later, so the one in the device's status is used.
     """
     result = get_evidence_time(device, node)
     return result if isinstance(result, HealthProblem) else min(result, now)
 
 
 def get_evidence_time(device: Device, node: DeviceNode | None) -> datetime | HealthProblem:
-    """Return the time of the oldest health evidence, or a problem.
+    """Return the time of the oldest evidence for the device's health, or a problem if any is missing or outdated.
 
-    Unlike the result of `get_health_time`, it can be ahead of a slow clock.
+    Unlike the result of `get_health_time`, it is not capped at the current time.
     """
     snapshot = device.health
     if snapshot is None or snapshot.observed_at is None or snapshot.heartbeat is None:
@@ -133,7 +142,7 @@ def get_evidence_time(device: Device, node: DeviceNode | None) -> datetime | Hea
 
 
 def _check_node_ready(node: DeviceNode | None, heartbeat: datetime) -> HealthProblem | None:
-    """Check that the Node has stayed Ready since the snapshot's heartbeat."""
+    """Return None if the Node has stayed Ready since the recorded `heartbeat`, and otherwise the problem."""
     ready = node.ready if node is not None else None
     if ready is None or ready.status != "True":
         status = ready.status if ready is not None else "missing"
@@ -198,14 +207,18 @@ def _has_reported(writer: NodeCondition | None, device: Device) -> bool:
 
 
 def is_in_fleet(device: Device, policy: FleetPolicy) -> bool:
-    """Return True if the fleet selector matches the device and it is neither retired nor released."""
+    """Return True if the policy's fleet selector matches the device, and it is neither retired nor handed off."""
     return device.retired is None and not device.handoff.is_released and matches_fleet(policy, device.labels)
 
 
 def evaluate_member(
     device: Device, node: DeviceNode | None, policy: FleetPolicy, now: datetime, *, freshness_s: int | None = None
 ) -> FleetMember | HealthProblem:
-    """Return the device as a fleet member, or the problem that blocks admissions in the whole fleet."""
+    """Return the device as a fleet member at `now`, or the problem if it is malformed.
+
+    Such a problem blocks admissions in the whole fleet. A device that is only unhealthy, or whose evidence is older
+    than `freshness_s` (by default the policy's limit), is an unavailable member.
+    """
     health = evaluate_health(device, node, policy)
     if isinstance(health, HealthProblem):
         return health
@@ -280,7 +293,10 @@ def _check_projection(device: Device, node: DeviceNode, policy: FleetPolicy) -> 
 
 
 def _check_chassis(device: Device, node: DeviceNode | None) -> HealthProblem | None:
-    """Check that the Node reports the bound chassis. Otherwise its health is another device's."""
+    """Return None if the Node reports the chassis that the device is bound to, and otherwise the problem.
+
+    With another chassis, the Node's health is another device's.
+    """
     assert node is not None
     assert device.node_identity is not None
     try:

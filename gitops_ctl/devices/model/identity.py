@@ -45,7 +45,7 @@ def observed_identity(machine_id: str, system_uuid: str) -> str:
 
 
 def device_identity_hash(canonical: str) -> str:
-    """Hash a canonical identity as a raw string, without JSON quotes."""
+    """Return `sha256:<hex>` of a canonical physical identity, hashed as a raw string without JSON quotes."""
     return sha256_text(canonical)
 
 
@@ -55,7 +55,10 @@ def device_key(namespace: str, name: str) -> str:
 
 
 def mutation_lease_name(namespace: str, name: str) -> str:
-    """Return the name for a new mutation Lease. An existing Lease is adopted whatever its name."""
+    """Return the name for a new mutation Lease of a device, the Lease that lets one writer at a time change it.
+
+    An existing Lease is adopted whatever its name.
+    """
     suffix = sha256_hex("\0".join((namespace, name, MUTATION_LEASE)))[:_SUFFIX_LENGTH]
     return f"{device_key(namespace, name)}-{MUTATION_LEASE}-{suffix}"
 
@@ -80,7 +83,7 @@ def _fit_name(base: str, suffix: str) -> str:
 
 
 class WorkerShare(NamedTuple):
-    """The devices of one network worker, which is the `number`th of the `total` in its namespace, counted from 1."""
+    """Says which devices one network worker serves: it is worker `number` of `total` in its namespace, from 1."""
 
     number: int = 1
     total: int = 1
@@ -91,8 +94,9 @@ class WorkerShare(NamedTuple):
 
 
 def choose_worker(device_name: str, *, total: int) -> int:
-    """Return the number of a device's network worker. Workers of different releases run together: never change this.
+    """Return the number, from 1 to `total`, of the network worker that serves a device.
 
-    The highest hash wins, so a further worker takes devices from the others, and none moves between those.
+    The highest hash of number and name wins, so a further worker takes devices from the others, and none moves between
+    those. Workers of different releases run together: never change this.
     """
     return max(range(1, total + 1), key=lambda number: sha256_text(f"{number}/{device_name}"))

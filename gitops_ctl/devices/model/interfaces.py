@@ -7,7 +7,7 @@ _INTERFACE: Final = re.compile(r"([a-z-]*)\s*(.*)", re.DOTALL)
 
 
 def split_interface(name: str) -> tuple[str, str]:
-    """Return the type in lower case, and the number."""
+    """Split an interface name into its lowercase type and its number: `Gi1/0/1` gives `gi` and `1/0/1`."""
     kind, number = _INTERFACE.findall(name.casefold())[0]
     return kind, number
 

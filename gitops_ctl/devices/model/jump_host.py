@@ -16,5 +16,8 @@ def list_secret_names(spec: JsonObject) -> tuple[str, ...]:
 
 
 def add_jump_version(revision: str, version: str) -> str:
-    """Extend a worker revision by the resourceVersion of the jump host's Secret. Without one, it stays the same."""
+    """Return a hash of a worker revision and the resourceVersion of the jump host's Secret.
+
+    If `version` is empty, the revision is returned unchanged.
+    """
     return sha256_json({"revision": revision, "jumpHost": version}) if version else revision

@@ -43,7 +43,10 @@ def get_renew_time(lease: JsonObject) -> datetime | None:
 
 
 def get_seconds_left(lease: JsonObject, *, now: datetime) -> float | None:
-    """Return the time until the hold expires, or None for one that does not."""
+    """Return the seconds until the hold on a device's Lease expires, which are negative once it has.
+
+    None unless the holder is a configuration write or an application step, with a renewal time: no other hold expires.
+    """
     renewed = get_renew_time(lease)
     if renewed is None or not get_holder(lease).startswith((names.HOLDER_WRITE, names.HOLDER_APP)):
         return None
@@ -51,20 +54,23 @@ def get_seconds_left(lease: JsonObject, *, now: datetime) -> float | None:
 
 
 def is_expired(lease: JsonObject, *, now: datetime) -> bool:
-    """Return True if the hold is of a type that expires, and has."""
+    """Return True if a configuration write or an application step holds the Lease, and its duration has passed."""
     left_s = get_seconds_left(lease, now=now)
     return left_s is not None and left_s <= 0
 
 
 def parse_request(lease: JsonObject) -> dict[str, str]:
-    """Return the fields of the request for maintenance that are present."""
+    """Return the non-empty fields of the maintenance request in a Lease's annotations, keyed without their prefix."""
     annotations = get_object(lease, "metadata", "annotations")
     values = {key: get_str(annotations, f"{names.MAINTENANCE}{key}") for key in names.MAINTENANCE_FIELDS}
     return {key: value for key, value in values.items() if value}
 
 
 def get_requester(lease: JsonObject) -> OperationRef | None:
-    """Return the upgrade that the request names, if an upgrade holds the Lease. The two UIDs are not compared."""
+    """Return the upgrade that the Lease's maintenance request names. None without one, or unless an upgrade holds it.
+
+    The UID in the request is not compared with that of the holder.
+    """
     request = parse_request(lease)
     ref = OperationRef(*(request.get(f"operation-{key}", "") for key in ("namespace", "name", "uid")))
     return ref if ref.namespace and ref.name and get_holder(lease).startswith(names.HOLDER_UPGRADE) else None

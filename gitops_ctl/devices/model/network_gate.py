@@ -35,7 +35,7 @@ def _read_headroom(interface: JsonObject, name: str) -> int | None:
 
 
 class SampledInterface(Record, frozen=True):
-    """An interface. `headroom` is in percent, or None if unknown."""
+    """An interface in a network sample. `headroom` is its unused capacity in percent, or None if unknown."""
 
     name: str
     oper_up: bool
@@ -52,7 +52,10 @@ class SampledNeighbor(Record, frozen=True):
 
 
 class NetworkSample(Record, frozen=True):
-    """One collection run. `invalid_reason` is set if its lists cannot be used."""
+    """The interfaces and neighbors that a worker read from a device at one time, and who collected them.
+
+    `invalid_reason` is set if its lists cannot be used.
+    """
 
     worker_pod_uid: str
     started_at: datetime | None = field(name="collectionStartedAt")
@@ -118,7 +121,7 @@ class ExpectedProducer:
 
 
 def parse_sample(obj: JsonObject) -> NetworkSample:
-    """Parse a sample and validate its lists."""
+    """Parse a network sample. Malformed lists or duplicate entries set its `invalid_reason`, and do not raise."""
     sample = decode_record(NetworkSample, obj)
     return replace(sample, invalid_reason=_validate_lists(obj, sample.interfaces, sample.neighbors))
 
@@ -143,7 +146,10 @@ def _validate_lists(
 def check_sample(
     obj: JsonObject | None, *, rules: NetworkRules, expected: ExpectedProducer, now: datetime, freshness_s: int
 ) -> str:
-    """Return the reason of the first failing check, or "" if the sample passes."""
+    """Check a network sample's origin, age, interfaces and neighbors against `rules` and the expected worker.
+
+    Return the reason of the first failing check, such as `EvidenceStale`, or "" if the sample passes.
+    """
     if not expected.producer_revision or not expected.worker_pod_uid:
         return "ExpectedIdentityMissing"
     if not obj:
@@ -159,7 +165,7 @@ def check_sample(
 
 
 def check_accepted_sample(device: Device, *, rules: NetworkRules, now: datetime, freshness_s: int) -> str:
-    """Run `check_sample` on the sample that the manager accepted for a device."""
+    """Check the network sample that the manager accepted for a device. Return why it fails, or "" if it passes."""
     accepted = device.health.accepted if device.health is not None else None
     return check_sample(
         accepted, rules=rules, expected=ExpectedProducer.from_device(device), now=now, freshness_s=freshness_s
@@ -167,7 +173,7 @@ def check_accepted_sample(device: Device, *, rules: NetworkRules, now: datetime,
 
 
 def _check_provenance(sample: NetworkSample, expected: ExpectedProducer, now: datetime) -> Iterator[str]:
-    """Check who collected the sample, when, and from which chassis."""
+    """Yield a reason for each fault in a sample's origin: its worker, its chassis, or the times of its collection."""
     if not expected.device_identity_hash or not sample.device_identity_hash:
         yield "DeviceIdentityMissing"
     if sample.producer_revision != expected.producer_revision:
@@ -186,7 +192,7 @@ def _check_provenance(sample: NetworkSample, expected: ExpectedProducer, now: da
 
 
 def _check_age(sample: NetworkSample, rules: NetworkRules, now: datetime, freshness_s: int) -> Iterator[str]:
-    """Check that the sample is fresh, complete and well formed."""
+    """Yield a reason if a sample is stale, dated in the future, malformed, or incomplete against the rules."""
     observed_at = sample.observed_at
     if observed_at is None:
         yield "EvidenceStale"
@@ -220,9 +226,10 @@ def _check_interfaces(sample: NetworkSample, rules: NetworkRules) -> Iterator[st
 
 
 def _check_neighbors(sample: NetworkSample, rules: NetworkRules) -> Iterator[str]:
-    """Yield a reason if a required neighbor is missing or ambiguous, or a checked neighbor is not fully up.
+    """Yield a reason if a required neighbor is missing or ambiguous, or breaks the rule that it must be `full`.
 
-    A required neighbor is matched by its ID or by the full identity of the adjacency.
+    A required neighbor is matched by its ID or by the full identity of the adjacency. If none is required, the rule
+    applies to all routing neighbors, and fails if there are none.
     """
     matches = [
         [item for item in sample.neighbors if name in (item.id, item.identity)] for name in rules.required_neighbors
@@ -252,7 +259,10 @@ def sample_hash(obj: JsonObject) -> str:
 
 
 def build_network_authorization(obj: JsonObject, *, freshness_s: int) -> NetworkAuthorization | None:
-    """Build a grant's network authorization from an accepted sample. Return None if it has no start time."""
+    """Build the record that ties an upgrade's grant to the accepted network sample `obj`.
+
+    It expires `freshness_s` after the sample's collection started. Return None if the sample has no start time.
+    """
     sample = parse_sample(obj)
     if sample.started_at is None:
         return None

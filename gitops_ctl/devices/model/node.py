@@ -1,4 +1,4 @@
-"""Typed view of a device's Node. As for devices, decoding never fails."""
+"""Typed view of a device's Node. Decoding never fails: a malformed field counts as absent."""
 
 from collections.abc import Mapping
 from datetime import datetime
@@ -42,7 +42,7 @@ class NodeTaint(Record, frozen=True):
 
 
 class DeviceNode(Struct, frozen=True):
-    """A device's Node. `kernel_version` is the running software version, as reported by the node plane."""
+    """A device's Node. `kernel_version` is the device's running software version, as the node worker reports it."""
 
     name: str
     uid: str

@@ -15,7 +15,10 @@ def tolerates(toleration: JsonObject, taint: JsonObject) -> bool:
 
 
 def accepts_pod(node: JsonObject, spec: JsonObject) -> bool:
-    """Return True if the Node is ready and its labels and taints admit the Pod. Capacity is left to the scheduler."""
+    """Return True if the Node is ready and schedulable, and its labels and taints admit a Pod with this `spec`.
+
+    A Node that offers zero Pods admits none. Any other question of capacity is left to the scheduler.
+    """
     labels, tolerations = get_object(node, "metadata", "labels"), get_objects(spec, "tolerations")
     taints = [item for item in get_objects(node, "spec", "taints") if get_str(item, "effect") != "PreferNoSchedule"]
     terms = get_objects(spec, "affinity", "nodeAffinity", REQUIRED, "nodeSelectorTerms")

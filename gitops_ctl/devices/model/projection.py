@@ -21,7 +21,7 @@ _LEGACY: Final = (("region", names.REGION), ("zone", names.ZONE))
 
 @dataclass(frozen=True, slots=True)
 class LabelProjection:
-    """A Node's projected and identity labels, sorted by key, and their hash."""
+    """The labels that a device's Node must have, sorted by key, and their hash."""
 
     labels: Mapping[str, str]
     hash: str
@@ -29,7 +29,7 @@ class LabelProjection:
 
 @dataclass(frozen=True, slots=True)
 class ProjectionProblem:
-    """A missing or conflicting label that prevents the projection."""
+    """Why the labels of a device's Node cannot be computed: a required label is missing, or labels conflict."""
 
     reason: str
     message: str
@@ -40,7 +40,11 @@ class ProjectionProblem:
 
 
 def projected_labels(device: Device, policy: FleetPolicy) -> LabelProjection | ProjectionProblem:
-    """Combine the identity labels, `spec.labels` and the metadata labels that the policy projects."""
+    """Return the labels that a device's Node must have, or the problem if a required label is missing or conflicts.
+
+    They are the fixed labels of a managed Node, `spec.labels` without topology keys, and the device's labels that the
+    policy copies to Nodes.
+    """
     missing = [key for key in policy.required_keys if not device.labels.get(key)]
     if missing:
         return ProjectionProblem(LABELS_MISSING, f"the device lacks the label {', '.join(sorted(missing))}")
@@ -77,7 +81,10 @@ def _is_topology(key: str) -> bool:
 
 
 def find_label_conflicts(device: Device, identity: Mapping[str, str]) -> Iterator[str]:
-    """Yield a message for each spec value that contradicts the metadata or the Node's identity labels."""
+    """Yield a message for each region, zone or label in a device's spec that is invalid or contradicts other labels.
+
+    Those are the labels in its metadata, and `identity`, the fixed labels of its Node.
+    """
     for field, key in _LEGACY:
         value = get_str(device.spec, field)
         if value and value != device.labels.get(key):

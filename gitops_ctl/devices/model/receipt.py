@@ -99,7 +99,10 @@ def receipt_hash(receipt: JsonObject) -> str:
 
 
 def receipt_hash_input(receipt: JsonObject) -> JsonObject:
-    """Return the hash input: fields in fixed order, `receiptHash` empty, and claims sorted by stage."""
+    """Return the hash input of a receipt: its known fields in fixed order, with the claims sorted by stage.
+
+    `receiptHash` is blanked, and empty optional fields are dropped.
+    """
     claims = sorted(get_objects(receipt, "managedMutationClaims"), key=lambda claim: get_str(claim, "stage"))
     obj: dict[str, JsonValue] = {
         **receipt,
@@ -115,7 +118,7 @@ def invalidation_hash(request: JsonObject) -> str:
 
 
 def source_identity_hash(image_source: JsonObject) -> str:
-    """Hash the image and location in an upgrade's `spec.imageSource`, omitting empty fields."""
+    """Hash the location, checksum and Secret name in an upgrade's `spec.imageSource`, omitting empty fields."""
     file = get_object(image_source, "deviceFile")
     obj: dict[str, JsonValue] = {
         "url": get_str(image_source, "url"),

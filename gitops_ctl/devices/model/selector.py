@@ -109,7 +109,7 @@ def _parse_expression(value: JsonValue, pointer: str) -> SelectorRequirement:
 
 
 def check_key(key: str, pointer: str) -> None:
-    """Raise MalformedError unless `key` is a label key."""
+    """Raise MalformedError at `pointer` unless `key` is a valid label key of at most 96 characters."""
     if len(key) > MAX_KEY_LENGTH or not is_qualified_name(key):
         raise MalformedError(
             pointer, f"{key[:MAX_KEY_LENGTH]!r} is not a valid label key of at most {MAX_KEY_LENGTH} bytes"

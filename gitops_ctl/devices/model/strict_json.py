@@ -53,7 +53,8 @@ def decode_object(text: str, *, max_bytes: int) -> JsonObject:
     """Decode one JSON object into plain dicts and lists.
 
     Raises:
-        MalformedError: the input is too long, is not a JSON object, or breaks a rule of this module.
+        MalformedError: the input exceeds `max_bytes` or is not a JSON object. Or it has a duplicate field, a number
+            that is no integer or too long, a lone surrogate, or too deep nesting.
     """
     size = len(text) if text.isascii() else len(text.encode(errors="surrogatepass"))
     if size > max_bytes:
@@ -164,7 +165,7 @@ class StrictReader:
         return name in self._fields
 
     def take(self, name: str) -> JsonValue:
-        """Return a field without checking its type.
+        """Return a field without checking its type, and mark it as read.
 
         Raises:
             MalformedError: it is missing.

@@ -159,7 +159,7 @@ class ManagerControl(Record, frozen=True):
 
 
 class WorkerControl(Record, frozen=True):
-    """The worker's acknowledgement of the admission and control."""
+    """The worker's report of which admission and which pause or cancel request it has seen, and of its own state."""
 
     admission_state: str = field(name="observedAdmissionState")
     policy_epoch: int = field(name="observedPolicyEpoch")
@@ -171,7 +171,7 @@ class WorkerControl(Record, frozen=True):
 
 
 class MutationClaim(Record, frozen=True):
-    """A stage whose mutation the worker has claimed.
+    """The worker's record, written before it sends the request, that it starts one stage that changes the device.
 
     `claimed_at_text` is the timestamp as stored, because a recovery must quote it exactly.
     """
@@ -193,7 +193,7 @@ class InstallCommit(Record, frozen=True):
 
 
 class RecoveredClaim(Record, frozen=True):
-    """A claim that a recovery refers to."""
+    """The stage and stored timestamp that identify one of an upgrade's claims in a manual recovery."""
 
     stage: str
     claimed_at_text: str = field(name="claimedAt")
@@ -294,7 +294,7 @@ class Upgrade:
 
     @property
     def is_released(self) -> bool:
-        """True if the device was released, so the upgrade holds and changes nothing."""
+        """True if the admission is `Settled`: the manager has released the device from this upgrade."""
         return self.admission_state == "Settled"
 
     @property
@@ -304,15 +304,19 @@ class Upgrade:
 
     @property
     def awaits_rearm(self) -> bool:
-        """True if a policy epoch ended before the first claim, so a later epoch may admit it again."""
+        """True if a change of the fleet policy stopped the upgrade before its first claim, so it may be admitted again.
+
+        False once it has ended, is being deleted, or was recovered by hand.
+        """
         by_epoch = self.admission is not None and self.admission.revocation_reason == "PolicyEpochTransition"
         return by_epoch and self.is_abandoned and not (self.is_terminal or self.deleting or self.recovery)
 
     def accepts_generation(self, generation: int) -> bool:
-        """Return True if the upgrade may connect to the device using this generation of its spec.
+        """Return True if the upgrade may connect to the device while the CiscoDevice has this generation.
 
-        A prepared device is not locked, so its spec can change. Invalidating the preparation only reads from the device
-        and is the only way to free it, so it accepts later generations.
+        That is the generation that it is bound to, or a later one while its prepared image is being invalidated. A
+        prepared device is not locked, so its spec can change. Invalidating only reads from the device and is the only
+        way to free it.
         """
         bound = self.binding.device_generation
         is_invalidating = self.phase == "Prepared" and self.is_released and "managerInvalidation" in self.status
@@ -324,10 +328,10 @@ class Upgrade:
 
 
 def find_retained(upgrades: Collection[Upgrade]) -> list[Upgrade]:
-    """Return the prepared upgrades that still own their devices.
+    """Return the upgrades in phase `Prepared` whose staged image no activating upgrade among `upgrades` has used up.
 
-    A claimed and settled activation consumes its receipt even if it failed, because that receipt could never be
-    invalidated.
+    An activation uses it up by succeeding, or by being settled after a claim, even if it failed: the receipt could then
+    never be invalidated.
     """
     spent = {
         upgrade.binding.prepared_upgrade_uid
@@ -338,7 +342,10 @@ def find_retained(upgrades: Collection[Upgrade]) -> list[Upgrade]:
 
 
 def find_unused(upgrades: Collection[Upgrade]) -> list[Upgrade]:
-    """Return the retained upgrades with no claimed activation. They can be activated or invalidated."""
+    """Return the `Prepared` upgrades whose staged image no upgrade has begun or finished activating.
+
+    They can be activated or invalidated.
+    """
     claimed = {upgrade.binding.prepared_upgrade_uid for upgrade in upgrades if upgrade.claims}
     return [upgrade for upgrade in find_retained(upgrades) if upgrade.uid not in claimed]
 
@@ -382,10 +389,10 @@ def decode_upgrade(obj: JsonObject) -> Upgrade:
 
 
 def parse_binding(annotations: Mapping[str, str]) -> UpgradeBinding:
-    """Parse the binding annotations."""
+    """Parse the annotations that bind an upgrade to its rollout, device, Node and worker."""
     return decode_record(UpgradeBinding, annotations)
 
 
 def get_local_path(url: str) -> str:
-    """Return the `url` of a frozen source if it is a file on the device, or an empty string."""
+    """Return an image's `url` if it names a file on the device's flash, bootflash or hard disk, and otherwise ""."""
     return url if url.startswith(("flash:", "bootflash:", "harddisk:")) else ""

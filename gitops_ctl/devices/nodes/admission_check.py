@@ -58,7 +58,10 @@ class AdmissionProbe:
 
 
 def build_probes(namespace: str) -> Iterator[AdmissionProbe]:
-    """Yield one probe for each kind that the manager creates. `namespace` is the manager's."""
+    """Yield an invalid upgrade, Node and Lease, each of which an admission policy must refuse to create.
+
+    `namespace` is the manager's.
+    """
     yield AdmissionProbe(
         "gitops-ctl-rollout-leaves",
         f"/apis/{names.OPERATIONS_GROUP}/v1alpha1/namespaces/{namespace}/iosxesoftwareupgrades",
@@ -102,14 +105,14 @@ def build_probes(namespace: str) -> Iterator[AdmissionProbe]:
 
 
 async def verify_policies(client: KubeClient, namespace: str) -> str:
-    """Verify the probes, the workers' ClusterRoles, the policies and their bindings.
+    """Verify that the admission policies are enforced, and that they and the workers' roles are this release's.
 
     Args:
         namespace: the manager's namespace, which holds the policies' parameter object.
 
     Returns:
-        The account epoch. It changes whenever a policy that protects the workers' accounts, or its binding, was edited
-        or recreated, because anyone might have obtained a token meanwhile.
+        The account epoch, a hash. It changes whenever a policy that protects the workers' accounts, or its binding, was
+        edited or recreated, because anyone might have obtained a token meanwhile.
 
     Raises:
         BlockedError: a policy is not enforced, or a policy or role differs from this release.
@@ -143,7 +146,7 @@ def _get_version(obj: JsonObject) -> JsonValue:
 
 
 async def verify_denials(client: KubeClient, probes: Iterable[AdmissionProbe]) -> None:
-    """Send each probe and require its denial.
+    """Send each probe as a dry-run create, and require that its admission policy denies it.
 
     Raises:
         BlockedError: a probe was admitted, or denied by something other than its policy.
@@ -159,7 +162,7 @@ async def verify_denials(client: KubeClient, probes: Iterable[AdmissionProbe]) -
 
 
 async def _send_probe(client: KubeClient, probe: AdmissionProbe) -> str:
-    """Return the server's denial message, or "" if it would admit the write."""
+    """Create a probe's object as a dry run. Return the server's denial message, or "" if it would admit the write."""
     try:
         await client.create(probe.path, probe.manifest, dry_run=True)
     except (Forbidden, Refused) as error:
@@ -170,7 +173,10 @@ async def _send_probe(client: KubeClient, probe: AdmissionProbe) -> str:
 
 
 def check_policy(live: JsonObject | None, desired: JsonObject) -> str:
-    """Return how a live policy differs from this release's, or ""."""
+    """Return why a live admission policy cannot be trusted, or "".
+
+    It may be missing, differ from `desired`, not be processed by the API server yet, or have type warnings.
+    """
     if live is None:
         return "it does not exist"
     if not covers(get_object(live, "spec"), get_object(desired, "spec")):
@@ -182,7 +188,10 @@ def check_policy(live: JsonObject | None, desired: JsonObject) -> str:
 
 
 def check_binding(live: JsonObject | None, desired: JsonObject, *, namespace: str) -> str:
-    """Return why a binding does not enforce its policy everywhere it should, or ""."""
+    """Return why the binding `live` does not enforce the admission policy `desired` everywhere it should, or "".
+
+    `namespace` is where the policy's parameter object must be.
+    """
     name = get_str(desired, "metadata", "name")
     if live is None:
         return "it has no binding"

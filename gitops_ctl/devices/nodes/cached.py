@@ -53,7 +53,10 @@ class _Packer:
         self._zdict = b""
 
     def __call__(self, obj: JsonObject) -> PackedObject:
-        """Compress an object without its managedFields. One that is 25% longer than the dictionary becomes it."""
+        """Compress an object without its managedFields.
+
+        An object that is over 25% longer than the preset dictionary first becomes the new dictionary.
+        """
         text = _encode(strip_managed_fields(obj))
         if 4 * len(text) > 5 * len(self._zdict):
             self._zdict = text
@@ -140,8 +143,8 @@ def trim_device(obj: JsonObject) -> CachedDevice:
 class CachedDeviceNode(NamedTuple):
     """Informer entry for a Node.
 
-    `trigger_key` ignores what a heartbeat changes. `heartbeat` is the older of the two writers' heartbeats, or empty
-    unless both are set.
+    `trigger_key` is a hash of what needs a reconcile when it changes, which excludes heartbeats. `heartbeat` is the
+    older heartbeat of the Node's Ready and managed-writer conditions, or empty unless both are set.
     """
 
     packed: PackedObject
@@ -182,7 +185,7 @@ def _is_sortable(time: str) -> bool:
 
 
 class CachedLease(NamedTuple):
-    """Informer entry for a device's Lease. `trigger_key` ignores renewals.
+    """Informer entry for a device's Lease. `trigger_key` hashes what needs a reconcile, which excludes renewals.
 
     `packed` is None for Node heartbeat Leases: a fleet renews a thousand per second, and only their existence matters.
     """
@@ -196,7 +199,7 @@ class CachedLease(NamedTuple):
     is_write: bool
 
     def unpack(self) -> JsonObject | None:
-        """Return the Lease, if it is kept."""
+        """Return the Lease, or None for a Node heartbeat Lease, whose content is not cached."""
         return None if self.packed is None else self.packed.unpack()
 
 

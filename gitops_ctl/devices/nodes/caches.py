@@ -110,7 +110,7 @@ class TopologyCaches:
 
     @property
     def fleet_informers(self) -> tuple[Informer[Any], ...]:
-        """The informers that start once there are a policy and a device."""
+        """The informers that must sync before devices are reconciled, besides those of the policy and the devices."""
         return self.nodes, self.leases, self.pods, self.deployments, self.accounts, self.rollouts, self.upgrades
 
     @property
@@ -132,7 +132,10 @@ class TopologyCaches:
 
     @property
     def usable(self) -> bool:
-        """True if all informers except those for Secrets have synced. Until then, decide nothing."""
+        """True if the policy, device and fleet informers have synced. Until then, decide nothing.
+
+        Those of Secrets, DaemonSets and role bindings are not required.
+        """
         needed: tuple[Informer[Any], ...] = (self.policies, self.devices, *self.fleet_informers)
         return all(informer.usable for informer in needed)
 
@@ -178,7 +181,7 @@ class TopologyCaches:
         return {key for value in _claim_index_keys(claim) for key in self.devices.cache.by_index(BY_CLAIM, value)}
 
     def source_secrets(self, namespace: str) -> frozenset[str]:
-        """Return the Secrets used by image sources of rollouts in the namespace."""
+        """Return the names of the Secrets that the image sources of the namespace's unfinished rollouts use."""
         return frozenset(
             name
             for key, rollout in self.rollouts.cache.items()
@@ -196,13 +199,13 @@ class TopologyCaches:
         return self.devices.cache.by_index(BY_CLAIM, f"node {name}")
 
     def find_leases(self, device: NamespacedName, *, purpose: str) -> dict[NamespacedName, CacheEntry[CachedLease]]:
-        """Return the device's Leases for a purpose, keyed by name."""
+        """Return the cache entries of the device's Leases that have this purpose, keyed by namespace and name."""
         keys = sorted(self.leases.cache.by_index(BY_DEVICE, device_key(device.namespace, device.name)))
         entries = self.leases.cache.entries()
         return {key: entries[key] for key in keys if entries[key].value.purpose == purpose}
 
     def find_fenced_leases(self, namespace: str) -> list[NamespacedName]:
-        """Return the Leases that a rotation holds for the devices of a namespace."""
+        """Return the keys of a namespace's device Leases that the manager holds to replace the workers' account."""
         return sorted(self.leases.cache.by_index(BY_FENCE, namespace))
 
     def upgraded_at(self, device: NamespacedName) -> datetime | None:
@@ -222,7 +225,7 @@ class TopologyCaches:
         )
 
     def list_evidence_needs(self) -> list[EvidenceNeeds]:
-        """Return the evidence needs of all unfinished rollouts."""
+        """Return what each unfinished rollout needs: how fresh health evidence must be, and its image Secrets."""
         return [rollout for _, rollout in self.rollouts.cache.items() if rollout is not None]
 
 
@@ -248,7 +251,7 @@ class TopologyInformers:
     """Starts informers on demand. A started informer runs until shutdown."""
 
     def __init__(self, caches: TopologyCaches, *, on_synced: Callable[[], None]) -> None:
-        """Prepare the informers without starting them. `on_synced` is called when all have synced."""
+        """Prepare the informers without starting them. `on_synced` is called whenever the needed ones have synced."""
         self._caches, self._on_synced = caches, on_synced
         self._running: dict[Informer[Any], asyncio.Task[None]] = {}
         self._dirty = asyncio.Event()

@@ -121,7 +121,10 @@ class ManagedTopologyController(ManagedController):
         await self._informers.relist(self._client.clock)
 
     def restart(self) -> None:
-        """Repeat the checks of a start, and then reconcile everything. The account epoch may have changed since."""
+        """Drop the policy and enqueue everything. Nothing is written until the startup checks have passed again.
+
+        They check for another fleet manager and for the admission policies, which may have been edited since.
+        """
         self.policy, self._may_write = None, False
         self._enqueue_all()
         for key in list(self.caches.daemon_sets.cache):
@@ -130,7 +133,11 @@ class ManagedTopologyController(ManagedController):
     # ---- policy ----
 
     async def _reconcile_policy(self, key: NamespacedName) -> float | None:
-        """Load the policy. An unusable one stops all work until it is fixed."""
+        """Run the startup checks if they are due, load the fleet policy, and enqueue all devices if it changed.
+
+        An unusable policy or a failed check is reported, and stops all work until it is fixed. A transient error keeps
+        the current policy.
+        """
         obj = self.caches.policies.cache.get(key)
         try:
             if self.caches.is_needed and not self._may_write:
@@ -229,7 +236,11 @@ class ManagedTopologyController(ManagedController):
                 self.queues["ciscodevice"].add(key)
 
     def _needs_heartbeat(self, key: NamespacedName) -> bool:
-        """Return True if a heartbeat alone is a reason to reconcile the device."""
+        """Return True if a heartbeat of its Node alone is a reason to reconcile the device.
+
+        False only for a Ready device with a confirmed node worker and no just-ended upgrade, whose health evidence is
+        not yet due for renewal.
+        """
         device = self.caches.devices.cache.get(key)
         if device is None or self.policy is None or not device.is_settled or self.caches.upgraded_at(key):
             return True
@@ -267,7 +278,7 @@ class ManagedTopologyController(ManagedController):
             self.enqueue_workers(change.key.namespace)
 
     def _on_rollout(self, change: CacheChange[EvidenceNeeds | None]) -> None:
-        """Handle a change of a rollout's evidence limits or image source Secrets."""
+        """Enqueue a changed rollout's workers, and the devices from which it needs fresher evidence than the policy."""
         old, new = change.values
         if old == new:
             return
@@ -296,7 +307,10 @@ def _get_worker_inputs(device: CachedDevice) -> tuple[object, ...]:
 
 
 def find_foreign_leader(leases: list[JsonObject], *, now: datetime) -> str:
-    """Describe the active cisco-virtual-kubelet leader, or return "". An unreadable Lease counts as held."""
+    """Describe the first of these cisco-virtual-kubelet leader Leases that is held and not expired, or return "".
+
+    One with a holder but no readable renewal time counts as held.
+    """
     for lease in leases:
         spec = get_object(lease, "spec")
         holder = get_str(spec, "holderIdentity")

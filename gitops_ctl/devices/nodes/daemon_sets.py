@@ -26,13 +26,13 @@ log = structlog.get_logger(__name__)
 
 
 class DaemonSetReconciler:
-    """Emits a warning Event on each such DaemonSet, and repeats it until the DaemonSet is corrected."""
+    """Emits a warning Event on each DaemonSet that puts Pods on a device's Node, and repeats it until that is fixed."""
 
     def __init__(self, deps: TopologyDependencies) -> None:
         self._deps = deps
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Check one DaemonSet against the Nodes of all devices."""
+        """Warn if a DaemonSet targets any device's Node. Return the seconds to the next check; None if it is gone."""
         caches = self._deps.caches
         daemon_set = caches.daemon_sets.cache.get(key)
         if daemon_set is None:
@@ -73,7 +73,7 @@ def targets_node(pod: JsonObject, node: JsonObject) -> bool:
 
 
 def describe_fix(key: NamespacedName, node: JsonObject) -> str:
-    """Return the note of the Event, with a selector that excludes this Node."""
+    """Return the warning for a DaemonSet that targets a device's Node, with a selector that would exclude the Node."""
     if get_str_map(node, "metadata", "labels").get(_OS) == "linux":
         term = f"{{key: {names.NODE_TYPE}, operator: NotIn, values: [{names.TYPE_VIRTUAL}]}}"
         selector = f"the required node affinity {term}"

@@ -12,7 +12,7 @@ MAX_NETWORK_WORKERS: Final = 16
 
 
 class WorkerAccess(enum.StrEnum):
-    """Access level of a worker plane's ServiceAccount."""
+    """Access level of the ServiceAccount of one type of worker: the app-hosting or the network worker."""
 
     DISABLED = "disabled"
     READ_ONLY = "readOnly"

@@ -13,7 +13,7 @@ _UID: Final = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
 def validate_handoff_request(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Reject a request that cannot name a Node."""
+    """Yield an error if a CiscoDevice's handoff request annotation does not have the form of a Node's UID."""
     if (request := get_request(document.tree)) and not _UID.fullmatch(request):
         yield ObjectDiagnostic(
             ErrorCode.HANDOFF_REJECTED,

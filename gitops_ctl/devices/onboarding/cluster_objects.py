@@ -31,7 +31,7 @@ _OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
 
 
 def decode_secret(secret: JsonObject) -> dict[str, bytes]:
-    """Return the data of a Secret."""
+    """Return a Secret's `data` with its values decoded from base64."""
     return {key: b64decode(str(value)) for key, value in get_object(secret, "data").items()}
 
 
@@ -90,9 +90,10 @@ def _build_login_data(endpoints: Sequence[SshEndpoint], known_hosts: bytes) -> d
 def plan_value_secrets(
     configs: Sequence[JsonObject], live: Mapping[str, JsonObject], environment: Mapping[str, str], *, namespace: str
 ) -> Iterator[JsonObject]:
-    """Yield Secrets with the `!env` values that the cluster lacks and that are set in `environment`.
+    """Yield the Secrets to write so that `configs` get the `!env` values that `live` lacks and `environment` has.
 
-    Values for an enforced device are left to the user, since a new one is written to it.
+    A value that a configuration with `driftPolicy: revert` uses is left to the user, since it would be written to the
+    device. An existing Secret of another type is left alone.
     """
     wanted: dict[str, set[str]] = {}
     enforced: set[tuple[str, str]] = set()

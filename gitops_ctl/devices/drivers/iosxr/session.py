@@ -45,7 +45,7 @@ class IosXrSession(NetconfConfigSession):
         self._clock = clock or SystemClock()
 
     async def read(self, source: Datastore, subtree: etree._Element) -> etree._Element | None:
-        """Return what a filter selects, and repeat a read that is empty.
+        """Return what a filter selects, repeating an empty read up to three times. None if it stays empty.
 
         Each filter asks for the hostname, so an empty reply is wrong. A router can send one just after a commit.
         """
@@ -88,7 +88,10 @@ class IosXrSession(NetconfConfigSession):
         self._is_edited = True
 
     async def discard_changes(self) -> None:
-        """Discard the candidate, unless a pending commit has left nothing in it. The router would refuse that."""
+        """Discard the candidate, unless this session's confirmed commit is pending and nothing was edited since.
+
+        The router would refuse the request then.
+        """
         if self._is_edited or not self._is_pending:
             await super().discard_changes()
         self._is_edited = False
@@ -122,7 +125,10 @@ class IosXrSession(NetconfConfigSession):
         """Do nothing: a reload starts from the last commit."""
 
     async def subscribe(self) -> bool:
-        """Subscribe only if the router offers the notifications of RFC 6470. Its own are only alarms."""
+        """Subscribe to configuration changes. Return False if the router does not offer the notifications of RFC 6470.
+
+        Its own notifications are only alarms.
+        """
         return self.session.offers(_CHANGES) and await super().subscribe()
 
 

@@ -191,7 +191,10 @@ def _parse_record(name: str, obj: JsonValue) -> Reservation:
 
 
 def _check_fields(obj: Mapping[str, object], pointer: str) -> None:
-    """Check field names and types. Optional fields must not be empty, so a ledger has only one encoding."""
+    """Raise MalformedError if a reservation has an unknown, missing, mistyped or empty field.
+
+    Optional fields must not be empty either, so that a ledger has only one encoding.
+    """
     if not obj.keys() <= _KNOWN:
         unknown = sorted(obj.keys() - _KNOWN)[0]
         raise MalformedError(pointer_to(pointer, unknown), f"unknown reservation field {unknown!r}")
@@ -270,7 +273,7 @@ _UNIQUE: Final[tuple[tuple[str, _Key], ...]] = (
 
 
 def _describe_duplicate(ledger: Ledger, field: str, key: _Key) -> MalformedError:
-    """Point at the second of two records that share a value that must be unique."""
+    """Return the error that points at the second of two reservations with the same value of a unique field."""
     seen: dict[str | tuple[str, str], str] = {}
     for record in ledger.reservations:
         value = key(record)
@@ -342,7 +345,7 @@ def _validate_domains(record: Reservation) -> tuple[str, str] | None:
 
 
 def _validate_state(record: Reservation) -> tuple[str, str] | None:
-    """Check the fields that the record's state requires or forbids."""
+    """Return the field and message if a reservation's child UID or drain data does not fit its state, or None."""
     state = record.state
     if state is ReservationState.RESERVED and record.child_uid:
         return "childUID", "a Reserved record must not have a childUID"

@@ -50,7 +50,7 @@ class Reservation:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReleaseFence:
-    """The last released acquisition. A late attempt to reserve it is rejected as stale."""
+    """Identifies the reservation that was released last, so that a late attempt to make it again is rejected."""
 
     reservation_id: str
     policy_epoch: int

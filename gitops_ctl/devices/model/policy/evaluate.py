@@ -60,7 +60,10 @@ def matches_fleet(policy: FleetPolicy, labels: Labels) -> bool:
 
 
 def get_protection(policy: FleetPolicy, labels: Labels) -> str:
-    """Return `<reason>Protected` for the first matching protection by name, or ""."""
+    """Return why the policy protects a device from rollouts, such as `CriticalServiceProtected`, or "".
+
+    If several protections match its labels, the first by name counts.
+    """
     matching = [rule for rule in policy.protections if rule.selector.matches(labels)]
     return f"{min(matching, key=lambda rule: rule.name).reason}Protected" if matching else ""
 
@@ -71,7 +74,10 @@ def get_risk_groups(policy: FleetPolicy, labels: Labels) -> tuple[str, ...]:
 
 
 def transfer_rate(policy: FleetPolicy, labels: Labels) -> int:
-    """Return the device's transfer limit in bytes per second: the lowest of its groups, or 0 for none."""
+    """Return the limit of one image transfer to a device in bytes per second, or 0 for no limit.
+
+    Each of its risk groups divides its total rate by its number of concurrent transfers. The lowest share applies.
+    """
     shares = [
         group.bytes_per_transfer
         for group in policy.risk_groups
@@ -96,7 +102,11 @@ def semantic_input(policy: FleetPolicy) -> dict[str, JsonValue]:
 
 
 def structural_input(policy: FleetPolicy) -> dict[str, JsonValue]:
-    """Return the input of `structural_hash`. It has the domain keys, but only the risk groups' limits."""
+    """Return the input of `structural_hash`: the policy's accounts, selector, label keys, protections and groups.
+
+    Of the numeric limits, only those of the risk groups are included. For the limits per topology label, only the keys
+    are.
+    """
     keys: dict[str, JsonValue] = {
         "transferDomainKeys": sorted(policy.domain_transfers),
         "unavailableDomainKeys": sorted(policy.domain_unavailable),

@@ -8,10 +8,10 @@ from gitops_ctl.devices.model.policy.evaluate import parse_policy
 
 
 def build_local_policy(default: JsonObject) -> JsonObject:
-    """Return the chart's default policy ConfigMap for a system that runs on one machine.
+    """Return the chart's default policy ConfigMap with `healthFreshnessSeconds` raised from 300 to 3600.
 
-    No rollout runs there, so the longest permitted age of network samples is enough. At the chart's limit, samples cost
-    more than everything else that the idle system does.
+    It is for a system that runs on one machine, where no rollout runs. At the chart's value, network samples cost more
+    than everything else that the idle system does.
     """
     text = get_str(default, "data", POLICY_KEY)
     relaxed = text.replace('"healthFreshnessSeconds": 300,', '"healthFreshnessSeconds": 3600,')
@@ -19,7 +19,10 @@ def build_local_policy(default: JsonObject) -> JsonObject:
 
 
 def is_default_policy(config_map: JsonObject) -> bool:
-    """Return True if the chart made this policy ConfigMap, no Sync has taken it over, and its limits are unchanged."""
+    """Return True if the chart made this policy ConfigMap, no Sync owns it, and it has the default disruption limits.
+
+    Those are one unavailable device, and no risk groups or protections. An invalid policy gives False.
+    """
     annotations = get_object(config_map, "metadata", "annotations")
     if "helm.sh/resource-policy" not in annotations or ANNOTATION_OWNER_ID in annotations:
         return False

@@ -43,7 +43,10 @@ class RiskGroup:
 
 @dataclass(frozen=True, slots=True)
 class FleetPolicy:
-    """The administrator's rules. The `domain_*` fields map a topology key to the limit per value."""
+    """The administrator's rules for the fleet: which devices belong to it, and how many may be disrupted at once.
+
+    The `domain_*` fields map a topology label key to the limit for each of its values.
+    """
 
     version: str
     app_hosting_account: str

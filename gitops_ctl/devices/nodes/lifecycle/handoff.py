@@ -30,9 +30,9 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 
 class HandoffStep(NamedTuple):
-    """The result of a handoff step. Both fields are None if there was nothing to do.
+    """The result of one step in releasing a device from management. Both fields are None if there was nothing to do.
 
-    `written` is the device after a write. `condition` is for a device that is still managed, and says why.
+    `written` is the CiscoDevice after a write. `condition` says why the handoff is rejected or has to wait.
     """
 
     written: JsonObject | None = None
@@ -40,13 +40,16 @@ class HandoffStep(NamedTuple):
 
 
 class DeviceHandoff:
-    """Advances handoffs. Everything but the device is read uncached, and each write of it is conditional."""
+    """Releases devices from management, one recorded phase at a time.
+
+    Everything but the CiscoDevice is read uncached, and each write of the CiscoDevice fails if it has changed.
+    """
 
     def __init__(self, client: KubeClient, *, emit: Emit, require_leader: Callable[[], None]) -> None:
         self._client, self._emit, self._require_leader = client, emit, require_leader
 
     async def advance(self, device: JsonObject) -> HandoffStep:
-        """Take the next step of a device's handoff. Without a handoff request, no API call is made."""
+        """Take the next step in releasing a device from management. Without a request or a handoff, do nothing."""
         match get_handoff_phase(device):
             case HandoffPhase.NONE:
                 return await self._accept(device) if get_request(device) else HandoffStep()

@@ -25,7 +25,7 @@ class DesiredLease:
 
 
 def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) -> Iterable[DesiredLease]:
-    """Yield the Leases that a device with a Node needs."""
+    """Yield the two Leases that a device needs: the one that its writers take, and its Node's heartbeat Lease."""
     namespace, name = get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name")
     yield DesiredLease(
         policy.config_lease_namespace or namespace,
@@ -69,7 +69,10 @@ def build_lease(desired: DesiredLease, device: JsonObject, node: JsonObject) -> 
 
 
 async def ensure(deps: TopologyDependencies, policy: FleetPolicy, device: JsonObject, node: JsonObject) -> None:
-    """Create missing Leases. An existing Lease is used whatever its name."""
+    """Create a device's mutation and heartbeat Leases, unless the cache has one for that purpose under any name.
+
+    A Lease that exists under the expected name without our labels gets the labels and annotations, and keeps its spec.
+    """
     key = NamespacedName.from_object(device)
     for desired in desired_leases(device, node, policy):
         if deps.caches.find_leases(key, purpose=desired.purpose):

@@ -88,7 +88,7 @@ class DeviceReconciler:
         self._handoff = DeviceHandoff(deps.client, emit=deps.emit, require_leader=deps.require_leader)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile one device and its Node.
+        """Reconcile one CiscoDevice: its Node, its Leases and its status, or its deletion or handoff.
 
         Returns:
             Seconds until the next reconcile, or None to wait for an event.
@@ -134,7 +134,10 @@ class DeviceReconciler:
         return requeue_after_s
 
     async def _advance_handoff(self, device: JsonObject) -> HandoffStep:
-        """Take one handoff step and track its write. The write's watch event triggers the next step."""
+        """Take one step in releasing the device from management, and record the write as pending.
+
+        The write's watch event triggers the next step.
+        """
         step = await self._handoff.advance(device)
         if step.written is not None:
             self._written.add(NamespacedName.from_object(device), step.written)
@@ -153,7 +156,7 @@ class DeviceReconciler:
         return await self._deps.client.patch_merge(_path(device), patch, manager=FIELD_MANAGER_TOPOLOGY)
 
     async def _finalize(self, device: JsonObject) -> None:
-        """Delete the Node and the Leases, then remove the finalizer. Works without a policy."""
+        """Delete a device's Leases, and its Node if it owns it, then remove the finalizer. Works without a policy."""
         deps, key = self._deps, NamespacedName.from_object(device)
         deps.require_leader()
         name = get_node_name(device)
@@ -303,7 +306,10 @@ class _DeviceContext:
     # ---- writes ----
 
     async def _write_node(self, topology: TopologyState, step: MaintenanceStep) -> JsonObject | None:
-        """Create or patch the Node and return its new state. A foreign Node is not touched."""
+        """Create or patch the device's Node and return its new state. A Node that the device cannot own is not changed.
+
+        Return None if there is no Node, and a problem with the device's identity or labels prevents creating one.
+        """
         client, device, node = self._deps.client, self._device, topology.node
         app, network = (plane.worker for plane in self._planes)
         if node is None:
@@ -359,7 +365,8 @@ class _DeviceContext:
     def _get_requeue_delay(self, status: JsonObject) -> float | None:
         """Return the seconds until the next reconcile, or None to wait for the next heartbeat.
 
-        The delay is short while anything is not ready, and otherwise lasts until the health evidence is due.
+        The delay is short while a handoff waits or a condition is not ready, unless only the node worker's report is
+        missing. Otherwise it lasts until the health evidence is due.
         """
         missing = {kind for kind in (*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY) if not is_true(status, kind)}
         reason = get_str(get_condition(status, names.TOPOLOGY_READY) or {}, "reason")

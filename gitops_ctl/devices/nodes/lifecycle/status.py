@@ -61,7 +61,7 @@ class DeviceResult:
 
 
 def build_status(result: DeviceResult) -> JsonObject:
-    """Return the desired values of `OWNED_FIELDS`."""
+    """Return the desired values of the CiscoDevice status fields that this controller owns, omitting empty ones."""
     device = result.topology.device
     old = get_object(device, "status")
     conditions = tuple(_build_conditions(result))
@@ -82,7 +82,10 @@ def build_status(result: DeviceResult) -> JsonObject:
 
 
 def build_status_patch(device: JsonObject, status: JsonObject) -> JsonObject:
-    """Return the merge patch of the device's status. It is empty if nothing changed."""
+    """Return the merge patch from a device's stored status to `status`, for this controller's fields only.
+
+    It is empty if nothing changed.
+    """
     old = get_object(device, "status")
     return build_merge_patch(old, status, keep=[name for name in old if name not in OWNED_FIELDS])
 
@@ -111,7 +114,10 @@ def _build_node_identity(topology: TopologyState) -> JsonObject:
 
 
 def _build_projection(result: DeviceResult) -> JsonObject:
-    """Describe the projection on the Node. Its version and time change only with the hash."""
+    """Return `status.topologyProjection`: the hash of the labels that were copied to the Node, and when.
+
+    The stored value is kept until the Node has labels with another hash.
+    """
     topology = result.topology
     stored = get_object(topology.device, "status", "topologyProjection")
     node, projection = topology.node, topology.projection
@@ -159,7 +165,7 @@ def _expected_producer(result: DeviceResult) -> ExpectedProducer:
 
 
 def list_changed_conditions(old: JsonObject, new: JsonObject) -> list[JsonObject]:
-    """Return the conditions of the new status whose status or reason changed."""
+    """Return the conditions of the status `new` that `old` lacks, or has with another status or reason."""
     keys = ("type", "status", "reason")
     before = [[get_str(item, key) for key in keys] for item in get_objects(old, "conditions")]
     return [item for item in get_objects(new, "conditions") if [get_str(item, key) for key in keys] not in before]

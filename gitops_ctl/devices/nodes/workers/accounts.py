@@ -53,7 +53,7 @@ log = structlog.get_logger(__name__)
 
 
 class AccountState(enum.Enum):
-    """What may be applied for a plane."""
+    """Which objects of a worker may be applied, given the state of its ServiceAccount."""
 
     CURRENT = enum.auto()
     """Everything, including a new account."""
@@ -65,7 +65,7 @@ class AccountState(enum.Enum):
 
 @dataclass(frozen=True, slots=True)
 class AccountVerdict:
-    """The state of a plane's account.
+    """The state of the ServiceAccount of one type of worker, after a step of its rotation.
 
     Attributes:
         quarantine: the cause, if it is in quarantine.
@@ -78,7 +78,10 @@ class AccountVerdict:
 
 
 class AccountRotator:
-    """Removes the accounts that must be replaced; `WorkersReconciler` creates the new ones. Reads no cache."""
+    """Removes the workers' ServiceAccounts that are outdated or exposed, with their bindings and Deployments.
+
+    `WorkersReconciler` creates the new ones. Reads no cache.
+    """
 
     def __init__(
         self, client: KubeClient, options: ManagedTopologyOptions, *, emit: Emit, require_leader: Callable[[], None]
@@ -87,7 +90,10 @@ class AccountRotator:
         self.fence = MutationFence(client, require_leader=require_leader)
 
     async def advance(self, tenant: WorkerNamespace) -> dict[Plane, AccountVerdict]:
-        """Take the steps that are possible now, for both planes."""
+        """Take the possible steps to replace a namespace's outdated or exposed worker accounts.
+
+        Return the state of the account of each type of worker.
+        """
         found = await self._inspect_planes(tenant)
         verdicts = dict.fromkeys(Plane, AccountVerdict(AccountState.CURRENT))
         # Exposed accounts are handled first, so that an error in the other plane does not delay them.
@@ -96,7 +102,7 @@ class AccountRotator:
         return verdicts
 
     async def find_quarantine(self, tenant: WorkerNamespace) -> str:
-        """Return why an account is to be in quarantine, or "". Writes nothing."""
+        """Return why one of a namespace's worker accounts must be in quarantine, or "". Writes nothing."""
         causes = (_describe_exposure(*found) for found in (await self._inspect_planes(tenant)).values())
         return next(filter(None, causes), "")
 
@@ -164,7 +170,7 @@ class AccountRotator:
         exposures: Sequence[Exposure],
         cause: str,
     ) -> None:
-        """Revoke an exposed account at once, delete what exposes it, and stop its workers.
+        """Revoke an exposed account at once, stop its workers, and delete the removable objects that expose it.
 
         It does not wait for a running mutation: the next worker finds the claim in the journal, and does not send it
         again.
@@ -202,7 +208,7 @@ class AccountRotator:
             await self._delete(SERVICE_ACCOUNT, account)
 
     async def _stop_workloads(self, tenant: WorkerNamespace, plane: Plane) -> str:
-        """Delete the plane's Deployments, and return an object that still uses the account, or ""."""
+        """Delete the Deployments of one type of worker. Return the name of a Pod or Deployment to wait for, or ""."""
         account = tenant.accounts[plane]
         deployments = [
             obj
@@ -217,7 +223,7 @@ class AccountRotator:
         return next(filter(None, pods.items), format_object("Deployment", deployments[0]) if deployments else "")
 
     async def _delete(self, resource: Resource, obj: JsonObject) -> None:
-        """Delete exactly this object, with its usual grace period."""
+        """Delete the object with this UID, with its usual grace period, unless it is being deleted already."""
         if is_terminating(obj):
             return
         namespace, name, uid = (get_str(obj, "metadata", field) for field in ("namespace", "name", "uid"))

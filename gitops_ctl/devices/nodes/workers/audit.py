@@ -37,7 +37,7 @@ _GRANTING: Final = (ROLE, ROLE_BINDING, CLUSTER_ROLE_BINDING)
 
 @dataclass(frozen=True, slots=True)
 class Exposure:
-    """An object that exposes an account.
+    """An object that gives a worker's ServiceAccount unplanned permissions, or lets someone else use them.
 
     Attributes:
         is_removable: the manager may delete it. Otherwise it also serves others, or is a cluster administrator's.
@@ -77,9 +77,10 @@ class AccountAudit:
 
 
 async def fetch_access(client: KubeClient, tenant: WorkerNamespace) -> AccessObjects:
-    """Read them from the API server. Of Secrets, only the metadata is read.
+    """Read the bindings, Roles, token Secrets and Pods that can expose a namespace's worker accounts.
 
-    Bindings in other namespaces are ignored. Otherwise the administrator of any namespace could stop the workers.
+    Of Secrets, only the metadata is read. RoleBindings are read only in that namespace and in those of its Leases.
+    Otherwise the administrator of any namespace could stop the workers.
     """
     namespaces = sorted({tenant.namespace, tenant.lease_namespace, NODE_LEASES})
     bindings: list[JsonObject] = []
@@ -97,7 +98,7 @@ async def fetch_access(client: KubeClient, tenant: WorkerNamespace) -> AccessObj
 
 
 def list_account_subjects(binding: JsonObject) -> frozenset[str]:
-    """Return the user names of the ServiceAccounts that a binding names, in either of the two forms."""
+    """Return the user names of the ServiceAccounts that a binding names, as a ServiceAccount or as a User subject."""
     own = get_str(binding, "metadata", "namespace")
     users = (
         service_account_username(get_str(subject, "namespace") or own, get_str(subject, "name"))
@@ -116,7 +117,11 @@ def uses_account(pod: JsonObject, account: str) -> bool:
 
 
 def audit_account(observed: AccessObjects, tenant: WorkerNamespace, plane: Plane, *, recorded: str) -> AccountAudit:
-    """Compare a plane's access with the plan and with `recorded`, the account's annotation `GRANTS`."""
+    """Find what exposes the account of one type of worker, and the bindings of other releases to remove from it.
+
+    Roles and bindings are accepted if the manager plans them, or if `recorded`, the account's `GRANTS` annotation,
+    lists their digests.
+    """
     planned = [item for item in _iter_possible_objects(tenant, plane) if item.resource in _GRANTING]
     written = [
         (resource, obj)
@@ -136,7 +141,7 @@ def audit_account(observed: AccessObjects, tenant: WorkerNamespace, plane: Plane
 def _iter_own_grants(
     observed: AccessObjects, tenant: WorkerNamespace, plane: Plane
 ) -> Iterator[tuple[Resource, JsonObject]]:
-    """Yield the labelled bindings of a plane's account, and the labelled Roles that have a planned name."""
+    """Yield a worker account's bindings, and the Roles with its planned names, if they have the manager's labels."""
     user = service_account_username(tenant.namespace, tenant.accounts[plane])
     names = {item.name for item in _iter_possible_objects(tenant, plane) if item.resource is ROLE}
     for binding in filter(is_worker_object, observed.bindings):
@@ -169,7 +174,10 @@ def _digest_grant(obj: JsonObject) -> str:
 def find_exposures(
     observed: AccessObjects, tenant: WorkerNamespace, plane: Plane, grants: Collection[str]
 ) -> list[Exposure]:
-    """Return everything that exposes a plane's account. `grants` identifies the Roles and bindings that do not."""
+    """Return the bindings, Roles, token Secrets and foreign Pods that expose the account of one type of worker.
+
+    `grants` has the digests of the Roles and bindings that are accepted.
+    """
     account = tenant.accounts[plane]
     return [
         *_check_bindings(observed.bindings, service_account_username(tenant.namespace, account), grants),
@@ -192,7 +200,7 @@ def find_exposures(
 
 
 def _iter_possible_objects(tenant: WorkerNamespace, plane: Plane) -> Iterator[DesiredObject]:
-    """Yield the objects that the manager creates for a plane under any settings.
+    """Yield the objects that the manager may create for one type of worker, at either level of access.
 
     An object that is left from earlier settings is thus not taken for an exposure.
     """

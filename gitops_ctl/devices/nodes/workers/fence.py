@@ -35,7 +35,10 @@ class MutationFence:
         self._client, self._require_leader = client, require_leader
 
     async def acquire(self, tenant: WorkerNamespace, *, moves_devices: bool) -> str:
-        """Hold every Lease and return "", or return what is not settled.
+        """Take the mutation Leases of a namespace's devices, except retired ones. Return "", or what is still busy.
+
+        With `moves_devices`, which means that devices get other workers, open rollouts and prepared upgrades block it
+        too.
 
         Raises:
             Conflict: a worker took a Lease first.
@@ -80,9 +83,9 @@ class MutationFence:
                 await self._set_holder(lease, None)
 
     async def _find_journal_user(self, namespace: str) -> str:
-        """Return a message if an open rollout or a prepared upgrade still needs the current journal, or "".
+        """Return a message if the namespace has an open rollout or a prepared upgrade, or "".
 
-        A worker with another journal could not activate the device (ADR 17).
+        These need the current worker's journal: a worker with another one could not activate the device (ADR 17).
         """
         rollouts = await self._client.collect(ROLLOUT.path(namespace), keep=find_rollout_blocker)
         upgrades = await self._client.collect(UPGRADE.path(namespace), keep=decode_upgrade)

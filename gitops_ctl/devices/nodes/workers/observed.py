@@ -1,4 +1,4 @@
-"""Observed state of each namespace's two worker planes."""
+"""The observed Deployments and Pods of each namespace's node worker and network workers."""
 
 from collections.abc import Collection
 
@@ -29,7 +29,10 @@ def build_worker_namespace(
 
 
 class WorkerDeployments:
-    """Caches the planes of each namespace until one of their objects changes."""
+    """Caches the observed workers of each namespace, until it is told to forget them or the policy changes.
+
+    It also keeps why a namespace's accounts are in quarantine.
+    """
 
     def __init__(self, caches: TopologyCaches, options: ManagedTopologyOptions) -> None:
         self._caches, self._options = caches, options

@@ -1,7 +1,7 @@
-"""Plans a namespace's workers: a ServiceAccount and RBAC objects for each plane, and a Deployment for each worker.
+"""Plans a namespace's workers: a ServiceAccount and RBAC objects for each type, and a Deployment for each worker.
 
-Workers read Secrets through the API, so adding a device or rotating a Secret restarts nothing and changes at most a
-Role.
+Workers read Secrets through the API, so adding a device or rotating a Secret restarts nothing and changes only RBAC
+objects.
 """
 
 import enum
@@ -87,7 +87,7 @@ class WorkerNamespace:
     network_workers: int = 1
 
     def list_shares(self, plane: Plane) -> list[WorkerShare]:
-        """Return the share of each worker of a plane."""
+        """Return the number and total of each worker of one type. Only network workers can be more than one."""
         total = self.network_workers if plane is Plane.NETWORK else 1
         return [WorkerShare(number, total) for number in range(1, total + 1)]
 
@@ -114,18 +114,24 @@ def is_worker_object(live: JsonObject) -> bool:
 
 
 def get_access(plane: Plane, options: ManagedTopologyOptions) -> WorkerAccess:
-    """Return a plane's access level."""
+    """Return the access level that the options give to the network worker or to the node worker."""
     return options.network if plane is Plane.NETWORK else options.app_hosting
 
 
 def has_pod(plane: Plane, options: ManagedTopologyOptions) -> bool:
-    """Return True if the plane runs a worker. A read-only node plane has only an identity."""
+    """Return True if this type of worker runs at its access level.
+
+    A disabled one does not, and a read-only node worker has only an account.
+    """
     access = get_access(plane, options)
     return access is WorkerAccess.READ_WRITE or (plane is Plane.NETWORK and access is WorkerAccess.READ_ONLY)
 
 
 def desired_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> tuple[DesiredObject, ...]:
-    """Return both planes' objects in apply order. Those of a disabled plane must be absent."""
+    """Return the accounts, RBAC objects, volume claims and Deployments of a namespace's workers, in apply order.
+
+    An object that must be absent, such as one of a disabled worker, has no manifest.
+    """
     objects: list[DesiredObject] = []
     for plane in Plane:
         objects += _plane_objects(
@@ -137,9 +143,9 @@ def desired_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) ->
 
 
 def plan_teardown(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> tuple[DesiredObject, ...]:
-    """Return the objects to delete from a namespace without devices, in reverse apply order.
+    """Return the worker objects to delete from a namespace without devices, in reverse apply order.
 
-    The journal is kept: its record of what was sent is needed if a device returns or is replaced.
+    The journal's volume claim is kept: its record of what was sent is needed if a device returns or is replaced.
     """
     gone = (item for item in desired_objects(tenant, options) if item.resource is not PERSISTENT_VOLUME_CLAIM)
     return tuple(reversed([replace(item, manifest=None) for item in gone]))
@@ -181,7 +187,7 @@ def _plane_objects(
 
 
 def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> Iterable[DesiredObject]:
-    """Yield the node plane's permissions on Pods and mutation Leases, which exist only while a device needs them."""
+    """Yield the node worker's Role and bindings for hosting Pods. They are marked as absent unless they are needed."""
     account, namespace = tenant.accounts[Plane.NODE], tenant.namespace
     exists = bool(tenant.app_nodes) and has_pod(Plane.NODE, options)
     everywhere, nodes = f"{namespace}-{account}", f"{account}-nodes"
@@ -203,7 +209,7 @@ def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOption
 
 
 def _build_object(resource: Resource, at: str, name: str, plane: Plane, body: JsonObject | None) -> DesiredObject:
-    """Return an object with this body, or one that must be absent."""
+    """Return a worker's `DesiredObject` in the namespace `at`, with our labels. A `body` of None marks it as absent."""
     scope = {"namespace": at} if resource.namespaced else {}
     labels = {**OWNED, PLANE_LABEL: plane.value}
     head: JsonObject = {
@@ -222,7 +228,10 @@ def _build_claim_spec(options: ManagedTopologyOptions) -> JsonObject:
 def _role_bindings(
     tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions
 ) -> Iterable[tuple[str, str, str]]:
-    """Yield the binding name, the ClusterRole without its prefix, and the namespace ("" for cluster-wide)."""
+    """Yield each ClusterRole binding of one type of worker: its name, the role without prefix, and its namespace.
+
+    The namespace is "" for a cluster-wide binding.
+    """
     account, suffix = tenant.accounts[plane], _ROLE_SUFFIXES[get_access(plane, options)]
     everywhere = f"{tenant.namespace}-{account}"
     if plane is Plane.NODE:
@@ -262,7 +271,7 @@ def _build_deployment_spec(
 
 
 def pod_labels(account: str, plane: Plane, share: WorkerShare = _ALL) -> dict[str, JsonValue]:
-    """Return the labels of a worker's Pods. Every Pod of the plane has those of the default share."""
+    """Return the labels of a worker's Pods. With the default `share`, they select all workers of that type."""
     own = {} if share == _ALL else {SHARE_LABEL: f"{share.number}-of-{share.total}"}
     return {**OWNED, PLANE_LABEL: plane.value, "app.kubernetes.io/instance": account, **own}
 
@@ -274,7 +283,7 @@ def count_workers(deployments: Iterable[JsonObject]) -> int:
 
 
 def parse_worker_count(text: str) -> int:
-    """Return the number of workers in a label or an annotation, or 1 if there is none."""
+    """Parse a number of workers, and limit it to the range 1 to `MAX_NETWORK_WORKERS`. Any other text gives 1."""
     return min(max(int(text), 1), MAX_NETWORK_WORKERS) if text.isdecimal() else 1
 
 
@@ -360,7 +369,10 @@ def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTo
 def _build_storage(
     worker: str, plane: Plane, options: ManagedTopologyOptions
 ) -> tuple[list[JsonValue], list[JsonValue], list[str]]:
-    """Return mounts, volumes and arguments. Only the network plane's journal is persistent."""
+    """Return a worker's volume mounts, volumes and the arguments that name them.
+
+    Only the network worker's journal is persistent.
+    """
     mounts: list[JsonValue] = [{"name": "tmp", "mountPath": "/tmp"}]  # noqa: S108  the container's own
     volumes: list[JsonValue] = [{"name": "tmp", "emptyDir": {}}]
     arguments: list[str] = []
@@ -391,7 +403,7 @@ def _build_env(tenant: WorkerNamespace, digest: str, options: ManagedTopologyOpt
 
 
 def template_digest(template: JsonObject) -> str:
-    """Hash a template that has no digest fields yet, independent of field order."""
+    """Hash a worker's Pod template, independent of field order. It must not carry its own digest yet."""
     return sha256_json(_sort_keys(template))
 
 
@@ -409,7 +421,7 @@ def get_template_digest(deployment: JsonObject) -> str:
 
 
 def is_worker_pod(pod: JsonObject, account: str, plane: Plane) -> bool:
-    """Return True if the Pod has the labels of a plane's worker, and a ReplicaSet of its Deployment controls it."""
+    """Return True if a Pod has the labels of this type of worker, and a ReplicaSet named `<account>-…` controls it."""
     labels = get_object(pod, "metadata", "labels")
     return all(labels.get(key) == value for key, value in pod_labels(account, plane).items()) and any(
         get_str(owner, "kind") == "ReplicaSet"

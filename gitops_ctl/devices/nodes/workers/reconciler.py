@@ -100,7 +100,10 @@ class WorkersReconciler:
         return AUDIT_S if deps.options.quarantine else None
 
     async def _must_wait(self, key: NamespacedName, item: DesiredObject) -> bool:
-        """Return True, with an Event, if this would restart a network worker that is observing a claim."""
+        """Return True, and emit an Event, if applying `item` would restart or delete a network worker too early.
+
+        That is while an upgrade in its namespace awaits the outcome of a step.
+        """
         if item.resource is not DEPLOYMENT or item.plane is not Plane.NETWORK:
             return False
         if upgrade := await self._find_blocking_upgrade(item):
@@ -109,9 +112,9 @@ class WorkersReconciler:
         return bool(upgrade)
 
     async def _apply_if_allowed(self, key: NamespacedName, desired: DesiredObject) -> bool:
-        """Apply an object. Return False, with an Event, if the chart forbids this binding for app hosting.
+        """Apply an object and return True, or return False with an Event if the binding for app hosting is forbidden.
 
-        That refusal must not keep the workers from running.
+        That refusal comes from the chart's values, and must not keep the workers from running. Other errors are raised.
         """
         try:
             await self._apply(desired)
@@ -124,7 +127,7 @@ class WorkersReconciler:
         return True
 
     async def _find_blocking_upgrade(self, desired: DesiredObject) -> str:
-        """Return the upgrade that a change of the network plane's template must wait for, or ""."""
+        """Return the upgrade that a change or deletion of a network worker's Deployment must wait for, or ""."""
         deps = self._deps
         live = deps.caches.deployments.cache.get(NamespacedName(desired.namespace, desired.name))
         if live is None or (
@@ -136,7 +139,11 @@ class WorkersReconciler:
         return f"IOSXESoftwareUpgrade {desired.namespace}/{claimed[0]}" if claimed else ""
 
     async def _apply(self, desired: DesiredObject) -> None:
-        """Apply or delete one object. A foreign object is never touched."""
+        """Apply one worker object, or delete it if it has no manifest.
+
+        An object of that name without our labels is never touched: applying over it raises BlockedError. A volume claim
+        that has a storage class or a volume is left as it is.
+        """
         client, path = self._deps.client, desired.resource.path(desired.namespace, desired.name)
         live = await client.find(path)
         if live is not None and not is_worker_object(live):

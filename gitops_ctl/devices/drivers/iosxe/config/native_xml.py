@@ -40,7 +40,7 @@ def parse_native(
 
 
 def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
-    """Return a subtree filter for everything that is declared or owned."""
+    """Return a NETCONF subtree filter for what is declared or owned, or for the hostname if that is nothing."""
     native = build_subtree_filter(desired, ownership)
     if not len(native):
         # An empty element would select the whole configuration.
@@ -56,7 +56,7 @@ def build_edit(plan: ConfigPlan | EditNode) -> etree._Element:
 
 
 def select_moved_nodes(subtree: etree._Element) -> etree._Element:
-    """Extend a filter with the device's place of each setting that it selects."""
+    """Extend a filter in place: for each selected setting that a device keeps at another path, select that path too."""
     for path, kept_at in _MOVED.items():
         if subtree.find("/".join(path)) is not None:
             _create_path(subtree, kept_at)
@@ -64,7 +64,7 @@ def select_moved_nodes(subtree: etree._Element) -> etree._Element:
 
 
 def read_moved_nodes(native: etree._Element) -> etree._Element:
-    """Return a device's configuration with each setting at its path in the tables. The argument is not changed."""
+    """Return a device's configuration with each setting at its path in the mapping tables. `native` is not changed."""
     moved = {path: kept_at for path, kept_at in _MOVED.items() if native.find("/".join((*kept_at, "*"))) is not None}
     native = deepcopy(native) if moved else native
     for path, kept_at in moved.items():
@@ -73,7 +73,10 @@ def read_moved_nodes(native: etree._Element) -> etree._Element:
 
 
 def write_moved_nodes(edit: etree._Element) -> etree._Element:
-    """Move the settings in an edit to the device's place. A removal goes to both, because either can hold the value."""
+    """Move the settings of an edit, in place, from their paths in the mapping tables to where a device keeps them.
+
+    A removal goes to both paths, because either can hold the value.
+    """
     for path, kept_at in _MOVED.items():
         if (element := edit.find("/".join(path))) is None:
             continue

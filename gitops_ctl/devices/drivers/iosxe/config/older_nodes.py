@@ -1,4 +1,4 @@
-"""Reads releases that are older than the tables, which show some settings in other YANG nodes.
+"""Reads the settings that IOS XE releases older than the mapping tables show in other YANG nodes.
 
 Cisco replaces a node by adding another. A known release shows a command in both nodes, and an older release only in the
 first. Such a setting is read as if it were in the newer node, and is never written.
@@ -49,7 +49,7 @@ class NodePair:
         return re.compile(f"(.*)/{self.shown}(/.*)?")
 
     def translate(self, path: str) -> str | None:
-        """Return the path in the tables, for a path at or below the first node."""
+        """Return the path in the mapping tables for a path at or below the older node. None for any other path."""
         match = self._pattern.fullmatch(path)
         return f"{match[1]}/{self.known}{match[2] or ''}" if match else None
 
@@ -104,9 +104,10 @@ _FLAGS: Final = tuple(f"/{pair.known}" for pair in NODE_PAIRS if pair.reading ==
 
 
 def read_older_nodes(native: etree._Element, profile: DeviceProfile | None) -> etree._Element:
-    """Return the configuration of an older release with each setting at its path in the tables.
+    """Return the configuration of an older release with each setting at its path in the mapping tables.
 
-    A node that the device shows itself wins. The argument is not changed.
+    If the device shows the newer node too, that one is kept. The argument is not changed. For other releases, and
+    without a profile, it is returned as it is.
     """
     if profile is None or not profile.is_older:
         return native
@@ -133,7 +134,7 @@ def _move_pair(pair: NodePair, native: etree._Element, root: YangNode) -> None:
 
 @lru_cache(maxsize=1024)
 def _find_steps(root: YangNode, tags: tuple[str, ...], names: tuple[str, ...]) -> tuple[YangNode, ...]:
-    """Follow `tags` and then `names` from the root, and return the nodes of `names`; empty if one is missing."""
+    """Follow XML `tags`, then child `names`, from the root. Return the nodes of `names`; empty if a step is absent."""
     nodes = [root]
     for index, step in enumerate((*tags, *names)):
         name = nodes[-1].names_by_tag.get(step, "") if index < len(tags) else step
@@ -173,7 +174,7 @@ def _flatten_options(command: etree._Element) -> None:
 
 
 def _wrap_native_vlan(switchport: etree._Element) -> None:
-    """Give the native VLAN of a trunk the form that the tables have.
+    """Convert the native VLAN of a trunk, in place, to the `vlan` container that the mapping tables expect.
 
     The older `vlan` is a leaf with the number or the word `tag`. Beside it, `vlan-config` has the newer content.
     """
@@ -192,7 +193,7 @@ def _wrap_native_vlan(switchport: etree._Element) -> None:
 
 
 def require_flags(desired: ConfigNode, path: str = "") -> None:
-    """Set `explicit` on each declared default for which an older release needs a `flag` node.
+    """Set `explicit` on each declared default that an older release shows by the presence of a node, such as `cdp/run`.
 
     Such a release has the setting only while it shows that node, so an absent node is a difference.
     """
@@ -203,7 +204,10 @@ def require_flags(desired: ConfigNode, path: str = "") -> None:
 
 
 def list_older_edits(edit: EditNode, release: str, path: str = "", *, is_older: bool = False) -> Iterator[str]:
-    """Describe the edits of settings that the device keeps only in an older node. They could pass without any effect."""
+    """Yield an error message for each edit of a setting that the device keeps only in an older YANG node.
+
+    The device could accept such an edit without any effect.
+    """
     for child in edit.children:
         below = f"{path}/{child.node.format_step()}"
         is_refused = is_older or child.node.older or child.node.explicit
@@ -218,9 +222,10 @@ def list_older_edits(edit: EditNode, release: str, path: str = "", *, is_older: 
 
 
 def add_deprecated_settings(configuration: dict[str, Any], observed: ConfigNode) -> None:
-    """Add the settings that a device shows only in a deprecated leaf while they have the default of its replacement.
+    """Add to imported data the SSH version 2 and the disabled NTP bursts that a device shows in deprecated leaves.
 
-    The importer drops again what would change the device.
+    The leaves that replace them are not shown while they have these values, which are their defaults. The importer
+    later drops what would change the device.
     """
     ssh = _find(observed, ("ip",), ("ssh",))
     if ssh is not None and ("version", "2") in _list_leaves(ssh):

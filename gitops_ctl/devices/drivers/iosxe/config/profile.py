@@ -1,4 +1,4 @@
-"""The profile and the dialect of IOS-XE: what its `nac-iosxe` data needs beyond the tables and the YANG facts."""
+"""The `DeviceProfile` and `Dialect` of IOS-XE: what `nac-iosxe` data needs beyond the mapping tables and the schema."""
 
 import re
 from collections.abc import Collection, Iterator, Sequence
@@ -101,9 +101,9 @@ class _IosXeDialect(Dialect):
         return {**configuration, "interfaces": {**get_object(configuration, "interfaces"), "ethernets": kept}}
 
     def narrow_tree(self, root: ConfigNode, trails: Sequence[Trail]) -> None:
-        """Drop the interfaces that no path leads through: reading all ports of a switch would take most of the time.
+        """Drop from `root` the interfaces that none of `trails` leads through, and add the ports of subinterfaces.
 
-        The port of a subinterface is added before it, because the data has a subinterface in the entry of its port.
+        Reading all ports of a switch would take most of the time. The data has a subinterface in the entry of its port.
         """
         paths = [trail for trail in trails if trail[0].node_id == _INTERFACES and trail[1:]]
         present = root.children.pop(_INTERFACES, None)
@@ -133,7 +133,7 @@ IOS_XE: Final = _IosXeDialect("iosxe", TABLES, FACTS)
 
 
 def _is_interface_id(path: str) -> bool:
-    """Return True for dotted keys that hold the number of an interface."""
+    """Return True if a dotted data path is the `id` of an Ethernet port, a port channel or a subinterface of either."""
     return re.fullmatch(r"interfaces\.(?:ethernets|port_channels)(?:\.subinterfaces)?\.id", path) is not None
 
 
@@ -148,7 +148,7 @@ def _suggest_interface_id(kind: str, text: str) -> str:
 
 
 def find_mistyped_secrets(desired: DesiredConfig) -> Iterator[MappingDiagnostic]:
-    """Yield an error for each secret that cannot be of its declared encryption type. It names only the key.
+    """Yield an error for each secret that lacks the form of its declared encryption type. The value is not quoted.
 
     A device may store a plain password that is sent as a hash without complaint. Nobody can log in with it afterwards.
     """

@@ -15,7 +15,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG, TELEMETRY_
 
 
 class NativeEditor(NetconfEditor):
-    """Reads and edits `native` with the subscriptions in it."""
+    """A NETCONF editor that reads and edits the telemetry subscriptions as if they were below the `native` node."""
 
     async def read(self, source: Datastore, subtree: etree._Element) -> etree._Element | None:
         if subtree.tag == NATIVE_TAG and not len(subtree) and self._has_telemetry:
@@ -30,13 +30,16 @@ class NativeEditor(NetconfEditor):
 
     @property
     def _has_telemetry(self) -> bool:
-        """True unless the hello lists the native module without that of telemetry. Since 17.12 it lists neither."""
+        """True unless the NETCONF hello lists the native module without the telemetry module.
+
+        Since 17.12 it lists neither.
+        """
         native, telemetry = (self.session.offers(tag[1:].partition("}")[0]) for tag in (NATIVE_TAG, TELEMETRY_TAG))
         return telemetry or not native
 
 
 def select_roots() -> etree._Element:
-    """Return a filter for all that the tables describe."""
+    """Return a NETCONF filter that selects all of `native` and of the telemetry subscriptions."""
     config = etree.Element(f"{BASE}config")
     etree.SubElement(config, NATIVE_TAG)
     etree.SubElement(config, TELEMETRY_TAG)
@@ -58,12 +61,15 @@ def split_roots(native: etree._Element) -> etree._Element:
 
 
 def list_roots(native: etree._Element) -> list[etree._Element]:
-    """Return copies of the top-level elements that a device has for `native`."""
+    """Return copies of the top-level elements that `native` stands for: itself and its telemetry subscriptions."""
     return [deepcopy(native)] if (config := split_roots(native)) is native else list(config)
 
 
 def join_roots(roots: Iterable[etree._Element]) -> etree._Element | None:
-    """Return `native` of what a device sent, after moving the subscriptions into it. None if it sent neither."""
+    """Return the `native` element among `roots`, with the telemetry subscriptions moved into it.
+
+    The element is created if there are only subscriptions. None if there is neither.
+    """
     by_tag = {root.tag: root for root in roots}
     native, telemetry = by_tag.get(NATIVE_TAG), by_tag.get(TELEMETRY_TAG)
     if telemetry is not None and len(telemetry):

@@ -19,7 +19,7 @@ _DEFAULT_PRIORITY: Final = "32768"
 
 
 def parse_entry_id(node_id: tuple[str, ...]) -> set[int]:
-    """Return the VLANs of a child of `spanning-tree`; none if it is no entry for VLANs."""
+    """Return the VLAN numbers in the key of a `vlan` entry of `spanning-tree`. Empty for another node or a bad key."""
     try:
         return parse_vlans(node_id[1]) if node_id[0] == "vlan" else set()
     except ValueError:
@@ -27,7 +27,11 @@ def parse_entry_id(node_id: tuple[str, ...]) -> set[int]:
 
 
 def split_vlan_entries(root: ConfigNode) -> None:
-    """Replace the entries of a tree with one for each VLAN that has a priority."""
+    """Replace a tree's spanning-tree entries for sets of VLANs with one entry for each VLAN that has a priority.
+
+    A VLAN with the default priority gets an entry only in a desired tree, where it asks for any other priority to be
+    removed.
+    """
     if (container := root.children.get(SPANNING_TREE)) is None:
         return
     entries = {entry: vlans for node_id, entry in container.children.items() if (vlans := parse_entry_id(node_id))}
@@ -50,7 +54,7 @@ def split_vlan_entries(root: ConfigNode) -> None:
 
 
 def _keep_unmapped(container: ConfigNode, entry: ConfigNode) -> None:
-    """Keep the timers of an entry, which no table names, as unmapped configuration."""
+    """Copy what the mapping tables do not cover in a VLAN entry, such as timers, to the container's `unmapped` XML."""
     element = etree.Element(entry.schema.tag)
     etree.SubElement(element, entry.schema.key_nodes[0].tag).text = entry.keys[0]
     element.extend(parse_stored(xml) for items in (entry.unmapped or {}).values() for xml in items)
@@ -59,7 +63,7 @@ def _keep_unmapped(container: ConfigNode, entry: ConfigNode) -> None:
 
 
 def group_priorities(configuration: dict[str, Any]) -> None:
-    """Make one item of the imported VLANs that have the same priority."""
+    """Merge the items of `spanning_tree.vlans` in imported data that have the same priority into one item, in place."""
     groups: dict[int | None, list[dict[str, Any]]] = {}
     for item in configuration.get("spanning_tree", {}).get("vlans", ()):
         is_vlan = "id" in item and parse_entry_id(("vlan", str(item["id"])))

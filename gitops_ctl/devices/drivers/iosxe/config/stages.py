@@ -57,7 +57,10 @@ _MAX_POSTPONEMENTS: Final = 3
 
 @dataclass(frozen=True, slots=True, eq=False)
 class _Part:
-    """A node of the edit that can be sent without its siblings. `label` is its sign and path without keys."""
+    """A node of an edit that can be sent without its siblings.
+
+    `label` is its path without keys, after `-` for a removal or `+` for a write.
+    """
 
     edit: EditNode
     trail: Trail
@@ -86,7 +89,7 @@ def _is_divisible(edit: EditNode) -> bool:
 
 
 class OrderedStages(EditStages):
-    """The parts of one edit that are still to be sent, each with its stage."""
+    """Splits one edit into stages that are sent in turn, so that the device gets dependent commands in order."""
 
     def __init__(self, edit: EditNode) -> None:
         super().__init__(edit)
@@ -121,7 +124,11 @@ class OrderedStages(EditStages):
             }
 
     def _remove_and_rewrite(self, edit: EditNode, path: NodePath) -> EditNode:
-        """Remove a node in the first stage and write it in the second. Sent unchanged, it would be no command."""
+        """Return the edit with the node at `path` removed in the first stage and written again in the second.
+
+        A device runs no command for a value that is sent unchanged. The edit stays as it is if the device lacks the
+        node, or if the edit already removes, replaces or empties it.
+        """
         observed = edit.observed.children.get(path[0]) if edit.observed else None
         if observed is None:
             return edit
@@ -168,7 +175,10 @@ class OrderedStages(EditStages):
         return selected
 
     def postpone(self, commands: Iterable[str]) -> bool:
-        """Move the commands that the device's parser refused to a later stage, if the rest may be what they need."""
+        """Move the commands that the device's parser refused to a later stage, if they may depend on the rest.
+
+        Return True if they were moved. An edit is postponed at most three times.
+        """
         current = [part for part in _list_parts(self._edit) if self._stages.get(part.edit, 0) == self._stage]
         refused = [part for command in commands for part in _find_parts(current, command)]
         others = [part for part in current if not any(_is_within(part, found) for found in refused)]
@@ -207,13 +217,13 @@ def _list_values(part: _Part) -> set[str]:
 
 
 def _list_texts(node: ConfigNode | None) -> Iterator[str]:
-    """Yield the names and values in an entry that is one command."""
+    """Yield the names and values of all nodes below an `atomic` node, which is one command. Nothing for other nodes."""
     for child in node.children.values() if node and node.atomic else ():
         yield from (child.schema.name, child.value, *_list_texts(replace(child, atomic=True)))
 
 
 def _find_parts(parts: Sequence[_Part], command: str) -> list[_Part]:
-    """Return the parts that a command most likely stands for, with the other values on its line."""
+    """Return the parts of an edit whose words best match a refused CLI command, with the other values on its line."""
     words = _split_words((command.partition(": ")[0],))  # without the parser's response
     scores = {}
     for part in parts:
@@ -230,9 +240,10 @@ def _find_parts(parts: Sequence[_Part], command: str) -> list[_Part]:
 
 
 def _may_need(refused: _Part, other: _Part) -> bool:
-    """Return True if the refused part may depend on `other`.
+    """Return True if the refused part of an edit may depend on the part `other`.
 
-    That holds for another setting of the same entry, a global setting, and one that names the same object.
+    That holds for another setting of the same entry, a global setting, and one that names the same object. It does not
+    hold for a part that contains the refused one.
     """
     if _is_within(refused, other):
         return False
@@ -243,9 +254,9 @@ def _may_need(refused: _Part, other: _Part) -> bool:
 
 
 def _find_renumbered(parts: Sequence[_Part], refused: _Part) -> list[_Part]:
-    """Return the entries of the refused part's list if one of them only gets another number; otherwise none.
+    """Return the edited entries of the refused part's list if one has the same content as an entry on the device.
 
-    A device refuses an ACL entry that it still has under another number:
+    Otherwise the result is empty. A device refuses an ACL entry that it still has under another number:
     https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/207
     """
     siblings = [part for part in parts if part.trail[:-1] == refused.trail[:-1] and part.edit.node.keys]

@@ -32,7 +32,7 @@ def _convert_section(edit: EditNode) -> EditNode:
 
 
 def _remove_synonyms(edit: EditNode) -> EditNode:
-    """Add the removal of the second node in which the device holds an edited setting.
+    """Return the edit with a removal added for each duplicate node in which the device also holds an edited setting.
 
     A device shows a BGP network twice if it was sent in the other form since the last sync.
     """
@@ -105,7 +105,11 @@ def _set_priority(entry: ConfigNode, stored: ConfigNode | None, priority: Config
 
 
 class StoredFormResends(ResendLister):
-    """Reads the resends from the edits as they are sent: with the ranges of VLANs, and the addresses that a VRF drops."""
+    """Lists the unchanged values that an IOS-XE edit sends again, and why.
+
+    Beyond the general cases, these are the priorities of a spanning-tree VLAN range, and the addresses of an interface
+    that changes its VRF.
+    """
 
     def list_resends(self) -> list[tuple[ResendCause, Change]]:
         stages = OrderedStages(self.plan.edit)

@@ -48,7 +48,7 @@ def is_complete_list(desired: ConfigNode) -> bool:
 
 
 def compute_allowed(node: ConfigNode | None, base: frozenset[int] = ALL_VLANS) -> frozenset[int]:
-    """Return the VLANs that a trunk allows if these nodes are applied to `base`."""
+    """Return the VLANs that a trunk allows after the allowed-VLANs container `node` is applied to the set `base`."""
     if vlans := _find_choice(node, "vlans"):
         base = frozenset(parse_vlans(vlans.value))
     elif _find_choice(node, "none"):
@@ -69,7 +69,7 @@ def allows_same_vlans(desired: ConfigNode, observed: ConfigNode | None, *, repla
 
 
 def join_lines(observed: ConfigNode) -> None:
-    """Merge the `add` lines that a device shows into its list."""
+    """Merge the VLANs of a trunk's `add` lines into its main list of allowed VLANs, in place, and drop those lines."""
     if (vlans := _find(observed, "vlan-choices", "vlans")) and (added := _list_added(observed)):
         try:
             vlans.value = format_vlans([vlans.value, *added]) or ""
@@ -79,7 +79,7 @@ def join_lines(observed: ConfigNode) -> None:
 
 
 def split_lines(element: etree._Element, schema: YangNode) -> None:
-    """Move what the list cannot hold to `add` lines."""
+    """Split a list of allowed VLANs that is too long for one line, moving the rest to `add` entries of `element`."""
     namespace = f"{{{schema.namespace}}}"
     vlans = element.find(f"{namespace}vlan-choices/{namespace}vlans")
     if vlans is None or len(vlans.text or "") <= _MAX_LIST_LENGTH:
@@ -119,7 +119,11 @@ class TrunkPlanner:
         return plan
 
     def plan(self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None) -> NodePlan:
-        """Compare the allowed VLANs as one set, and replace all of its nodes if it differs."""
+        """Plan a trunk's allowed VLANs by comparing them as one set.
+
+        If the sets differ, a complete list replaces the device's nodes. VLANs to add or remove are merged, and those
+        that have left the data are undone.
+        """
         plan = self.tree.plan_interior(desired, observed, owned, self.trail, atomic=is_complete_list(desired))
         # When our list has left the data, what remains there applies to all VLANs.
         is_complete = is_complete_list(desired) or bool(owned and owned.atomic)
@@ -169,7 +173,11 @@ def _plan_toggled_vlans(
 
 
 def _build_vlan_list(observed: ConfigNode, vlans: frozenset[int], desired: ConfigNode | None, key: str) -> ConfigNode:
-    """Return the container that allows exactly these VLANs. Without `desired`, it restores the device's own list."""
+    """Build the container that allows exactly `vlans` on a trunk.
+
+    Without `desired`, its nodes are marked as restoring the device's own list, and are attributed to the data key
+    `key`.
+    """
     trail = [ConfigNode(observed.schema, observed.node_id)]
     for name in (*observed.schema.children.keys() & {"vlan-choices"}, "vlans" if vlans else "none"):
         trail.append(trail[-1].children.setdefault((name,), ConfigNode(trail[-1].schema.children[name], (name,))))

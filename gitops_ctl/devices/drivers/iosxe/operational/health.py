@@ -69,7 +69,12 @@ _NO_PARTNER: Final = "00:00:00:00:00:00"
 async def read_health(
     session: "NetconfSession", routes: Sequence[RouteQuery] = (), *, with_intent: bool = False
 ) -> HealthReading:
-    """Read all entries, and those of the routes that exist. Raises only if the session is lost."""
+    """Read the state of the device's neighbors and interfaces, and which of `routes` it has.
+
+    `with_intent` also reads which neighbors and interfaces the configuration asks for. A refused request is repeated
+    without LACP and OSPFv3. A second refusal or an unusable reply gives an empty reading with the error as its gap. A
+    lost session raises.
+    """
 
     async def read(*, is_basic: bool) -> HealthReading:
         config = [build_intent_filter()] if with_intent else []
@@ -115,7 +120,10 @@ def _build_route_filter(routes: Sequence[RouteQuery]) -> etree._Element:
 
 
 def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
-    """Parse a reply. Interfaces are required, because every device has some."""
+    """Parse a NETCONF reply into health entries for neighbors, interfaces and routes.
+
+    A reply without interfaces is reported as incomplete, because every device has some.
+    """
     reader = LeafReader()
     interfaces = list(_parse_interfaces(reader, trees))
     if not interfaces:

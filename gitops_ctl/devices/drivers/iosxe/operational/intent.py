@@ -36,15 +36,16 @@ _Sources = tuple[etree._Element | None, ...]
 
 
 def build_intent_filter() -> etree._Element:
-    """Select what `parse_intent` reads."""
+    """Return a NETCONF filter for the sections of the native configuration that `parse_intent` reads."""
     sections = "".join(f"<{name}/>" for name in _SECTIONS)
     return etree.fromstring(f'<native xmlns="{etree.QName(NATIVE_TAG).namespace}">{sections}</native>')
 
 
 def parse_intent(trees: XmlTrees) -> NetworkIntent:
-    """Return what the configuration in a reply asks of the network.
+    """Return which neighbors and interfaces the configuration in a NETCONF reply asks for.
 
-    An empty reply gives the base class, so that it does not look like the removal of all configuration.
+    A reply without configuration gives a plain `NetworkIntent`, so that it does not look like the removal of all
+    configuration.
     """
     sections = [section for tree in trees if tree.tag == NATIVE_TAG for section in tree]
     return NativeIntent(sections) if sections else NetworkIntent()
@@ -165,9 +166,10 @@ class NativeIntent(XmlIntent):
         return {get_value(node, "id"): node for node in nodes if get_value(node, "vrf") == vrf}
 
     def _check_ospf(self, entry: HealthEntry, port: etree._Element) -> dict[str, bool]:
-        """Return whether each condition of an OSPF neighbor holds.
+        """Return, by name, whether the configuration meets each condition for an OSPF neighbor, such as `not passive`.
 
-        A `network` is matched with the address from before the change, so a wrong new address ends nothing.
+        A `network` statement is matched with the address in `entry`, which is from before the change. So the loss of a
+        neighbor through a wrong new address does not count as intended.
         """
         processes = self._list_ospf_processes(entry.vrf)
         own, address = processes.get(entry.process), entry.local_address or entry.address
@@ -204,9 +206,9 @@ class NativeIntent(XmlIntent):
         return set(levels).isdisjoint(_OTHER_LEVEL.get(entry.family, ()))
 
     def _check_bfd(self, entry: HealthEntry, port: etree._Element) -> dict[str, bool]:
-        """Return whether each condition of a BFD session holds.
+        """Return, by name, whether the configuration meets each condition for a BFD session.
 
-        The device does not name the client of a session, so each client is a condition.
+        The device does not say which protocol uses a session, so BGP, OSPF and OSPFv3 are each a condition.
         """
         chains = (chain for (_, address), chain in self._sessions.items() if address == entry.address)
         ospf = self._list_ospf_processes(get_value(port, "vrf forwarding")).values()
@@ -221,13 +223,13 @@ class NativeIntent(XmlIntent):
 
 
 def _index_interfaces(parent: etree._Element) -> dict[str, etree._Element]:
-    """Return the entries of the lists that are named after the types of interfaces."""
+    """Return the interface elements below `parent` by their full names, such as `GigabitEthernet1/0/1`."""
     nodes = find_nodes(parent, "*", "Port-channel-subinterface *")
     return {etree.QName(node).localname + name: node for node in nodes if (name := get_value(node, "name"))}
 
 
 def _index_neighbors(parent: etree._Element) -> dict[str, etree._Element]:
-    """Return the neighbors by their addresses, and the peer groups by their names."""
+    """Return one mapping of the BGP neighbors below `parent` by address, and of its peer groups by name."""
     nodes = find_nodes(parent, "neighbor", "peer-group neighbor")
     return {normalize_address(get_value(node, "id")): node for node in nodes}
 
@@ -247,9 +249,10 @@ def _list_exceptions(process: etree._Element) -> set[str]:
 
 
 def _is_passive(process: etree._Element, interface: str) -> bool:
-    """Return True if an OSPF process makes an interface passive on purpose.
+    """Return True if an OSPF process lists an interface as passive, or has exceptions from passive that omit it.
 
-    `passive-interface default` without any exception is a forgotten exception, not a way to end OSPF.
+    `passive-interface default` without any exception gives False: it is taken for a forgotten exception, not for a way
+    to end OSPF.
     """
     listed = (leaf.text or "" for leaf in find_nodes(process, "passive-interface interface"))
     exceptions = _list_exceptions(process)

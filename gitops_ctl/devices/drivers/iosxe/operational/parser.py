@@ -1,7 +1,8 @@
-"""Parses the XML of the Cisco-IOS-XE operational models into the neutral types. No I/O.
+"""Parses the XML of the Cisco-IOS-XE operational models into driver-independent types. No I/O.
 
-A list entry without its key or with an unreadable leaf is a gap, as is a missing required container. Neighbour
-containers may be absent, because a device omits empty ones; a check that needs a neighbour then finds it missing.
+A list entry without its key, an unreadable leaf or a missing required container is recorded as a gap in the reading.
+Neighbour containers may be absent, because a device omits empty ones; a check that needs a neighbour then finds it
+missing.
 """
 
 import posixpath
@@ -124,7 +125,10 @@ def _parse_lldp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Obser
 
 
 def parse_install_state(trees: XmlTrees) -> DeviceReading[InstallState]:
-    """Parse the install state. Any disagreement between supervisors is a gap."""
+    """Parse the software versions and the install activity of all supervisors into one state.
+
+    The reading has a gap if they disagree about the running version, the boot mode or the state of a version.
+    """
     reader = LeafReader()
     container = reader.require_container(trees, "install-oper", "install-oper-data")
     locations = [
@@ -231,7 +235,7 @@ def parse_platform(trees: XmlTrees, declared: str = "") -> DeviceReading[Platfor
 
 
 def parse_serial(trees: XmlTrees, declared: str = "") -> DeviceReading[str]:
-    """Return the declared serial number if a chassis has it, and otherwise that of the first chassis.
+    """Return the `declared` serial number if a chassis has it, ignoring case, and otherwise the first in sort order.
 
     Any member identifies a stack, because the active role and the order of the inventory can change with a reload.
     """
@@ -240,7 +244,10 @@ def parse_serial(trees: XmlTrees, declared: str = "") -> DeviceReading[str]:
 
 
 def parse_model(trees: XmlTrees, serial: str) -> DeviceReading[str]:
-    """Return the product ID of the chassis with this serial number. A module may have the same serial number."""
+    """Return the product ID of the chassis with this serial number, or an empty string if there is none.
+
+    Modules are ignored, because one may have the same serial number.
+    """
     reader = LeafReader()
     hardware = reader.require_container(trees, "device-hardware-oper", "device-hardware-data")
     models = (
@@ -269,7 +276,7 @@ def _list_serials(hardware: etree._Element | None) -> tuple[str, ...]:
 
 
 def _list_flash(reader: LeafReader, location: etree._Element) -> Iterator[Flash]:
-    """Yield the primary file system of a location, and those of other stack members mounted there."""
+    """Yield the size and free space of a supervisor's primary flash, and of other members' flash mounted there."""
     subject = describe_location(location)
     writable = [part for part in iter_entries(location, "partitions") if get_leaf(part, "is-writable") == "true"]
     member_partitions = [part for part in writable if _MEMBER_FLASH.fullmatch(get_leaf(part, "name"))]
@@ -290,7 +297,10 @@ def _list_flash(reader: LeafReader, location: etree._Element) -> Iterator[Flash]
 
 
 def parse_saved_configuration(trees: XmlTrees) -> DeviceReading[SavedConfiguration]:
-    """Parse the flag behind a reload's "save?" prompt; IOS-XE has no startup datastore to compare."""
+    """Parse whether the running configuration is saved, from the device's `unsaved-config` flag.
+
+    IOS-XE has no startup datastore to compare. A missing flag means unsaved, and is a gap in the reading.
+    """
     reader = LeafReader()
     hardware = reader.require_container(trees, "device-hardware-oper", "device-hardware-data")
     unsaved = "" if hardware is None else get_leaf(hardware, "device-hardware/device-system-data/unsaved-config")
@@ -300,7 +310,10 @@ def parse_saved_configuration(trees: XmlTrees) -> DeviceReading[SavedConfigurati
 
 
 def parse_apps(operational: XmlTrees, configuration: XmlTrees) -> DeviceReading[HostedApps]:
-    """Parse the applications. The container is required, since an empty list lets an upgrade proceed."""
+    """Parse the names of the configured hosted applications, and the state of those that are on the device.
+
+    A missing operational container is a gap in the reading, since an empty list would let an upgrade proceed.
+    """
     reader = LeafReader()
     present = reader.require_container(operational, "app-hosting-oper", "app-hosting-oper-data")
     states = [
@@ -317,7 +330,7 @@ def parse_apps(operational: XmlTrees, configuration: XmlTrees) -> DeviceReading[
 
 
 def _is_supervisor(reader: LeafReader, entry: etree._Element, *, subject: str) -> bool:
-    """Return True if an install entry is that of a supervisor (route processor).
+    """Return True if an install or file system entry is that of a supervisor (route processor).
 
     Line cards and forwarding processors have entries too, but get no separate install.
     """
@@ -325,7 +338,7 @@ def _is_supervisor(reader: LeafReader, entry: etree._Element, *, subject: str) -
 
 
 def describe_location(entry: etree._Element) -> str:
-    """Return the name of a supervisor, as `Flash.location` has it."""
+    """Return `supervisor CHASSIS/SLOT` for an entry, which is the form of `Flash.location`."""
     return f"supervisor {get_leaf(entry, 'chassis') or '?'}/{get_leaf(entry, 'slot') or '?'}"
 
 
@@ -337,7 +350,10 @@ def _get_common_value(reader: LeafReader, label: str, values: list[T], default: 
 
 
 def parse_flash_file(trees: XmlTrees, path: str) -> DeviceReading[FlashFile]:
-    """Return the file at a path such as `flash:image.bin`, with the size and time of its first copy."""
+    """Return the size, modification time and locations of the file at a path such as `flash:image.bin`.
+
+    If several supervisors have it, size and time are those of the first. A missing file gives an empty `FlashFile`.
+    """
     reader, (system, _, name) = LeafReader(), path.partition(":")
     software = reader.require_container(trees, "platform-software-oper", "cisco-platform-software")
     partitions = [
@@ -385,7 +401,7 @@ def _find_entry(partition: etree._Element, name: str) -> etree._Element | None:
 
 
 def parse_install_history(trees: XmlTrees) -> DeviceReading[InstallHistory]:
-    """Parse `install-oper-data` and the clock in `device-hardware-data`."""
+    """Parse the device's clock, its past `install add` operations, its versions' files and the operations' results."""
     reader = LeafReader()
     install = reader.require_container(trees, "install-oper", "install-oper-data")
     hardware = reader.require_container(trees, "device-hardware-oper", "device-hardware-data")
@@ -419,7 +435,10 @@ def _has_succeeded(row: etree._Element) -> bool:
 
 
 def _list_files(row: etree._Element) -> set[str]:
-    """Return a version's source file and image; a second add may leave a shortened source name."""
+    """Return the base names of a software version's source file and of its image packages.
+
+    Both are needed, because a second `install add` may leave a shortened source name.
+    """
     packages = iter_entries(row, "install-package-state-info")
     images = (get_leaf(package, "pkg-name") for package in packages if get_leaf(package, "package-type") == _IMAGE)
     return {get_basename(name) for name in (get_leaf(row, "src-filename"), *images) if get_basename(name)}

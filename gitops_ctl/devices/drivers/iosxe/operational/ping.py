@@ -27,7 +27,10 @@ _POLL_S: Final = 1.0
 async def ping_targets(
     session: "NetconfSession", targets: Sequence[PingTarget], clock: Clock
 ) -> DeviceReading[list[HealthEntry]]:
-    """Ping each target from the device, and return an entry for each. Raises only if the session is lost."""
+    """Ping the targets from the device, and return a health entry for each ping that ended in time.
+
+    An unfinished ping or a refused request is a gap in the reading. A lost session raises.
+    """
     entries: list[HealthEntry] = []
     try:
         jobs = {await _start_job(session, target): target for target in targets}

@@ -1,4 +1,4 @@
-"""The capabilities `STATE` and `INSTALL` for IOS-XE.
+"""Reads the operational and install state of an IOS-XE device: the driver's capabilities `STATE` and `INSTALL`.
 
 Every query uses a subtree filter, so that replies stay small. A subtree that the device rejects, or returns in an
 unusable form, gives a reading with a gap. A closed session raises, and the caller opens a new one.
@@ -105,7 +105,10 @@ async def read_install_history(session: NetconfSession) -> DeviceReading[Install
 
 
 async def read_platform_info(session: NetconfSession, declared: str = "") -> DeviceReading[Platform]:
-    """Read the serial number (see `read_chassis_serial`) and the flash."""
+    """Read the chassis serial number, and the size and free space of each flash.
+
+    In a stack, the serial number `declared` is returned if a member has it.
+    """
     trees, error_text = await _try_read(session.get(*_build_filters("device-hardware-oper", "platform-software-oper")))
     return _add_gap(parse_platform(trees, declared), error_text)
 
@@ -157,7 +160,7 @@ def _build_filter(model: str, text: str) -> etree._Element:
 
 
 async def _try_read(request: Awaitable[NetconfReply]) -> tuple[XmlTrees, str]:
-    """Return the data of a reply, or no data and an error message."""
+    """Await a NETCONF request. Return its data and "", or no data and the message if it is refused or unusable."""
     try:
         return (await request).data, ""
     except (NetconfRefused, UnusableResponse) as error:

@@ -1,4 +1,4 @@
-"""The conversions that the tables of IOS-XR name."""
+"""The value converters, between `nac-iosxr` data and YANG text, that the mapping tables of IOS-XR refer to by name."""
 
 import ipaddress
 import re
@@ -23,7 +23,10 @@ def _end_rpl(value: JsonValue) -> str:
 
 
 def _normalize_rpl(text: str) -> str:
-    """Return a route policy without its layout. A router indents it, and gives each member of a set a line."""
+    """Return a route policy with normalized whitespace, for comparison.
+
+    A router indents a policy, and gives each member of a set a line.
+    """
     tokens = (token.rstrip() + "\n" * token.startswith("#") for token in _RPL_TOKEN.findall(text))
     return " ".join(tokens).removesuffix(" !")
 
@@ -51,7 +54,10 @@ def _format_mac(value: JsonValue) -> str:
 
 
 def build_names(names: Mapping[str, str]) -> Converter:
-    """Return a converter that writes the name of a value, if it has one."""
+    """Return a converter that writes a value as its name in `names`, or unchanged if it has none.
+
+    In the other direction, digits become an integer and a name stays a name.
+    """
     return Converter(
         lambda value: names.get(str(value), str(value)), lambda text: int(text) if text.isdecimal() else text
     )

@@ -64,7 +64,7 @@ class IosXrDriver(NetconfDriver):
         return subtree
 
     def select_all(self) -> etree._Element:
-        """Select all of each unified model that a table names."""
+        """Return a NETCONF filter that selects all of each unified (`um`) model that the mapping tables use."""
         subtree = super().select_all()
         for root in self.profile_type().schema.children.values():
             _add_root(subtree, root.tag)

@@ -84,7 +84,7 @@ class _UserRules(_NumberedRules):
 
 
 class _NumberedListRules(ReadingRules):
-    """The rules of the container of a numbered list, whose entries are sorted by number after a read."""
+    """The rules of the container of a list whose entries the router numbers: a read sorts them by number."""
 
     def finish_reading(self, observed: ConfigNode) -> None:
         entries = [child for child in observed.children.values() if child.schema.rules.is_numbered]
@@ -93,13 +93,16 @@ class _NumberedListRules(ReadingRules):
 
 
 class _SecretTypeRules(NodeRules):
-    """The rules of a secret with several types. The model allows only one, but by a `must` and not by a choice."""
+    """The rules of a secret that has one node for each encryption type: writing one type removes the other.
+
+    The model allows only one, but by a `must` and not by a choice, so the router does not remove it itself.
+    """
 
     removes_displaced = True
 
 
 def find_rules(node: YangNode) -> NodeRules:
-    """Return the rules of a schema node. Its children have theirs."""
+    """Return the IOS-XR rules for reading and planning a schema node. Its children must already have their rules."""
     if node.namespace == NETCONF:
         return _RootRules()
     if node.name in (INTERFACE, PRECONFIGURED) and node.namespace.endswith("-um-interface-cfg"):

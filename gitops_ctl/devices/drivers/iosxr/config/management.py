@@ -133,14 +133,15 @@ class RouterManagementPath:
 
 
 def is_login_change(change: Change) -> bool:
-    """Return True if a change alters or removes any login."""
+    """Return True if a change creates, alters or removes a local user, that is, anything below `aaa/usernames`."""
     return change.steps[:2] == ("aaa", "usernames")
 
 
 def find_management_path(running: etree._Element | None, address: str, username: str) -> RouterManagementPath:
-    """Return the management path of the router that the worker reaches at `address`, as `username`.
+    """Return the interfaces, VRFs, definitions and logins that a router's management access depends on.
 
-    If no interface holds the address, as with a host name, a virtual address or NAT, every one with an address counts.
+    The worker connects to `address` as `username`. If no interface holds the address, as with a host name, a virtual
+    address or NAT, every one with an address counts.
     """
     root = running if running is not None else etree.Element("config")
     interfaces = {entry.findtext("{*}interface-name", "").strip(): entry for entry in find_all(root, ("interfaces *",))}
@@ -179,7 +180,7 @@ def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:
 
 
 def _follow_references(root: etree._Element, texts: set[str]) -> frozenset[str]:
-    """Return the words, and those of every definition that one of them names. An entry starts with its key.
+    """Return the words in `texts` and, transitively, those of each definition that they name, such as an ACL.
 
     A route policy is one text, which names its sets and other policies, and is attached with arguments: `NAME(SET)`.
     """

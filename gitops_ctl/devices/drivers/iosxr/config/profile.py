@@ -1,4 +1,4 @@
-"""The profile and the dialect of IOS-XR: what its `nac-iosxr` data needs beyond the tables and the YANG facts."""
+"""The `DeviceProfile` and `Dialect` of IOS-XR: what `nac-iosxr` data needs beyond the mapping tables and the schema."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -35,7 +35,10 @@ class _IosXrDialect(Dialect):
         yield from check_segment_routing(configuration)
 
     def finish_import(self, configuration: dict[str, Any], observed: ConfigNode) -> None:
-        """Add an empty mapping for each IS-IS redistribution without options, which no table can read."""
+        """Add to imported data an empty mapping for each IS-IS `redistribute connected` or `static` without options.
+
+        The mapping tables cannot read these.
+        """
         for process in configuration.get("routing", {}).get("isis_processes", ()):
             families = [*((name,) for name in _ISIS_PROCESSES), ("process", str(process["id"])), ("address-families",)]
             for name, family in process.get("address_family", {}).items():
@@ -78,7 +81,10 @@ def _check_address(entry: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic
 
 
 def check_segment_routing(configuration: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Yield a warning if `enable` stands alone. The unified model has no such leaf."""
+    """Yield a warning if the `segment_routing` section has only `enable: true`, which writes nothing.
+
+    The router's unified model has no such leaf.
+    """
     if get_object(configuration, "segment_routing") == {"enable": True}:
         message = "segment_routing.enable writes nothing by itself"
         hint = "add a setting that turns segment routing on, such as global_block_from and global_block_to"
@@ -123,7 +129,11 @@ def _upgrade_path(path: NodePath, root: YangNode) -> NodePath:
 
 
 def _upgrade_id(node_id: NodeId, schema: YangNode | None) -> NodeId:
-    """Return today's id of a node. An id with the fingerprint of a secret key cannot be converted, and stays."""
+    """Convert a node id from an older ownership record to the current form.
+
+    An id that needs no conversion is returned as it is. So is one with the fingerprint of a secret key, which cannot be
+    converted.
+    """
     name, *keys = node_id
     if schema is None or not keys or len(keys) != len(schema.keys) or not keys[0].strip():
         return node_id

@@ -19,7 +19,10 @@ MODELS: Final = "http://cisco.com/ns/yang/Cisco-IOS-XR-"
 
 
 def build_filter(model: str, root: str, paths: Iterable[str]) -> etree._Element:
-    """Select leaves. A path is `list/entry: leaf container/leaf`, and paths share what they start with."""
+    """Build a NETCONF subtree filter that selects leaves below the container `root` of an IOS-XR model.
+
+    Each path has the form `list/entry: leaf container/leaf`. Paths with a common prefix share its elements.
+    """
     element = etree.fromstring(f'<{root} xmlns="{MODELS}{model}"/>')
     for path in paths:
         entry, _, leaves = path.partition(":")
@@ -29,7 +32,10 @@ def build_filter(model: str, root: str, paths: Iterable[str]) -> etree._Element:
 
 
 def add_path(element: etree._Element, path: str, *, is_new: bool = False) -> etree._Element:
-    """Return the element at a path, which is created where it is missing; with `is_new`, its last step always."""
+    """Return the descendant at a path such as `a/b`, creating the missing elements.
+
+    With `is_new`, the last element is created even if one exists.
+    """
     namespace, names = etree.QName(element).namespace, path.split("/")
     for number, name in enumerate(names, start=1):
         found = None if is_new and number == len(names) else element.find(f"{{{namespace}}}{name}")
@@ -40,7 +46,10 @@ def add_path(element: etree._Element, path: str, *, is_new: bool = False) -> etr
 def select_offered(
     session: "NetconfSession", roots: Sequence[etree._Element], refusal: NetconfRefused
 ) -> list[etree._Element]:
-    """Return a refused filter without the modules that the hello does not list. Raise the refusal if that cannot help."""
+    """Return copies of a refused filter's roots, without the modules that the router's hello does not list.
+
+    Raise `refusal` if it is not about unknown elements, or if no root or every root would be dropped.
+    """
     if any(not error.tag.startswith("unknown-") for error in refusal.errors):
         raise refusal
     offered = [deepcopy(root) for root in roots if session.offers(etree.QName(root).namespace or "")]
@@ -52,7 +61,11 @@ def select_offered(
 async def read_state(
     session: "NetconfSession", filters: list[etree._Element], parse: Callable[[XmlTrees], DeviceReading[T]]
 ) -> DeviceReading[T]:
-    """Read operational state with these filters, and parse it. A refusal becomes a gap; a lost session raises."""
+    """Read operational state with these filters, and parse it.
+
+    A refusal for modules that the router lacks is retried without them. Any other refusal or an unusable reply gives an
+    empty reading with the error as its gap. A lost session raises.
+    """
     try:
         try:
             reply = await session.get(*map(deepcopy, filters))

@@ -108,7 +108,7 @@ _SUBSCRIBER: Final = re.compile(r"\.(?:pppoe|ip)\d+$")
 
 
 def build_filters(routes: Sequence[RouteQuery]) -> list[etree._Element]:
-    """Select what `parse_health` reads."""
+    """Return the NETCONF filters for the interfaces, the neighbors of all protocols but CDP, and these routes."""
     filters = [build_filter(*root, paths) for root, paths in FILTERS.items()]
     for family, root in _RIBS.items():
         wanted = sorted({route for route in routes if (":" in route.prefix) == (family == "IPv6")})
@@ -117,7 +117,10 @@ def build_filters(routes: Sequence[RouteQuery]) -> list[etree._Element]:
 
 
 def build_cdp_filters(session: "NetconfSession") -> list[etree._Element]:
-    """Select the CDP neighbors if the router has that optional package. It would refuse the whole request otherwise."""
+    """Return the NETCONF filter for the CDP neighbors, or an empty list if the router lacks that optional package.
+
+    It would refuse the whole request otherwise.
+    """
     leaves = f"{_CDP_NEIGHBORS}: receiving-interface-name device-id capabilities"
     return [build_filter(*CDP, [leaves])] if session.offers(MODELS + CDP[0]) else []
 
@@ -140,7 +143,10 @@ def _build_route_filter(rib: etree._Element, family: str, routes: Sequence[Route
 
 
 def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
-    """Parse a reply. Interfaces are required, because every router has some."""
+    """Parse a NETCONF reply into health entries for neighbors, interfaces and routes.
+
+    A reply without interfaces is reported as incomplete, because every router has some.
+    """
     reader = GapReader()
     interfaces = list(_parse_interfaces(reader, trees))
     if not interfaces:
@@ -161,7 +167,7 @@ def find_entries(trees: XmlTrees, root: Root, path: str) -> Iterator[etree._Elem
 
 
 def list_tables(parent: etree._Element) -> Iterator[tuple[str, etree._Element]]:
-    """Yield the global table, whose name is empty, and each VRF."""
+    """Yield the name and element of each VRF of a routing process, starting with the global table, named ""."""
     yield from (("", table) for table in walk_entries(parent, _TABLES[0]))
     named = ((get_leaf(table, "vrf-name"), table) for table in walk_entries(parent, _TABLES[1]))
     yield from ((name, table) for name, table in named if name != _GLOBAL)
@@ -272,7 +278,7 @@ def parse_lldp(reader: GapReader, trees: XmlTrees) -> Iterator[HealthEntry]:
 
 
 def parse_cdp(reader: GapReader, trees: XmlTrees) -> Iterator[HealthEntry]:
-    """Yield the neighbors that `build_cdp_filters` selects."""
+    """Yield a health entry for each CDP neighbor in a NETCONF reply."""
     for entry in find_entries(trees, CDP, _CDP_NEIGHBORS):
         name = get_leaf(entry, "device-id")
         interface = reader.read_str(entry, "receiving-interface-name", subject=f"CDP neighbor {name}")

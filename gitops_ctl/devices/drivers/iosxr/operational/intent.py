@@ -43,15 +43,16 @@ _Chain = Sequence[etree._Element]
 
 
 def build_intent_filters(*, with_cdp: bool = False) -> list[etree._Element]:
-    """Select what `parse_intent` reads."""
+    """Return the NETCONF filters for the configuration that `parse_intent` reads. `with_cdp` adds that of CDP."""
     tags = (*_ROOTS, _CDP_ROOT) if with_cdp else _ROOTS
     return [etree.Element(tag, nsmap={None: etree.QName(tag).namespace}) for tag in tags]  # type: ignore[dict-item]
 
 
 def parse_intent(trees: XmlTrees) -> NetworkIntent:
-    """Return what the configuration in a reply asks of the network.
+    """Return which neighbors and interfaces the configuration in a NETCONF reply asks for.
 
-    A router sometimes answers without any configuration. That must not look like the removal of all of it.
+    A router sometimes answers without any configuration. That gives a plain `NetworkIntent`, so that it does not look
+    like the removal of all configuration.
     """
     roots = [tree for tree in trees if tree.tag in (*_ROOTS, _CDP_ROOT)]
     return RouterIntent(roots) if roots else NetworkIntent()
@@ -113,9 +114,10 @@ class RouterIntent(XmlIntent):
         return self.has_setting(name, "shutdown") or self.has_setting(name, "bundle shutdown")
 
     def ends(self, entry: HealthEntry, before: NetworkIntent) -> bool:
-        """Return True if the change from `before` is meant to end this neighbor or interface.
+        """Return True if the change from `before` to this configuration is meant to end this neighbor or interface.
 
-        A neighbor that moves to a group without any address family is not meant to end: it has the wrong group.
+        False for a BGP neighbor that moves to another group and is left with neither an address family nor a shutdown:
+        it has the wrong group.
         """
         if entry.type == "BGP" and isinstance(before, RouterIntent):
             old, new = (intent._neighbors.get((entry.vrf, entry.name), ()) for intent in (before, self))
@@ -205,9 +207,9 @@ class RouterIntent(XmlIntent):
         )
 
     def _check_bfd(self, entry: HealthEntry) -> dict[str, bool]:
-        """Return whether each condition of a BFD session holds.
+        """Return, for each kind of BFD client, such as BGP or OSPF, whether its configuration asks for this session.
 
-        The router names neither the VRF nor the client of a session, so each client is a condition.
+        The router names neither the VRF nor the client of a session, so all kinds are checked.
         """
         port = entry.interface
         bundle = self._find_bundle(port) or port
@@ -239,9 +241,10 @@ def _has_bfd(chain: _Chain) -> bool:
 
 
 def _is_passive(chain: _Chain) -> bool:
-    """Return True if OSPF makes an interface passive on purpose.
+    """Return True if OSPF makes an interface passive on purpose. `chain` is the interface, area, VRF and process.
 
-    A whole process that is passive without any exception is a forgotten exception, not a way to end OSPF.
+    The nearest setting counts. A whole process that is passive without any exception gives False: it is taken for a
+    forgotten exception, not for a way to end OSPF.
     """
     nearest = next((node for node in chain if has_node(node, "passive *")), None)
     if nearest is None or has_node(nearest, "passive disable"):

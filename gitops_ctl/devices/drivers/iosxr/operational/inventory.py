@@ -41,7 +41,7 @@ def _parse_model(trees: XmlTrees) -> DeviceReading[str]:
 
 
 def parse_platform(trees: XmlTrees) -> DeviceReading[Platform]:
-    """Parse the chassis entry of the inventory.
+    """Parse the serial number and the release from the inventory entry of the chassis, `Rack 0`.
 
     Line cards and route processors have serial numbers too, but can be replaced, so they do not identify a router.
     """

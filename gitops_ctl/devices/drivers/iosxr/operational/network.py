@@ -41,9 +41,10 @@ _FAMILY_NAMES: Final = {
 
 
 async def read_network(session: "NetconfSession", routes: Sequence[RouteQuery]) -> HealthReading:
-    """Read the neighbors, interfaces and these routes, with the configuration's intent and BGP prefix counts.
+    """Read the neighbors, the interfaces and these routes, and which of them the configuration asks for.
 
-    What the router refuses to show is a gap. Raises only if the session is lost.
+    A second request counts the prefixes that are advertised to BGP neighbors. If the first is refused or incomplete,
+    the reading has a gap, and neither the counts nor the configuration. A lost session raises.
     """
 
     def parse(trees: XmlTrees) -> HealthReading:
@@ -78,7 +79,7 @@ def select_sessions_to_count(entries: Sequence[HealthEntry]) -> list[HealthEntry
 
 
 def build_count_filter(sessions: Sequence[HealthEntry]) -> etree._Element:
-    """Select the number of prefixes that each of these sessions is sent now."""
+    """Return a NETCONF filter for the number of prefixes that are now advertised to each of these BGP sessions."""
     root = build_filter(*BGP, ["instances/instance: instance-name"])
     active = add_path(root, "instances/instance/instance-active")
     tables: dict[str, etree._Element] = {}
@@ -100,9 +101,9 @@ def _identify(entry: HealthEntry) -> tuple[str, str, str]:
 
 
 async def _read_counts(session: "NetconfSession", sessions: Sequence[HealthEntry]) -> dict[tuple[str, str, str], int]:
-    """Read how many prefixes are advertised to each BGP neighbor.
+    """Read how many prefixes are advertised to each BGP session, by VRF, address family and neighbor address.
 
-    A session for which the router gives no number keeps the estimate from its counters.
+    A session for which the router gives no number is left out. A refused request is logged and gives an empty result.
     """
     try:
         trees = (await session.get(build_count_filter(sessions))).data if sessions else ()

@@ -16,7 +16,10 @@ _ECHOES: Final = 3
 
 
 async def ping_targets(session: "NetconfSession", targets: Sequence[PingTarget]) -> DeviceReading[list[HealthEntry]]:
-    """Ping each target from the router, and return an entry for each. Raises only if the session is lost."""
+    """Ping the targets from the router in turn, and return a health entry for each result.
+
+    A refused or unusable request is a gap in the reading instead. A lost session raises.
+    """
     entries, gaps = [], []
     for target in targets:
         try:

@@ -1,4 +1,7 @@
-"""The capability `STATE` for IOS-XR. What the router refuses to show is a gap; a closed session raises."""
+"""Reads the operational state of an IOS-XR router: the driver's capability `STATE`.
+
+What the router refuses to show is a gap in the reading. A closed session raises.
+"""
 
 from typing import Final
 
@@ -35,7 +38,7 @@ async def read_chassis_serial(session: NetconfSession, declared: str = "") -> De
 
 
 async def read_chassis_model(session: NetconfSession, serial: str = "") -> DeviceReading[str]:
-    """Read the product ID. A router has one chassis."""
+    """Read the product ID of the chassis. `serial` is ignored, because a router has one chassis."""
     return await read_model(session)
 
 
@@ -54,7 +57,7 @@ async def read_health(session: NetconfSession) -> DeviceReading[list[HealthEntry
 
 
 def build_connectivity_filters() -> list[etree._Element]:
-    """Select what `parse_connectivity` reads."""
+    """Return the NETCONF filters for the interfaces with their rates, and for the LLDP neighbors."""
     leaves = f"interface-xr/interface: interface-name line-state {' '.join(_KILO_LEAVES)}"
     return [build_filter(*health.INTERFACES, (leaves,)), build_filter(*health.LLDP, health.FILTERS[health.LLDP])]
 

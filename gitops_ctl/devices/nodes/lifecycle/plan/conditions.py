@@ -38,12 +38,15 @@ class TopologyState:
 
     @property
     def is_identified(self) -> bool:
-        """True if the Node and the device refer to each other."""
+        """True if the device's identity has no problem, and it and its Node have recorded each other's UID."""
         recorded = get_str(self.device, "status", "nodeIdentity", "nodeUID")
         return self.identity is None and self.node is not None and bool(recorded) and is_bound(self.device, self.node)
 
     def get_guard_reason(self) -> tuple[DeviceReason, str]:
-        """Return why the initialization taint must stay. The message is empty if it can be removed."""
+        """Return the reason and message why the Node must keep its initialization taint.
+
+        The message is empty if the taint can be removed.
+        """
         guarded = DeviceReason.INITIALIZATION_GUARD_ACTIVE
         if get_handoff_phase(self.device) is HandoffPhase.PREPARING:
             return DeviceReason.HANDOFF_IN_PROGRESS, "the device is being released, so its Node takes no new Pods"
@@ -96,7 +99,11 @@ def _ready_condition(topology: TopologyState, *, is_conflict: bool) -> Condition
 
 
 def compute_phase(device: JsonObject, topology: TopologyState, conditions: tuple[Condition, ...]) -> str:
-    """Return Deleting, Error (a user must act), Pending (no Node yet), Provisioning (tainted) or Ready."""
+    """Return a device's phase: Deleting, Error, Pending, Provisioning or Ready.
+
+    Error means a problem with its identity or labels, Pending that no Node is bound yet, and Provisioning that its
+    identity or topology condition is not True yet.
+    """
     if is_terminating(device):
         return "Deleting"
     if topology.identity is not None or topology.problem is not None:

@@ -1,4 +1,4 @@
-"""Plans the handoff of a device: what it waits for, its record, and the Node that is left behind."""
+"""Plans the release of a device from management: what it waits for, its status record, and the Node it leaves."""
 
 from collections.abc import Iterable, Sequence
 from datetime import datetime
@@ -64,7 +64,10 @@ _BINDING: Final = (
 
 
 def check_request(device: JsonObject) -> Condition | None:
-    """Return a condition if the request cannot be accepted as it is."""
+    """Return a rejecting `Released` condition if a device's handoff request cannot be accepted, or None.
+
+    It must name the UID of the device's Node, and no handoff by cisco-virtual-kubelet may be unfinished.
+    """
     bound, record = get_str(device, "status", "nodeIdentity", "nodeUID"), get_object(device, "status", RECORD)
     if get_request(device) != bound:
         fix = f"set it to {bound}, or remove it" if bound else "remove it"
@@ -77,7 +80,11 @@ def check_request(device: JsonObject) -> Condition | None:
 
 
 def find_rollout_blocker(device: JsonObject, upgrades: Iterable[JsonObject]) -> str:
-    """Return why a rollout still needs the device, or "". `upgrades` are those of its namespace."""
+    """Return why a rollout still needs the device, or "". `upgrades` are those of the device's namespace.
+
+    The causes are a lock, an open maintenance session, an unsettled upgrade, and a prepared image that is not yet
+    activated.
+    """
     uid = get_str(device, "metadata", "uid")
     own = [obj for obj in upgrades if get_str(obj, "metadata", "annotations", names.DEVICE_UID) == uid]
     if message := find_device_blocker(device) or next(filter(None, map(find_upgrade_blocker, own)), ""):
@@ -89,7 +96,10 @@ def find_rollout_blocker(device: JsonObject, upgrades: Iterable[JsonObject]) -> 
 
 
 def find_pod_blocker(device: JsonObject, pods: Sequence[JsonObject]) -> str:
-    """Return a message if a Pod on the Node has, or may get, an application that no worker would remove later."""
+    """Return a message if one of the Pods on a device's Node has, or may get, an application on the device; else "".
+
+    No worker would remove it after the handoff. The Pods of DaemonSets are ignored.
+    """
     for pod in pods:
         is_refused = any(owner.get("kind") == "DaemonSet" for owner in get_objects(pod, "metadata", "ownerReferences"))
         has_ended = get_str(pod, "status", "phase") in ("Succeeded", "Failed")
@@ -116,12 +126,16 @@ def has_next_writer(device: JsonObject, node: JsonObject) -> bool:
 
 
 def build_blocked_condition(message: str) -> Condition:
-    """Build the condition of a handoff that waits."""
+    """Build the `Released=False` condition of a handoff that has to wait, with `message` as the cause."""
     return Condition(RELEASED, "False", ErrorCode.HANDOFF_BLOCKED.reason, message)
 
 
 def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> JsonObject:
-    """Return the status patch that moves the handoff to `phase`."""
+    """Return the status patch that moves a device's handoff to `phase` and records the time.
+
+    From `Releasing` on, it also removes the device's phase, label hash and worker revisions, and leaves only the
+    `Released` condition.
+    """
     old = get_object(device, "status")
     record: JsonObject = get_object(old, RECORD)
     if phase is HandoffPhase.PREPARING:
@@ -155,9 +169,9 @@ def _build_conditions(device: JsonObject, condition: Condition, *, now: datetime
 
 
 def plan_node_release(node: JsonObject) -> JsonObject | None:
-    """Return the patch that unbinds the Node, or None if it is released.
+    """Return the patch that replaces a Node's binding annotations with the handoff marker; None if that is done.
 
-    Labels, a cordon and other taints stay. So does the initialization taint, because nothing runs Pods there now.
+    Labels, a cordon and other taints stay. The initialization taint is set, because nothing runs Pods there now.
     """
     annotations, uid = get_object(node, "metadata", "annotations"), get_str(node, "metadata", "uid")
     if annotations.get(NODE_MARKER) == uid and names.MANAGED not in annotations:

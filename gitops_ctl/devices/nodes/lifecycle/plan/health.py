@@ -53,7 +53,10 @@ class EvidenceNeeds:
 
 
 def parse_evidence_needs(rollout: JsonObject) -> EvidenceNeeds | None:
-    """Return the needs of an IOSXESoftwareRollout, or None if it has finished."""
+    """Return which devices an IOSXESoftwareRollout targets, how fresh their health must be, and its image Secrets.
+
+    None if it has succeeded or was cancelled. A failed one still has needs.
+    """
     if get_str(rollout, "status", "phase") in FINISHED:
         return None
     plan = get_object(rollout, "spec", "plan")
@@ -100,10 +103,10 @@ class SnapshotInputs:
 
 
 def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
-    """Return the snapshot to store, without network samples. The old one is kept while it is current.
+    """Return the health observation to store in a device's status, without its network samples.
 
-    There is no snapshot before the first heartbeat, nor before the binding is stored: creating an identity is not
-    evidence.
+    The `old` one is kept until the Node has a heartbeat. After that it is replaced if the phase or conditions changed,
+    or if there is a new Ready heartbeat and a cause to renew it, such as its age.
     """
     ready = get_condition(get_object(inputs.node, "status"), "Ready") or {}
     heartbeat = get_str(ready, "lastHeartbeatTime")
@@ -127,7 +130,7 @@ def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
 
 
 def _build_observations(inputs: SnapshotInputs) -> Iterable[JsonValue]:
-    """Yield one entry per required condition. Every reconcile checks them all."""
+    """Yield an entry, dated now, for each condition that a healthy device needs. Every reconcile checks them all."""
     now = to_rfc3339(inputs.now)
     for condition in sorted(inputs.conditions, key=lambda item: get_str(item, "type")):
         if (kind := get_str(condition, "type")) in names.REQUIRED_CONDITIONS:
@@ -136,26 +139,36 @@ def _build_observations(inputs: SnapshotInputs) -> Iterable[JsonValue]:
 
 
 def became_ready_again(old: JsonObject, node: JsonObject) -> bool:
-    """Return True if the Node became Ready after the snapshot's heartbeat, which voids that heartbeat."""
+    """Return True if the Node is Ready and became so after the heartbeat in the health observation `old`.
+
+    That voids the heartbeat. Also True if `old` has none.
+    """
     ready = get_condition(get_object(node, "status"), "Ready") or {}
     since, heartbeat = get_time(ready, "lastTransitionTime"), get_time(old, "nodeReadyHeartbeatTime")
     return get_str(ready, "status") == "True" and since is not None and (heartbeat is None or since > heartbeat)
 
 
 def _predates_upgrade(old: JsonObject, upgraded_at: datetime | None) -> bool:
-    """Return True if the snapshot is older than an upgrade's end. Other targets wait for a newer one."""
+    """Return True if the health observation `old`, or its heartbeat, is not newer than the end of an upgrade.
+
+    The rollout's other devices wait for a newer one. False if `upgraded_at` is None.
+    """
     times = (get_time(old, key) for key in ("observedAt", "nodeReadyHeartbeatTime"))
     return upgraded_at is not None and any(at is None or at <= upgraded_at for at in times)
 
 
 def is_due(old: JsonObject, *, now: datetime, freshness_s: int) -> bool:
-    """Return True if a third of the limit has passed, or the observation is dated in the future."""
+    """Return True if the health observation `old` is missing, future-dated, or at least `freshness_s` / 3 old."""
     observed = get_time(old, "observedAt")
     return observed is None or not timedelta(0) <= now - observed < timedelta(seconds=freshness_s / 3)
 
 
 def seconds_until_due(old: JsonObject, *, now: datetime, freshness_s: int) -> float:
-    """Return the seconds until renewal. Without a snapshot, that is a third of the limit."""
+    """Return the seconds until the health observation `old` is a third of `freshness_s` old; 0 if it is already.
+
+    Without an observation, that is the whole third. If the device has an accepted network sample, a short margin lets
+    the next one arrive first.
+    """
     observed = get_time(old, "observedAt")
     period_s = freshness_s / 3
     left_s = period_s if observed is None else min(period_s, max(0.0, period_s - (now - observed).total_seconds()))
@@ -163,7 +176,7 @@ def seconds_until_due(old: JsonObject, *, now: datetime, freshness_s: int) -> fl
 
 
 def is_newer_sample(accepted: JsonObject, sample: JsonObject) -> bool:
-    """Return True if a sample comes from another Pod or has a higher sequence than the accepted one."""
+    """Return True if no network sample is accepted yet, or `sample` is from another Pod or has a higher sequence."""
     if not accepted:
         return True
     if get_str(accepted, "workerPodUID") != get_str(sample, "workerPodUID"):
@@ -175,10 +188,10 @@ def is_newer_sample(accepted: JsonObject, sample: JsonObject) -> bool:
 def select_accepted_sample(
     accepted: JsonObject, sample: JsonObject, *, expected: ExpectedProducer, now: datetime, freshness_s: int
 ) -> JsonObject:
-    """Return the new sample if it is newer and its origin, age and format are valid, else the old one.
+    """Return the network `sample` if it is newer and its origin, age and format are valid, and otherwise `accepted`.
 
-    A plan's rules (completeness, interfaces, headroom, neighbors) are checked where they are needed. A stale sample is
-    kept but proves nothing.
+    A plan's rules (completeness, interfaces, headroom, neighbors) are checked where they are needed. An accepted sample
+    that has become stale is kept but proves nothing.
     """
     if not sample or not is_newer_sample(accepted, sample):
         return accepted

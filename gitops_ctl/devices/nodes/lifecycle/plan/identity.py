@@ -63,7 +63,10 @@ def get_node_name(device: JsonObject) -> str:
 
 
 def check_declaration(device: JsonObject) -> DeviceProblem | None:
-    """Check the Node name, and that the declared identity is valid and equals the recorded one."""
+    """Return the problem with a device's declared physical identity or Node name, or None.
+
+    Both must be valid, and the identity must equal the recorded one, if there is one.
+    """
     declared = get_str(device, "spec", "physicalIdentity")
     recorded = get_str(device, "status", "nodeIdentity", "physicalIdentity")
     try:
@@ -85,7 +88,10 @@ def check_declaration(device: JsonObject) -> DeviceProblem | None:
 
 
 def check_competing_claims(claim: IdentityClaim, others: Iterable[IdentityClaim]) -> DeviceProblem | None:
-    """Return a problem if another device has a better claim. Retired devices claim nothing."""
+    """Return a problem if another device claims the same chassis or Node name and takes precedence, or None.
+
+    A bound device precedes an unbound one, and then the older one wins. Retired devices claim nothing.
+    """
     for other in sorted(others):
         if other.uid == claim.uid or other.is_retired or other > claim:
             continue

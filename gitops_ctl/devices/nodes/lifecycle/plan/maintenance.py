@@ -51,7 +51,10 @@ class MaintenanceInputs:
 
 @dataclass(frozen=True, slots=True)
 class MaintenanceStep:
-    """The desired taint, the session to store (None keeps it), and the MaintenanceReady condition."""
+    """The next step of a device's maintenance: whether its Node must be tainted, and what its status gets.
+
+    A `session` of None keeps the stored one. `condition` is MaintenanceReady.
+    """
 
     guard: bool
     session: JsonObject | None
@@ -59,7 +62,7 @@ class MaintenanceStep:
 
 
 def is_disruptive(holder: str) -> bool:
-    """Return True if the holder may change the device."""
+    """Return True if a Lease holder is an upgrade, a drain or a configuration write, for which the Node is tainted."""
     return holder.startswith(_DISRUPTIVE)
 
 
@@ -69,7 +72,7 @@ def is_open(session: JsonObject) -> bool:
 
 
 def get_upgrade_ref(device: JsonObject, lease: JsonObject | None) -> OperationRef | None:
-    """Return the upgrade to read before planning: that of the open session, else that of the request."""
+    """Return the upgrade of the device's open maintenance session, else the one that the Lease names, or None."""
     session = get_object(device, "status", "maintenanceSession")
     if is_open(session):
         named = get_object(session, "operation")
@@ -78,7 +81,11 @@ def get_upgrade_ref(device: JsonObject, lease: JsonObject | None) -> OperationRe
 
 
 def plan_maintenance(inputs: MaintenanceInputs) -> MaintenanceStep:
-    """Plan the next maintenance step for a device."""
+    """Decide a device's maintenance taint, session and condition from its mutation Lease and its upgrade.
+
+    An open session is advanced or settled. Otherwise the Lease's holder is examined, and a valid request of an upgrade
+    is acknowledged once the Node is tainted.
+    """
     session = get_object(inputs.device, "status", "maintenanceSession")
     return _plan_session(inputs, session) if is_open(session) else _plan_request(inputs)
 
@@ -115,7 +122,10 @@ def _acknowledge(inputs: MaintenanceInputs, session: JsonObject, message: str) -
 
 
 def _is_over(device: JsonObject, upgrade: Upgrade | None) -> bool:
-    """Return True if the session's upgrade can no longer change the device."""
+    """Return True if the upgrade of a maintenance session can no longer change the device.
+
+    `upgrade` is None if it no longer exists, which suffices once the device has no rollout lock.
+    """
     if upgrade is None:
         # An upgrade is deleted only after it settled. After a restore it may be missing while the lock is still set.
         return not get_object(device, "status", "topologyLock")
@@ -171,7 +181,10 @@ def _build_session(inputs: MaintenanceInputs, lease: JsonObject) -> JsonObject:
 
 
 def _validate_request(inputs: MaintenanceInputs, lease: JsonObject) -> str:
-    """Return the request's first problem, or "". Checks the Lease, the fields, then the upgrade."""
+    """Return the first problem of the maintenance request in a Lease, or "".
+
+    It checks the Lease, the request's fields, the upgrade that it names, and that its session token is new.
+    """
     if message := _validate_lease(inputs, lease) or _validate_fields(lease) or _validate_upgrade(inputs, lease):
         return message
     used = get_str(inputs.device, "status", "maintenanceSession", "sessionToken")
@@ -246,7 +259,7 @@ def _blocked_condition(message: str) -> Condition:
 
 
 def find_deletion_blocker(device: JsonObject) -> str:
-    """Return why a device's deletion must wait, or ""."""
+    """Return why a device's deletion must wait, a rollout's lock or an open maintenance session, or ""."""
     status = get_object(device, "status")
     if lock := get_object(status, "topologyLock"):
         rollout = f"{get_str(lock, 'campaignNamespace')}/{get_str(lock, 'campaignName')}"

@@ -31,7 +31,7 @@ from gitops_ctl.kube.merge_patch import build_merge_patch
 
 @dataclass(frozen=True, slots=True)
 class BoundWorker:
-    """A worker plane's user name, and its Pod once exactly one is ready."""
+    """The user name of one of a device's workers, and its Pod once exactly one is ready."""
 
     username: str
     pod_name: str = ""
@@ -95,7 +95,11 @@ def _check_adoption(device: JsonObject, node: JsonObject, *, belongs_to_other: b
 
 
 def plan_projection(device: JsonObject, policy: FleetPolicy) -> tuple[LabelProjection | None, DeviceProblem | None]:
-    """Return the desired projection, or the problem: missing or conflicting labels, or an unapproved change."""
+    """Return the labels that a device's Node must have and None, or None and the problem.
+
+    The problem is a missing or conflicting label, or a change of the labels that is not approved or is blocked by a
+    lock.
+    """
     declared = decode_device({**device, "status": None})  # decoding the status would be most of the work
     projection = projected_labels(declared, policy)
     if isinstance(projection, ProjectionProblem):
@@ -193,9 +197,9 @@ class DesiredNode:
 
 
 def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) -> JsonObject | None:
-    """Return a conditional merge patch for the Node, or None if it is up to date.
+    """Return a conditional merge patch for a Node's labels, annotations and taints, or None if it is up to date.
 
-    If no Pod is known, the Pod annotations are kept, because the previous Pod may still be working.
+    If no Pod of a worker is known, its Pod annotations are kept, because the previous Pod may still be working.
     """
     labels, annotations = dict(_labels(node)), dict(_annotations(node))
     annotations |= build_binding(device, app=desired.app, network=desired.network)
@@ -221,7 +225,7 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
 
 
 def is_projected(node: JsonObject, projection: LabelProjection) -> bool:
-    """Return True if the Node has exactly this projection."""
+    """Return True if the Node has all labels of `projection`, and annotations that record its keys and hash."""
     annotations, labels = _annotations(node), _labels(node)
     return (
         annotations.get(names.PROJECTION_HASH) == projection.hash
@@ -236,7 +240,10 @@ def is_bound(device: JsonObject, node: JsonObject) -> bool:
 
 
 def check_status_writer(node: JsonObject, *, projected_at: datetime | None) -> str:
-    """Return a message unless the worker has updated the Node's status since the projection."""
+    """Return a message unless the node worker has confirmed the Node's status since `projected_at`; else "".
+
+    That is when the device's labels were copied to the Node.
+    """
     if projected_at is None:
         return "the projection is not recorded yet"
     condition = get_condition(get_object(node, "status"), names.MANAGED_WRITER)

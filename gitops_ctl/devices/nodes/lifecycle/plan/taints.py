@@ -51,16 +51,17 @@ def static_taints(device: JsonObject) -> tuple[Taint, ...]:
 
 
 def format_managed_taints(taints: Iterable[Taint]) -> str:
-    """Format the annotation that lists the static taints we manage."""
+    """Format taints as sorted, comma-separated `key|effect` pairs, for the Node annotation that lists ours."""
     return ",".join(f"{taint.key}|{taint.effect}" for taint in sorted(taints))
 
 
 def plan_taints(node: JsonObject, *, desired: Sequence[Taint], managed: str) -> list[JsonValue]:
-    """Return the Node's desired taints.
+    """Return the full list of taints that a Node should have: `desired`, and those that others have set.
 
     Args:
         desired: our current initialization, maintenance and static taints.
-        managed: the current annotation. Taints listed there are removed unless they are still desired.
+        managed: the annotation that lists the taints that we set before. Those, and our initialization and maintenance
+            taints, are removed unless they are still desired.
     """
     ours = {GUARD.slot, MAINTENANCE.slot, *(tuple(text.split("|", 1)) for text in managed.split(",") if "|" in text)}
     by_slot = {taint.slot: taint for taint in desired}

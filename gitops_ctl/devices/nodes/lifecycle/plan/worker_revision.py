@@ -48,7 +48,7 @@ class WorkerDeployment:
 
     @cached_property
     def worker(self) -> BoundWorker:
-        """The identity to bind. It has a Pod only if the Deployment is complete and exactly one is ready."""
+        """The worker's user name and Pod. The Pod is empty unless the Deployment is complete with one ready Pod."""
         pod = self.sole_pod if not self.deployment_problem else None
         if pod is None:
             return BoundWorker(self.username)
@@ -71,13 +71,13 @@ class WorkerDeployment:
 
     @cached_property
     def sole_pod(self) -> JsonObject | None:
-        """The worker's only ready Pod, or None if there is none or another Pod is still running."""
+        """The worker's only running Pod if it is ready and has the desired template and account, or else None."""
         alive = [pod for pod in self.pods if get_str(pod, "status", "phase") not in ("Succeeded", "Failed")]
         ready = [pod for pod in alive if is_true(get_object(pod, "status"), "Ready") and not is_terminating(pod)]
         return ready[0] if len(ready) == 1 == len(alive) and self._is_own(ready[0]) else None
 
     def _is_own(self, pod: JsonObject) -> bool:
-        """Check the Pod's template digest, ServiceAccount, labels and owning ReplicaSet."""
+        """Return True if the Pod has this worker's template digest, ServiceAccount, labels and owning ReplicaSet."""
         return (
             get_str(pod, "metadata", "annotations", names.WORKER_TEMPLATE_DIGEST) == self.digest
             and get_str(pod, "spec", "serviceAccountName") == self.account
@@ -86,7 +86,10 @@ class WorkerDeployment:
 
 
 def desired_revision(device: JsonObject, *, digest: str, versions: Mapping[str, str]) -> str:
-    """Return the revision that a worker must prove. `versions` maps Secret names to resourceVersions."""
+    """Return the hash that a worker must report for a device, of its Pod template and the device's Secret versions.
+
+    `digest` is that of the template. `versions` maps Secret names to resourceVersions.
+    """
     spec = get_object(device, "spec")
     credential, tls, provisioning, jump_host = (
         versions.get(name, "") if name else "" for name in (*get_device_secrets(spec), get_jump_secret(spec))
@@ -97,7 +100,10 @@ def desired_revision(device: JsonObject, *, digest: str, versions: Mapping[str, 
 
 @dataclass(frozen=True, slots=True)
 class RevisionProof:
-    """A plane's revision status, and a message if the revision is not proven yet."""
+    """Whether a worker has loaded a device's current settings and Secrets.
+
+    `revision` is the record for the device's status. `problem` says what is missing for a proof, or is empty.
+    """
 
     revision: JsonObject
     problem: str
@@ -121,7 +127,7 @@ class _Evidence(NamedTuple):
 def prove_network_revision(
     device: JsonObject, worker: WorkerDeployment, *, desired: str, now: datetime
 ) -> RevisionProof:
-    """Check the network plane's revision using the worker report in the device's status."""
+    """Check that the network worker has loaded the `desired` revision, by its report in the device's status."""
     report = get_object(device, "status", "workerReport")
     pod = worker.sole_pod
     observed = ""
@@ -137,7 +143,7 @@ def prove_network_revision(
 def prove_app_revision(
     device: JsonObject, node: JsonObject | None, worker: WorkerDeployment, *, desired: str, now: datetime
 ) -> RevisionProof:
-    """Check the node plane's revision using the Node's annotation and heartbeat."""
+    """Check that the node worker has loaded the `desired` revision, by the Node's annotations and heartbeat."""
     pod = worker.sole_pod
     annotations = get_object(node or {}, "metadata", "annotations")
     writer = get_condition(get_object(node or {}, "status"), names.MANAGED_WRITER) or {}
@@ -225,7 +231,10 @@ def _check_gnoi(inputs: GnoiInputs) -> tuple[DeviceReason, str]:
 
 
 def validate_gnoi_spec(device: JsonObject) -> str:
-    """Return a message for a spec that passes the schema but cannot be used for gNOI, or ""."""
+    """Return why a CiscoDevice that passes the schema cannot be used for gNOI, or "".
+
+    It checks the driver, the taints, `maxPods`, and that a credential Secret is named.
+    """
     spec = get_object(device, "spec")
     if get_str(spec, "driver") not in (drivers := list_drivers("upgrade")):
         return f"driver {get_str(spec, 'driver') or 'none'} does not support gNOI; only {' or '.join(drivers)} does"

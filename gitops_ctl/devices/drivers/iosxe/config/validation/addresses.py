@@ -32,7 +32,10 @@ MANAGEMENT_PORT: Final = "0/0"
 
 
 def check_addresses(configuration: JsonObject, dialect: Dialect) -> list[ObjectDiagnostic]:
-    """Return the errors and warnings of a configuration that the mapping tables accept."""
+    """Return errors and warnings about the IP addresses, masks, prefixes and MAC addresses in a device's data.
+
+    The data must have passed the mapping tables. Items with `managed: false` are skipped.
+    """
     diagnostics: list[ObjectDiagnostic] = []
     _walk(configuration, (), dialect, diagnostics)
     return diagnostics
@@ -148,9 +151,10 @@ def _check_prefix(text: str, steps: _Steps) -> Iterator[ObjectDiagnostic]:
 
 
 def check_routed_ports(configuration: JsonObject, profile: DeviceProfile) -> Iterator[ObjectDiagnostic]:
-    """Yield a warning for each address on a port that the platform makes a switch port by default.
+    """Yield a warning for each IPv4 address on a port that is a switch port by default and is not declared as routed.
 
-    It is no error, because the port may be routed on the device already.
+    It is no error, because the port may be routed on the device already. The management port and unmanaged ports are
+    skipped.
     """
     node = load_facts(profile)
     for name in ("interface", "GigabitEthernet", "switchport-conf", "switchport"):

@@ -15,7 +15,10 @@ _DEFAULT_MTU: Final = 1500
 
 
 def read_links(configuration: JsonObject) -> DeviceLinks:
-    """Return the interfaces, router IDs and BGP neighbors of one device."""
+    """Return the interfaces, router IDs, AS number and BGP neighbors in one device's data, to compare with its peers.
+
+    Interfaces and neighbors that are shut down are left out, and so are unmanaged interfaces.
+    """
     bgp = get_object(configuration, "routing", "bgp")
     router_ids = {"BGP": LinkSetting(get_str(bgp, "router_id"), "/routing/bgp/router_id")}
     for position, process in enumerate(get_objects(configuration, "routing", "ospf_processes")):
@@ -78,7 +81,10 @@ def _list_rendezvous(configuration: JsonObject) -> Iterator[JsonValue]:
 
 
 def _read_ospf(configuration: JsonObject, item: JsonObject, pointer: str) -> dict[str, LinkSetting]:
-    """Return the OSPF area and timers of an interface. Its own area counts before that of a `network` statement."""
+    """Return the OSPF area and the hello and dead intervals of an interface. Empty if it is in no area.
+
+    An area set on the interface takes precedence over that of a `network` statement.
+    """
     ospf, address = get_object(item, "ospf"), get_str(item, "ipv4", "address")
     areas = [
         LinkSetting(_format_area(area), f"{pointer}/ospf/process_ids/{position}/areas/0")

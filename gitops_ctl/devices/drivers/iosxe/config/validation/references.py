@@ -131,7 +131,7 @@ _DEFINITIONS: Final = {path: target for target in TARGETS for path in target.def
 
 
 def find_dangling_references(configuration: JsonObject) -> list[DanglingReference]:
-    """Return the uses of undefined names, in document order."""
+    """Return the uses of names, such as VRFs or ACLs, that are neither defined nor built in, in document order."""
     leaves = [leaf for leaf in walk_leaves(configuration, _may_hold_name) if not isinstance(leaf.value, bool)]
     names: dict[str, set[str]] = {target.noun: set() for target in TARGETS}
     for leaf in leaves:
@@ -171,7 +171,10 @@ def _read_name(leaf: ConfigLeaf) -> str:
 
 
 def check_references(configuration: JsonObject, *, secret_pointers: Collection[str]) -> Iterator[ObjectDiagnostic]:
-    """Yield a warning for each name that is used and not defined."""
+    """Yield a warning for each name that the data uses and does not define, with a similar name as a hint.
+
+    Values at the JSON pointers in `secret_pointers` are skipped, because a warning would quote them.
+    """
     for reference in find_dangling_references(configuration):
         if reference.pointer in secret_pointers:
             continue
