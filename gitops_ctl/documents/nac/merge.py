@@ -1,4 +1,4 @@
-"""The merge rule of Network as Code, for any number of documents and in linear time.
+"""Merges YAML documents by the rules of Network as Code, typically in linear time.
 
 Mappings merge by key. A later scalar wins, but null never does. Two list items merge if they share a scalar field and
 agree on all that they share. Once a list holds two items that would merge with each other, lists are only concatenated.
@@ -110,10 +110,11 @@ def _override(node: Node, earlier: Node) -> Node:
 
 
 def _extract_scalars(item: Node) -> Scalars:
-    """Return the scalar fields of an item. A bool is wrapped in a tuple, because Python has `1 == True`.
+    """Return the scalar fields by which a list item is matched with others, or `{}` if it is not a mapping.
 
-    In variables, which have no types, 2.10 and 2.1 differ. `(on device)` and the encryption type beside it are left
-    out, so that one device of a group can give that secret a value.
+    A bool is wrapped in a tuple, because Python has `1 == True`. An unquoted number with a dot is kept as typed, so
+    that 2.10 and 2.1 differ in variables, which have no types. If a secret is `(on device)`, it and the encryption type
+    are left out, unless no field would remain. One device of a group can then give that secret a value.
     """
     if type(item.value) is not dict:
         return {}
@@ -133,7 +134,7 @@ def _is_flag(scalar: Hashable) -> bool:
 
 
 def _find_common_keys(all_scalars: Iterable[Scalars]) -> tuple[str, ...]:
-    """Return the keys that every item with scalars has. Items that differ in one of them never merge."""
+    """Return the keys that are non-null in every non-empty mapping. Items that differ in one of them never merge."""
     common: list[str] | None = None
     for scalars in all_scalars:
         if scalars:
@@ -177,10 +178,11 @@ class _Shape:
 
 
 class _ItemIndex:
-    """Finds the items that an item would merge with.
+    """Finds the list items that an item would merge with. `has_duplicates` is set once two checked items match.
 
-    The values of the common keys usually identify an item. Where they do not, the search goes by shape. An item that
-    gains keys is added again; its old entries stay, so every candidate is checked against its present scalars.
+    The values of the keys that all items have usually identify an item. Where they do not, items with the same set of
+    keys are searched together. An item that gains keys is added again; its old entries stay, so every candidate is
+    checked against its present scalars.
     """
 
     def __init__(self, common: tuple[str, ...], budget: Budget, items: Iterable[_Item] = ()) -> None:

@@ -1,4 +1,4 @@
-"""Data with its origin, and the result of resolving a project."""
+"""Core types of Network as Code: values that know their position in a file, and resolved devices and projects."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
@@ -61,7 +61,7 @@ class Node:
     needs_model: bool = False
 
     def replace_value(self, value: Any) -> "Node":
-        """Return a node with the same history and another value."""
+        """Return a node with another value and the same origin, layer, overridden value and variables."""
         return Node(value, self.origin, self.layer, self.overrode, self.variables)
 
     def copy_to_layer(self, layer: str) -> "Node":
@@ -74,7 +74,7 @@ class Node:
         return Node(value, self.origin, layer, self.overrode, self.variables, self.is_block, self.spelling)
 
     def to_plain(self) -> Any:
-        """Return the value without origins."""
+        """Return the value as plain dicts, lists and scalars."""
         value = self.value
         if type(value) is dict:
             return {key: child.to_plain() for key, child in value.items()}
@@ -83,7 +83,7 @@ class Node:
         return value
 
     def find_child(self, step: str) -> "Node | None":
-        """Return the field or list item that one step of a JSON pointer names."""
+        """Return the field or list item that one step of a JSON pointer names, or None if there is none."""
         child: Node | None = None
         if type(self.value) is dict:
             child = self.value.get(step)
@@ -111,7 +111,7 @@ def build_problem(
     severity: Severity = "error",
     pointer: str = "",
 ) -> Diagnostic:
-    """Build a problem at an origin."""
+    """Build a `Diagnostic` at the file position `origin`. `pointer` is a JSON pointer to the value concerned."""
     return Diagnostic(code, message, *origin, pointer=pointer, hint=hint, severity=severity)
 
 
@@ -218,7 +218,7 @@ class ResolvedProject:
 
 @dataclass(frozen=True, slots=True)
 class ProjectReport:
-    """The diagnostics of one project, and its raw and resolved files, any of which can cause them."""
+    """The diagnostics of one project, with the paths of its input files and of the files generated from them."""
 
     files: tuple[str, ...]
     problems: tuple[Diagnostic, ...]

@@ -1,4 +1,4 @@
-"""What differs between the Terraform modules for devices. A driver supplies its own as the capability `nac`."""
+"""Describes how Cisco's Terraform modules for devices differ. A driver supplies its own as the capability `nac`."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -37,12 +37,12 @@ class ModuleRules:
 
 @dataclass(frozen=True, slots=True)
 class DeviceModule:
-    """The module for one network operating system.
+    """Describes Cisco's Network as Code Terraform module for one network operating system.
 
     Attributes:
         product: the top-level key of its data.
         version: the one that is assumed if a project pins none.
-        select_rules: given the pinned version, or an empty text.
+        select_rules: returns the rules for the pinned version, which is "" if none is pinned.
         platforms: the values of `yang_profile.platform`.
         protocol: by which Terraform reaches a device that names none.
         last_release: the version that a hint asks to pin, if `version` is not published.

@@ -1,13 +1,14 @@
-"""Resolves the later devices of a large project in other processes, with the result of resolving all in turn.
+"""Resolves the devices of a large project in forked processes, with the same result as resolving them in order.
 
-A child only saves time, and decides nothing. If one of its devices fails or comes near a step limit, the results of all
-children are dropped and the parent goes on alone: errors and their order then cannot depend on the number of cores.
-Steps can, a little, because devices share rendered templates and a child starts without any.
+If a device of a child fails or comes near a limit on evaluation steps, the results of all children are dropped and the
+parent goes on alone. Errors and their order therefore do not depend on the number of cores. The step count can, a
+little, because devices share rendered templates and a child starts without any.
 
 Resolving also has effects that a fork would lose: warnings, and the files and `GLOBAL` that templates read, from which
 `incremental` learns what a device depends on. A child reports them, and the parent repeats the reads.
 
-A tree of origins takes longer to pickle than to build. It stays behind, and is built again if a diagnostic needs it.
+The file positions of a device's values take longer to pickle than to compute. The parent computes them again if a
+diagnostic needs them.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -46,7 +47,7 @@ class TracedFiles:
         return result
 
     def repeat(self, calls: dict[tuple[str, str], object]) -> bool:
-        """Make the calls of a child, and return True if no file has changed in between."""
+        """Repeat the file accesses that a child process recorded, and return True if each has the same outcome."""
         for call in calls:
             with suppress(NacError):
                 self._call(*call)
@@ -57,7 +58,8 @@ class TracedFiles:
 class ChildDevices:
     """The devices that child processes resolve: those from the index `start` on.
 
-    `collect` takes the steps that are left and waits for them. It returns None if the parent must resolve them itself.
+    `collect` takes the project's remaining budget of evaluation steps, waits for the children and returns their
+    devices. It returns None if the parent must resolve them itself.
     """
 
     start: int

@@ -1,4 +1,4 @@
-"""Recognizes text that was pasted into YAML and means something else there. No message quotes it: it may be a secret."""
+"""Detects pasted text that YAML rejects or misreads, and suggests a fix. No hint quotes it: it may be a secret."""
 
 import re
 from functools import lru_cache
@@ -47,10 +47,13 @@ def suggest_syntax_fix(line: str, column: int, text: str) -> str:
 
 @lru_cache(maxsize=4096)
 def may_hold_punctuation(key: str) -> bool:
-    """Return True for free text and passwords, in which `#`, `&` and `!` are rarely meant as YAML."""
+    """Return True if a key holds free text or a secret, in which `#`, `&` and `!` are rarely meant as YAML syntax."""
     return key in FREE_TEXT_KEYS or key in ("key", "key_string") or is_secret_name(key)
 
 
 def is_cut_by_comment(key: str, rest: str) -> bool:
-    """Return True if `rest`, the line after an unquoted value, is more likely a part of it than a comment: `Port #3`."""
+    """Return True if a YAML comment is probably part of the unquoted value of `key`, as in `Port #3`.
+
+    `rest` is the remainder of the line after the value.
+    """
     return (NUMBER_SIGN_IN_TEXT if may_hold_punctuation(key) else _NUMBER_SIGN).match(rest) is not None

@@ -52,12 +52,12 @@ class DeviceSelection:
         return True
 
     def wrap_sources(self, inventory: DataInventory, files: ProjectFiles) -> tuple[DataInventory, ProjectFiles]:
-        """Return the inventory and the files that templates read. A subclass wraps them to record those reads."""
+        """Return the inventory and the files that templates read, as given. A subclass wraps them to record reads."""
         return inventory, files
 
 
 def build_bare_model(product: str) -> ProductModel:
-    """Return a model without mapping tables."""
+    """Return a default `ProductModel` for a top-level key such as `iosxe`. It knows no configuration keys or types."""
     return ProductModel(IOSXE_MODULE if product == IOSXE_MODULE.product else DeviceModule(product))
 
 
@@ -68,9 +68,10 @@ def resolve_project(
     load_model: LoadModel = build_bare_model,
     selection: DeviceSelection | None = None,
 ) -> ResolvedProject:
-    """Resolve the devices of all products at `root`, a path relative to the checkout. Bad input is in `problems`.
+    """Resolve the Network as Code project at `root`, a path in the checkout, into one configuration per device.
 
-    `load_model` is called only for the products that the data has.
+    Invalid input is reported in the result's `problems`, not raised. `load_model` is called only for the products, such
+    as `iosxe`, that the data has. `selection` limits which files are read and which devices are resolved.
     """
     recorded, selection = RecordingFiles(files), selection or DeviceSelection()
     problems: list[Diagnostic] = []
@@ -101,7 +102,7 @@ def resolve_project(
 
 @dataclass(frozen=True, slots=True)
 class _ProductResolver:
-    """Resolves the part of a project below one top-level key. Diagnostics are appended to `problems`."""
+    """Resolves the devices below one top-level key, such as `iosxe`. Diagnostics are appended to `scalars.problems`."""
 
     files: RecordingFiles
     inputs: ProjectInputs
@@ -134,7 +135,11 @@ def _has_errors(problems: list[Diagnostic]) -> bool:
 
 
 def load_data(files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagnostic], *, product: str) -> list[Node]:
-    """Return the documents of a project in merge order. Diagnostics are appended to `problems`."""
+    """Parse the data files of a project, and return their documents in merge order, with the `model` argument last.
+
+    Files of Kubernetes manifests are skipped. So are invalid files, whose diagnostics are appended to `problems`.
+    `product` is only used in a message.
+    """
     documents = []
     for path in inputs.data_files:
         try:

@@ -30,23 +30,26 @@ _LOSSY_NUMBER: Final = re.compile(r"[0+][0-9]+(?:\.[0-9]+)?|[0-9]+\.0*[1-9][0-9]
 
 
 class DataModel:
-    """What the reader needs to know of the keys below `configuration`. This base class knows none of them."""
+    """Tells `ScalarReader` the keys and types below `configuration`. This base class knows none of them."""
 
     def list_keys(self, path: KeyPath) -> Collection[str] | None:
         """Return the keys of the mapping at a path, or None if they are not known."""
         return None
 
     def is_secret(self, path: KeyPath) -> bool:
-        """Return True if the value must not be shown."""
+        """Return True if the value at a path must not be shown. This base class treats every value as secret."""
         return True
 
     def read_scalar(self, path: KeyPath, text: str, value: Any) -> Any:
-        """Return the value of an unquoted `text`, which YAML reads as `value`."""
+        """Return the value of an unquoted `text` that YAML reads as `value`. Here, all but null and bools stay text."""
         return value if value is None or type(value) is bool else text
 
 
 class ScalarReader:
-    """Applies a data model to nodes that have a `spelling`. Warnings are appended to `problems`."""
+    """Converts ambiguous unquoted scalars, such as `010` or `no`, to the type that the data model gives their key.
+
+    A warning is appended to `problems` where Cisco's Terraform module would read a value differently.
+    """
 
     def __init__(self, model: DataModel, problems: list[Diagnostic]) -> None:
         self._model = model
@@ -54,7 +57,7 @@ class ScalarReader:
         self._reported: set[Diagnostic] = set()
 
     def read_document(self, document: Node, product: str) -> Node:
-        """Read the data and the defaults of one product in a data file."""
+        """Return a parsed data file with the ambiguous scalars below `product` and `defaults.PRODUCT` converted."""
         read = self._read_structure if product in KIND_BY_PRODUCT else self._read_controller_data
 
         def select(node: Node, path: KeyPath) -> Node:
@@ -78,7 +81,10 @@ class ScalarReader:
         return _map_children(node, path, self._read_structure)
 
     def read_configuration(self, node: Node, path: KeyPath = ()) -> Node:
-        """Read a configuration, or its part at `path`."""
+        """Return a device configuration, or its part at `path`, with ambiguous scalars converted to their key's type.
+
+        A null at an unknown key becomes "", so that validation can report the key.
+        """
         if node.value is not None and not node.spelling:
             return _map_children(node, path, self.read_configuration)
         if path[:2] == ("interfaces", "ranges") and len(path) > 2:
@@ -93,7 +99,11 @@ class ScalarReader:
         return node.replace_value(value) if node.spelling or value is not None else node
 
     def _read_controller_data(self, node: Node, path: KeyPath) -> Node:
-        """Read data without a model: a number stays one, unless its key or Cisco's module says that it is text."""
+        """Convert the unquoted numbers in a network controller's data, for which there is no data model.
+
+        A number is kept as the typed text if its key suggests text or a secret, or if Cisco's Terraform module reads it
+        as text. Other numbers stay numbers.
+        """
         if not node.spelling or type(node.value) not in (int, float):
             return _map_children(node, path, self._read_controller_data)
         key = path[-1]
@@ -105,7 +115,10 @@ class ScalarReader:
         return node.replace_value(node.value)
 
     def _compare(self, node: Node, value: Any, *, is_secret: bool) -> bool:
-        """Warn and return True if Cisco's module would give the device something else than `value`."""
+        """Warn and return True if Cisco's Terraform module would read the node's unquoted text as other than `value`.
+
+        With `is_secret`, the warning does not show the value.
+        """
         text = node.spelling
         theirs = _read_as_cisco(text) if type(node.value) in (int, float) else node.value
         if type(value) in (int, float):

@@ -17,12 +17,15 @@ VAULT_HEADER: Final = "$ANSIBLE_VAULT;"
 
 
 def build_env_marker(name: str) -> str | None:
-    """Return the marker of `!env NAME`, or None if the name cannot be the key of a Secret."""
+    """Return the marker string that stands for `!env NAME`, or None if the name cannot be the key of a Secret."""
     return f"{_START}{name}{_END}" if re.fullmatch(_KEY, name) else None
 
 
 def build_vault_marker(ciphertext: str) -> str | None:
-    """Return the marker of a `!vault` value, or None if it is not encrypted: the key would be a hash of a password."""
+    """Return the marker string for a `!vault` value. It names a Secret key that is a hash of the ciphertext.
+
+    Returns None if the text lacks the Ansible Vault header, because the key could then be the hash of a password.
+    """
     compact = "".join(ciphertext.split())
     if not compact.startswith(VAULT_HEADER):
         return None
@@ -30,18 +33,18 @@ def build_vault_marker(ciphertext: str) -> str | None:
 
 
 def contains_secret(text: str) -> bool:
-    """Return True if the text contains a marker."""
+    """Return True if the text contains the marker that stands for an `!env` or `!vault` value."""
     return _START in text
 
 
 def find_secret_key(text: str) -> str | None:
-    """Return the key of the Secret if the whole text is one marker."""
+    """Return the Secret key if the whole text is the marker of one `!env` or `!vault` value, else None."""
     match = _MARKER.fullmatch(text)
     return match[1] if match else None
 
 
 def require_whole_secret(node: Node) -> str:
-    """Return the key of the Secret that a marked value stands for; raises NacError."""
+    """Return the Secret key of an `!env` or `!vault` value. Raises NacError if the string holds other text too."""
     key = find_secret_key(node.value)
     if key is None:
         hint = "make the secret the whole value; keep the complete text in the Secret"
@@ -50,5 +53,5 @@ def require_whole_secret(node: Node) -> str:
 
 
 def describe_secrets(text: str) -> str:
-    """Replace each marker with a readable description."""
+    """Replace the marker of each `!env` or `!vault` value in a text with `(secret key KEY)`."""
     return _MARKER.sub(r"(secret key \1)", text)

@@ -11,7 +11,11 @@ from gitops_ctl.documents.nac.terraform import DATA_SUFFIXES, ProjectInputs
 
 
 def report_file_names(files: ProjectFiles, inputs: ProjectInputs, product: str) -> Iterator[Diagnostic]:
-    """Yield a warning for data of a product that is skipped, and for data that only Cisco's module would skip."""
+    """Yield a warning for each data file of `product` that is not read because of its name.
+
+    Also warn of each file that is read here, but that Cisco's Terraform module skips as its extension is not lower
+    case.
+    """
     for path in inputs.skipped_files:
         if product in list_file_products(files, path):
             is_hidden = posixpath.basename(path).startswith(".")

@@ -93,7 +93,7 @@ def build_node(value: Any, like: Node) -> Node:
 
 
 def _add_spellings(node: Node, plain: Any) -> Any:
-    """Return the plain value of a variable, in which each number, bool and null knows how it was typed."""
+    """Return `plain`, the value of `node`, with each non-string scalar that has a `spelling` as a `SpelledValue`."""
     if type(plain) is dict:
         return {key: _add_spellings(node.value[key], child) for key, child in plain.items()}
     if type(plain) is list:
@@ -118,7 +118,10 @@ class TemplateRenderer:
         return variable in self._plain
 
     def render_values(self, node: Node, variables: Variables, path: KeyPath = ()) -> Node:
-        """Render the strings in a configuration, or in its part at `path`. Parts that do not change are shared."""
+        """Render the HCL templates in the strings of a configuration, or of its part at `path`.
+
+        Null list items are dropped. Parts that do not change are shared with `node`.
+        """
         self._needs_model = False
         rendered = self._render_tree(node, variables)
         return self._scalars.read_configuration(rendered, path) if self._needs_model else rendered
@@ -139,7 +142,7 @@ class TemplateRenderer:
         return self._render_string(node, variables) if has_template(value) else node
 
     def render_text(self, node: Node, variables: Variables) -> str:
-        """Render a string node as text."""
+        """Render the HCL template in a string node, and return the text."""
         source = SourceText.from_node(node)
         with source.locate_errors(variables):
             parsed = self._parse(source.text)

@@ -26,7 +26,7 @@ _VERSION: Final = re.compile(r"(?:^\s*(=|~>)?\s*v?|[?&]ref=v?)([0-9]+\.[0-9]+(?:
 
 @dataclass(frozen=True, slots=True)
 class ProjectInputs:
-    """What a project consists of.
+    """The data files of a Network as Code project, and the arguments of its Terraform module block.
 
     Attributes:
         base: the directory that paths in the data are relative to.
@@ -54,7 +54,10 @@ class ProjectInputs:
 
 
 def find_inputs(files: ProjectFiles, root: str, *, product: str = "iosxe") -> ProjectInputs:
-    """Find the inputs of a Terraform root, a directory that holds `data/`, a data directory, or one file."""
+    """Return the data files and module arguments of the project at `root`. Raises NacError if none is there.
+
+    `root` is a Terraform root or one of its `.tf` files, a directory that holds `data/`, a data directory, or one file.
+    """
     if files.is_file(root):
         if not root.endswith(".tf"):
             return ProjectInputs(posixpath.dirname(root), (root,))
@@ -74,7 +77,10 @@ def find_inputs(files: ProjectFiles, root: str, *, product: str = "iosxe") -> Pr
 
 
 def read_module_blocks(files: ProjectFiles, root: str, products: Sequence[str]) -> dict[str, ProjectInputs]:
-    """Return the inputs of each product that has a module block. A block that names none is for the first."""
+    """Return the inputs of each of `products` that has a module block in the Terraform root at `root`.
+
+    A block whose source and label name no product counts for the first of `products`.
+    """
     directory = posixpath.dirname(root) if root.endswith(".tf") and files.is_file(root) else root
     if not files.is_directory(directory):
         return {}
@@ -86,7 +92,11 @@ def read_module_blocks(files: ProjectFiles, root: str, products: Sequence[str]) 
 
 
 def guess_root(files: ProjectFiles, path: str, data_directories: Collection[str]) -> str:
-    """Return the nearest Terraform root, else the parent of the nearest `data`, else the topmost data directory."""
+    """Guess the root directory of the project that the file `path` belongs to.
+
+    It is the nearest directory above with a `.tf` file, else the parent of the nearest one named `data`, else the
+    topmost one that is in `data_directories`.
+    """
     above = [path[:end] for end in range(len(path) - 1, 0, -1) if path[end] == "/"] + [""]
     for directory in above:
         if any(name.endswith(".tf") for name in files.list_directory(directory)):
@@ -100,7 +110,10 @@ def guess_root(files: ProjectFiles, path: str, data_directories: Collection[str]
 def _list_data_files(
     files: ProjectFiles, directories: Iterable[str], *, hidden: bool
 ) -> tuple[list[str], tuple[str, ...]]:
-    """Return the data files, and the other files that may have been meant as data."""
+    """Return the YAML files below the directories, and the other files whose names suggest that they are data.
+
+    With `hidden`, names that start with a dot count as data too.
+    """
     data, skipped = [], []
     for path in (path for directory in directories for path in list_files(files, directory, hidden=hidden)):
         name = posixpath.basename(path)
@@ -175,7 +188,7 @@ class _TerraformRoot:
         raise UnsupportedError(f"var.{name} has no default and no value in terraform.tfvars or *.auto.tfvars")
 
     def list_modules(self, product: str) -> list[tuple[SourceText, Block]]:
-        """Return the module blocks that name the product; all of them for an empty text."""
+        """Return the module blocks with Network as Code inputs whose source or label names `product`; all for ""."""
         modules = [
             (source, block)
             for source, block in self._blocks

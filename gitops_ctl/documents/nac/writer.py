@@ -19,7 +19,7 @@ _ESCAPES: Final = {'"': '\\"', "\\": "\\\\", "\n": "\\n", "\t": "\\t"}
 
 
 def format_yaml(mapping: Mapping[str, Any]) -> str:
-    """Format a mapping, with its keys in their order. The marker of a secret becomes an `!env` tag."""
+    """Return a mapping as block YAML, with its keys in their order. The marker of a secret becomes an `!env` tag."""
     lines: list[str] = []
     _add_mapping(mapping, "", "", lines)
     return "".join(lines) or "{}\n"

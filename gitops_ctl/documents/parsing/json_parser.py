@@ -23,7 +23,7 @@ class _RejectedJsonError(ValueError):
 
 
 def split_json(text: bytes) -> list[bytes]:
-    """Split concatenated JSON values, as `jq` prints them. Anything that is not JSON stays in the last piece."""
+    """Split concatenated JSON objects, as `jq` prints them. The rest stays in the last piece, even if it is invalid."""
     source, decoder = text.decode(), json.JSONDecoder()
     starts = [0]
     position = _skip_blanks(source, 0)
@@ -43,7 +43,7 @@ def _skip_blanks(source: str, position: int) -> int:
 
 
 def parse_json(text: bytes, *, limits: ParseLimits) -> ParsedDocument:
-    """Parse one JSON document. Errors are returned as diagnostics, never raised."""
+    """Parse one JSON document, and remove its null fields. Errors are returned as diagnostics, not raised."""
     try:
         value = json.loads(
             text,

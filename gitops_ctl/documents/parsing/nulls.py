@@ -33,7 +33,11 @@ def remove_nulls(value: JsonValue, steps: tuple[str | int, ...] = ()) -> list[st
 
 
 def restore_nulls(obj: JsonObject, pointers: Iterable[str]) -> JsonObject:
-    """Return the object with its significant nulls restored, or `obj` itself if there are none."""
+    """Return a copy of a custom resource with null put back at the JSON `pointers`, outside metadata and status.
+
+    `obj` itself is returned if no such pointer is given, or if its kind is built in or interpreted by gitops-ctl, where
+    null means "omitted".
+    """
     paths = [steps for steps in map(parse_pointer, pointers) if steps and steps[0] not in ("metadata", "status")]
     if not paths or not _may_hold_nulls(GroupVersionKind.from_object(obj).group):
         return obj

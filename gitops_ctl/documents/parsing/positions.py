@@ -27,7 +27,7 @@ def locate(text: bytes, pointer: str) -> tuple[int, int]:
 
 
 def get_scalar_source(text: bytes, pointer: str) -> str:
-    """Return the source text of the scalar at `pointer`, or an empty string."""
+    """Return the text of the YAML scalar at a JSON pointer, without quotes or type conversion; "" if there is none."""
     node = _compose(text)
     for step in parse_pointer(pointer):
         child = None if node is None else _find_child(node, step)
@@ -37,7 +37,10 @@ def get_scalar_source(text: bytes, pointer: str) -> str:
 
 @lru_cache(maxsize=1)
 def _compose(text: bytes) -> yaml.Node | None:
-    """Parse to nodes. The last result is cached, because the diagnostics of a long List are located in a row."""
+    """Parse YAML to a node graph, or return None if it is empty or invalid.
+
+    The last result is cached, because the diagnostics of a long Kubernetes List are located one after another.
+    """
     try:
         return compose(text, limits=ParseLimits())
     except yaml.YAMLError:
@@ -45,7 +48,10 @@ def _compose(text: bytes) -> yaml.Node | None:
 
 
 def _find_child(node: yaml.Node, step: str) -> tuple[yaml.Node, yaml.Node] | None:
-    """Return the node that marks a child's position (its key) and the child itself."""
+    """Return the key node and the value node for one step of a JSON pointer, or None if there is no such child.
+
+    A list item is returned as both. Merge keys (`<<`) are followed.
+    """
     if isinstance(node, yaml.SequenceNode):
         if step.isdecimal() and int(step) < len(node.value):
             item = node.value[int(step)]

@@ -57,10 +57,10 @@ def is_string_scalar(text: str) -> bool:
 
 
 def normalize_number(value: float) -> int | float:
-    """Return the canonical form of a number.
+    """Return a whole number as an int, and any other number unchanged.
 
     Raises:
-        NotJsonError: as for `parse_plain_scalar`.
+        NotJsonError: the value is NaN, infinite, or an integer beyond ±2^53.
     """
     if value != value or value in (float("inf"), float("-inf")):  # noqa: PLR0124  NaN is the only value unequal to itself
         raise NotJsonError("it is not finite")

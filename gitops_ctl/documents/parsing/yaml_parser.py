@@ -1,8 +1,8 @@
 """Parse one YAML document into a JSON value and diagnostics.
 
 libyaml builds the node graph, but the conversion is custom: no stock constructor agrees with kubectl, and all of them
-silently keep the last of two duplicate keys. An error never stops the conversion, so one run reports all errors and the
-partial value still identifies the object.
+silently keep the last of two duplicate keys. The conversion continues after an error, unless a size or depth limit is
+exceeded. One run therefore reports many errors, and the partial value still identifies the object.
 """
 
 import re
@@ -108,7 +108,7 @@ class TooDeepError(yaml.YAMLError):
 
 
 class NodeComposer(CParser):
-    """Composes nodes. Plain scalars get the tag `plain` and are resolved during conversion."""
+    """Builds the YAML node graph with libyaml. Unquoted scalars get the tag `plain`, and are given a type later."""
 
     def resolve(self, kind: type[yaml.Node], value: str | None, implicit: tuple[bool, bool]) -> str:
         if kind is _SCALAR:
@@ -325,7 +325,11 @@ class _Converter:
     def _merge(
         self, merges: list[tuple[yaml.Node, yaml.Node]], *, fields: dict[str, JsonValue], keys: dict[str, yaml.Node]
     ) -> None:
-        """Add the merged fields that the mapping does not set. In kubectl, each `<<` overwrites the keys above it."""
+        """Add to `fields` what the merge keys (`<<`) of a mapping supply and the mapping does not set itself.
+
+        `keys` holds the nodes of its own keys. A repeated `<<` is reported. So is a key above a `<<` that gives it
+        another value, because kubectl would use the merged one.
+        """
         first_line = merges[0][0].start_mark.line + 1
         for number, (key, source) in enumerate(merges):
             merged = self._read_sources(source)
@@ -358,7 +362,7 @@ class _Converter:
         return merged
 
     def _convert_key(self, key: yaml.Node) -> str | None:
-        """Return a key as a string, or None if it is a collection."""
+        """Return the text of a mapping key, or None if it is a collection. A key that is no string is reported."""
         if type(key) is not yaml.ScalarNode:
             self._reject_collection_key(key)
             return None
@@ -395,7 +399,10 @@ class _Converter:
             self._add(key, ErrorCode.DUPLICATE_KEY, message, other_line=first_line)
 
     def _add_remark(self, diagnostic: _NodeDiagnostic) -> None:
-        """Record a remark once, even if aliases repeat its node. Warnings never displace the first error."""
+        """Record a diagnostic that leaves the value intact, once per node and severity, up to a maximum number.
+
+        Errors may exceed that maximum by one, so that warnings cannot displace the first error.
+        """
         if len(self.remarks) < MAX_PARSE_DIAGNOSTICS + (diagnostic.severity == "error"):
             self.remarks.setdefault((id(diagnostic.node), diagnostic.severity), diagnostic)
 
@@ -438,7 +445,10 @@ def _convert_syntax_error(error: yaml.YAMLError, *, text: bytes) -> ParseDiagnos
 
 
 def _find_pointers(root: yaml.Node, nodes: list[yaml.Node]) -> dict[int, str]:
-    """Return the pointer of each node by identity. A key gets its value's pointer, a shared node its first one."""
+    """Return the JSON pointer of each of `nodes` below `root`, keyed by the node's `id()`.
+
+    A mapping key gets the pointer of its value. A node that aliases repeat gets that of its first occurrence.
+    """
     missing = {id(node) for node in nodes}
     pointers: dict[int, str] = {}
     visited: set[int] = set()

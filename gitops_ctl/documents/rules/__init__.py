@@ -1,5 +1,5 @@
-"""Rules for documents beyond their schemas.
+"""Validation rules for documents beyond their schemas.
 
-A domain registers its rules in `document_rules` (one document), `set_rules` (several), `tree_rules` (other files) or
-`holds`.
+Other packages register their rules in `document_rules` (for one document), `set_rules` (for several), `tree_rules` (for
+other files) or `holds`.
 """

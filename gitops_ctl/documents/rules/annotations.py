@@ -37,7 +37,10 @@ def parse_depends_on(obj: JsonObject) -> tuple[ObjectId, ...]:
 
 
 def check_annotations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Validate the names and values of an object's gitops-ctl annotations."""
+    """Yield an error for each `gitops-ctl.dev/` annotation of an object that is unknown or has an invalid value.
+
+    Annotations that the controller sets, and values that are not strings, are skipped.
+    """
     for name, value in get_object(obj, "metadata", "annotations").items():
         if not name.startswith(_PREFIX) or not isinstance(value, str) or name in names.CONTROLLER_OWNED_KEYS:
             continue
@@ -54,7 +57,7 @@ def check_annotations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
 
 
 def register_annotation(name: str, check: ValueCheck) -> None:
-    """Register a domain's annotation and the check for its value.
+    """Register an annotation name as known, with the function that checks its value.
 
     Raises:
         ValueError: the annotation is already registered.

@@ -1,4 +1,4 @@
-"""The approval blocks of each kind, and validation of the values that an approver supplies.
+"""Defines the approval blocks of each kind, such as `spec.approval`, and validates the values that approvers supply.
 
 Approver names and times are not included; they are filled in from the signed commit. The blocks are registered here as
 plain data, so that they are available without importing the controllers.
@@ -63,7 +63,10 @@ class ApprovalList:
         return "/".join(field.name for field in self.fields)
 
     def parse(self, values: Sequence[str]) -> tuple[tuple[dict[str, JsonValue], ...], str]:
-        """Return the parsed entries and an error message, empty if they are valid. The first field must be unique."""
+        """Parse slash-separated values into entries, and return them with an error message, empty if they are valid.
+
+        The number of entries must be within the bounds, and no two may have the same first field.
+        """
         if not self.minimum <= len(values) <= self.maximum:
             return (), f"{self.name} takes {self.minimum} to {self.maximum} entries"
         entries: list[dict[str, JsonValue]] = []
@@ -83,7 +86,7 @@ class ApprovalList:
 
 @dataclass(frozen=True, slots=True)
 class ApprovalBlock:
-    """The definition of one approval block.
+    """Defines a part of an object's spec that records an approval, such as `spec.approval`.
 
     Attributes:
         verb: the trust policy verb that is required to change it.

@@ -1,6 +1,6 @@
-"""The registry of per-document rules, by kind. These are the same functions that the planners use.
+"""The registry of validation rules that look at one document, and the rules for Secrets, Consents and Syncs.
 
-Each domain registers its own rules; this module defines the generic ones.
+Other packages register the rules for their own kinds. These are the same functions that the planners use.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -36,7 +36,7 @@ def register_general_check(check: DocumentRule) -> None:
 
 
 def check_rules(document: Document) -> list[Diagnostic]:
-    """Run the general rules and the rules of the document's kind."""
+    """Return a document's diagnostics from the rules for all kinds, such as on annotations, and those for its kind."""
     diagnostics = [*check_annotations(document.tree), *check_foreign(document)]
     for check in (*_CHECKS.get(document.id.group_kind, ()), *_GENERAL):
         diagnostics.extend(check(document))
@@ -44,7 +44,7 @@ def check_rules(document: Document) -> list[Diagnostic]:
 
 
 def _check_secret(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Warn that anyone who can read the repository can read the Secret. It is still applied."""
+    """Warn if a Secret has values and is not encrypted, since anyone who can read the repository can read them."""
     if not document.encrypted and (get_object(document.tree, "data") or get_object(document.tree, "stringData")):
         yield ObjectDiagnostic(ErrorCode.PLAIN_SECRET, "the Secret has its values in Git", severity="warning")
 

@@ -30,7 +30,11 @@ _YTT_VALUE: Final = re.compile(rb"[:-][ \t]+#@ ")
 
 
 def check_foreign(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Reject documents that would otherwise be applied as plain objects, unless they set an apply mode."""
+    """Yield an error if a document is a Helm or Argo CD hook, Kustomize or kpt local config, or a ytt template.
+
+    It would otherwise be applied as a plain object. A document with the annotation `gitops-ctl.dev/apply` is exempt,
+    and so is a rendered hook that its Sync runs.
+    """
     annotations = get_object(document.tree, "metadata", "annotations")
     if ANNOTATION_APPLY in annotations or (is_rendered_file(document.file) and parse_hook(document.tree)):
         return
@@ -47,9 +51,10 @@ def check_foreign(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def _is_ytt_template(document: Document) -> bool:
-    """Return True if the document has ytt directives (`#@`).
+    """Return True if the document has ytt directives (`#@`). An item of a Kubernetes List is not checked.
 
-    Directives inside strings do not count. They are indented, and leave no field without a value.
+    A directive counts if it starts a line, or if it takes the place of a value and the document has a null field. This
+    leaves out `#@` inside strings.
     """
     if document.base or b"#@" not in document.text:
         return False

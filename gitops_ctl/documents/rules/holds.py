@@ -1,7 +1,7 @@
 """The registry of hold rules, which keep one object unchanged while the rest of its commit is applied.
 
-Each domain registers the rules for its kinds. A Sync evaluates them against the live object. `gitops-ctl check`
-evaluates the same rules against another revision, without provenance.
+Other packages register the rules for their kinds. A Sync evaluates them against the live object. `gitops-ctl check`
+evaluates the same rules against another revision, without knowing who committed each value.
 """
 
 from collections.abc import Callable
@@ -25,25 +25,25 @@ class Author(Protocol):
 
 
 class FieldAuthors(Protocol):
-    """The provenance of the values in one object."""
+    """Tells which person and commit introduced each value of one object in Git."""
 
     def get_introducer(self, pointer: str) -> Author | None:
-        """Return who introduced the value at a JSON pointer, or None if it authorizes nothing."""
+        """Return the author of the value at a JSON pointer, or None if the value does not count as an authorization."""
         ...
 
     def get_void_reason(self, pointer: str) -> str:
-        """Return why a value in Git authorizes nothing; empty if it does, or if there is no specific reason."""
+        """Return why the value at a JSON pointer does not count as an authorization; "" if it does or none is known."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class HoldInputs:
-    """The inputs of a hold rule.
+    """The inputs of a hold rule, which decides whether a change to one object is withheld.
 
     Attributes:
         new: the object as Git declares it.
         old: the accepted version, or None for a new object.
-        authors: None if provenance is unavailable.
+        authors: who committed each value, or None if that is not known.
     """
 
     new: JsonObject
@@ -57,22 +57,22 @@ _CHECKS: Final[dict[GroupKind, list[HoldCheck]]] = {}
 
 
 def register_hold(group_kind: GroupKind, check: HoldCheck) -> None:
-    """Register a hold rule for a kind. Rules run in registration order, and the first result wins."""
+    """Register a rule that can withhold changes to objects of a kind. The first rule that returns a reason wins."""
     _CHECKS.setdefault(group_kind, []).append(check)
 
 
 def may_hold(group_kind: GroupKind) -> bool:
-    """Return True if the kind has a hold rule."""
+    """Return True if a rule that can withhold changes is registered for the kind."""
     return group_kind in _CHECKS
 
 
 def has_rules(group_kind: GroupKind) -> bool:
-    """Return True if the kind has a hold rule or identity fields, which are evaluated before an apply."""
+    """Return True if the kind has a rule that can withhold changes, or identity fields such as `approvedBy`."""
     return may_hold(group_kind) or has_identity(group_kind)
 
 
 def find_hold(inputs: HoldInputs) -> ObjectDiagnostic | None:
-    """Return the reason to hold the object, or None."""
+    """Return the first reason that a registered rule gives for not applying an object's change, or None."""
     for check in _CHECKS.get(GroupVersionKind.from_object(inputs.new).group_kind, ()):
         diagnostic = check(inputs)
         if diagnostic is not None:

@@ -50,13 +50,16 @@ class HookSettings:
         return self.events <= ARGO_EVENTS
 
     def describe(self) -> str:
-        """Return the events and the weight, for a message."""
+        """Return the sorted events, and the weight or Argo CD wave unless it is 0, for a message."""
         weight = f", {'wave' if self.is_argo else 'weight'} {self.weight}" if self.weight else ""
         return ", ".join(sorted(self.events)) + weight
 
 
 def list_hook_events(obj: JsonObject) -> frozenset[str]:
-    """Return the events of a hook. Argo CD's annotation wins, and an apply mode makes it an ordinary object."""
+    """Return the events in an object's Argo CD hook annotation, or else in its Helm hook annotation.
+
+    The set is empty for an ordinary object, and for one with the annotation `gitops-ctl.dev/apply`.
+    """
     annotations = get_object(obj, "metadata", "annotations")
     if ANNOTATION_APPLY in annotations:
         return frozenset()
@@ -66,7 +69,10 @@ def list_hook_events(obj: JsonObject) -> frozenset[str]:
 
 
 def parse_hook(obj: JsonObject) -> HookSettings | None:
-    """Return the settings of an object that a render has marked as a hook to run, or None for any other object."""
+    """Return the settings of a Helm or Argo CD hook that a Sync is to run, or None for any other object.
+
+    Such a hook has the annotation `gitops-ctl.dev/hook`, which rendering adds, and an install, upgrade or sync event.
+    """
     annotations = get_object(obj, "metadata", "annotations")
     if ANNOTATION_HOOK not in annotations or not (events := list_hook_events(obj) & RUN_EVENTS):
         return None
@@ -84,7 +90,7 @@ def parse_hook(obj: JsonObject) -> HookSettings | None:
 
 
 def list_unknown_values(obj: JsonObject) -> list[str]:
-    """Return the events, weights and delete policies of a hook that mean nothing, and so are ignored."""
+    """Return the unrecognized events, weights and delete policies in a hook's annotations, sorted. They are ignored."""
     annotations = get_object(obj, "metadata", "annotations")
     policies = (word for name in _POLICIES for word in _split(annotations, name))
     weights = (get_str(annotations, name).strip() for name in _WEIGHTS)

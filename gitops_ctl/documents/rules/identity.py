@@ -27,7 +27,7 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
 class Introducer(Protocol):
-    """The user who gave a block its current value, and the time of that commit."""
+    """The user whose commit gave a part of an object, such as `spec.approval`, its value, with commit and time."""
 
     @property
     def kubernetes_user(self) -> str: ...
@@ -59,19 +59,23 @@ class _PendingSigner:
 
 
 def assume_pending_signer(at: datetime = _PLACEHOLDER_TIME) -> IntroducerLookup:
-    """Return a lookup that attributes every block to the future signer. `at` fills in missing times."""
+    """Return a lookup that names a placeholder user as the author of every block, for changes not yet committed.
+
+    `at` is used for missing times.
+    """
     signer = _PendingSigner(at)
     return lambda _pointer: signer
 
 
 @dataclass(frozen=True, slots=True)
 class IdentityField:
-    """A user name field in a block, and its accompanying time field.
+    """Defines a field that records who made a request, such as `approvedBy`, and the field that records when.
 
     Attributes:
-        block: JSON pointer of the block. If the block is absent, nothing is filled in.
+        block: JSON pointer of the mapping that holds the fields. If it is absent, nothing is filled in.
         name, time: field names in the block; `time` is empty if there is no time field.
-        scope_field: stored values are kept while this field is unchanged. If empty, they are kept permanently.
+        scope_field: values stored in the cluster are kept while this field is unchanged. If empty, they are always
+            kept.
         trigger_field: while this field is zero or absent, there is no request and nothing is filled in.
     """
 
@@ -84,7 +88,7 @@ class IdentityField:
 
 @dataclass(frozen=True, slots=True)
 class _IdentitySpec:
-    """The identity fields of a kind.
+    """The fields of a kind that record who requested or approved something, and when.
 
     `historic` has the pointers of blocks that respond to a request. A document that has one but no live object is a
     historical record, not a new request.
@@ -95,14 +99,16 @@ class _IdentitySpec:
 
 
 def has_identity(group_kind: GroupKind) -> bool:
-    """Return True if the kind has identity fields."""
+    """Return True if the kind has fields such as `approvedBy`, which are filled in from a commit."""
     return group_kind in _IDENTITIES
 
 
 def fill_identity(
     obj: JsonObject, *, provenance: IntroducerLookup, live: JsonObject | None
 ) -> JsonObject | ObjectDiagnostic:
-    """Return the object with its identity fields filled in, or an IDENTITY_MISMATCH diagnostic.
+    """Return the object with fields such as `approvedBy` and `approvedAt` filled in from commits or the live object.
+
+    An IDENTITY_MISMATCH diagnostic is returned instead if no user is known, or if the document names another one.
 
     Args:
         obj: the document in Git; it is not modified.
@@ -123,7 +129,7 @@ def fill_identity(
 
 
 def check_historic(obj: JsonObject, *, live: JsonObject | None) -> ObjectDiagnostic | None:
-    """Return a HISTORIC_ROLLOUT diagnostic for a document that answers a request although no live object exists.
+    """Return a HISTORIC_ROLLOUT diagnostic if a document has an approval block but no live object, else None.
 
     Such a document, for example an approved rollout, is a record of the past and must not be created again.
     """
@@ -141,7 +147,10 @@ def check_historic(obj: JsonObject, *, live: JsonObject | None) -> ObjectDiagnos
 
 
 def _get_stored_block(identity: IdentityField, *, block: JsonObject, live: JsonObject | None) -> JsonObject | None:
-    """Return the live block whose identity fields must be kept, or None if they are filled in again."""
+    """Return the live object's block whose user name and time must be kept, or None if they are to be filled in anew.
+
+    It is None if the live block has no user name, or if its `scope_field` differs from that in `block`, from Git.
+    """
     result = _get_mapping(live, identity.block) if live is not None else None
     if result is None or result.get(identity.name) is None:
         return None

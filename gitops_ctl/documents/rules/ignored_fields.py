@@ -21,7 +21,10 @@ _OWN_PREFIXES: Final = tuple(f"{group}/" for group in _OWN_GROUPS)
 
 
 def carries_authority(item: ObjectId) -> bool:
-    """Return True if the fields of an object's kind can authorize or stop changes."""
+    """Return True if the fields of an object's kind can authorize or stop changes, and so must never be ignored.
+
+    These are the kinds in the API groups of gitops-ctl and its devices, and those with hold rules or identity fields.
+    """
     return item.group in _OWN_GROUPS or item.group.endswith(f".{CISCO_GROUP}") or has_rules(item.group_kind)
 
 
@@ -34,7 +37,11 @@ def select_rules(rules: Iterable[JsonObject], item: ObjectId) -> tuple[JsonObjec
 
 
 def is_protected(steps: Sequence[object]) -> bool:
-    """Return True if a path is part of an object's identity, or a label or annotation of gitops-ctl."""
+    """Return True if the field at a path must not be ignored by `spec.ignoreFields`.
+
+    Protected are the whole object, `apiVersion`, `kind`, `metadata` as a whole, the name, the namespace, and the labels
+    and annotations of gitops-ctl's API groups.
+    """
     if not steps or steps[0] != "metadata":
         return not steps or steps[0] in ("apiVersion", "kind")
     key = str(steps[2]) if len(steps) > 2 else ""
@@ -43,7 +50,7 @@ def is_protected(steps: Sequence[object]) -> bool:
 
 
 def check_ignore_rules(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Reject the rules of a Sync that name what cannot be ignored."""
+    """Yield an error for each kind or path in a Sync's `spec.ignoreFields` that must not be ignored."""
     for index, rule in enumerate(get_objects(document.tree, "spec", "ignoreFields")):
         pointer = f"/spec/ignoreFields/{index}"
         if carries_authority(ObjectId(get_str(rule, "group"), get_str(rule, "kind"), "", "")):

@@ -17,7 +17,7 @@ _OVERRIDES: Final[dict[GroupKind, LiveOverride]] = {}
 
 
 def register_live_override(group_kind: GroupKind, override: LiveOverride) -> None:
-    """Register the live override of a kind.
+    """Register the function that lets values in the cluster take precedence over Git for a kind.
 
     Raises:
         RuntimeError: the kind already has one.
@@ -28,6 +28,9 @@ def register_live_override(group_kind: GroupKind, override: LiveOverride) -> Non
 
 
 def apply_live_override(obj: JsonObject, *, live: JsonObject | None) -> JsonObject:
-    """Return the document with its live overrides, or unchanged if there are none or there is no live object."""
+    """Return a document from Git with those values of `live` that take precedence, such as an emergency stop.
+
+    It is returned unchanged if its kind has no registered override, or if `live` is None.
+    """
     override = _OVERRIDES.get(GroupVersionKind.from_object(obj).group_kind)
     return obj if override is None or live is None else override(obj, live)

@@ -35,7 +35,7 @@ class Reference(NamedTuple):
 
 
 class ReferenceNode(NamedTuple):
-    """The part of a document that cross-document checks need; small enough to cache for thousands."""
+    """An object's ID and its references to other objects. Small enough to cache for thousands of documents."""
 
     id: ObjectId
     references: tuple[Reference, ...]
@@ -50,7 +50,7 @@ def register_references(group_kind: GroupKind, finder: ReferenceFinder) -> None:
 
 
 def collect_references(obj: JsonObject) -> tuple[Reference, ...]:
-    """Return all references of one object."""
+    """Return an object's references: those of its depends-on annotation, and those that its kind's finders report."""
     references = list(_find_depends_on(obj))
     for finder in _FINDERS.get(ObjectId.from_object(obj).group_kind, ()):
         references.extend(finder(obj))
@@ -113,7 +113,7 @@ def _check_cycles(nodes: list[ReferenceNode]) -> Iterator[tuple[ObjectId, Object
 
 
 def _find_strongly_connected(edges: Mapping[ObjectId, list[ObjectId]]) -> list[tuple[ObjectId, ...]]:
-    """Return the sorted components that contain a cycle, using Kosaraju's algorithm."""
+    """Return the strongly connected components of a graph that contain a cycle, sorted. Uses Kosaraju's algorithm."""
     forward = {name: [target for target in targets if target in edges] for name, targets in edges.items()}
     backward: dict[ObjectId, list[ObjectId]] = {}
     for name, targets in forward.items():
@@ -163,7 +163,7 @@ def _find_sync_references(obj: JsonObject) -> Iterator[Reference]:
 
 
 def _make_workload_finder(*path: str) -> ReferenceFinder:
-    """Return a finder for the ServiceAccount of the pod spec at `path`."""
+    """Return a function that yields the ServiceAccount that the pod spec at `path` names, unless it is `default`."""
 
     def find(obj: JsonObject) -> Iterator[Reference]:
         name = get_str(obj, *path, "serviceAccountName")

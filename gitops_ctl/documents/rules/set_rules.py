@@ -18,13 +18,14 @@ SetValidator: TypeAlias = Callable[[Sequence[Document], str], Iterable[Diagnosti
 
 @dataclass(frozen=True, slots=True)
 class SetRule:
-    """A rule that spans several documents.
+    """A validation rule that spans several documents.
 
     Attributes:
         kind: the kind that triggers the rule. It is skipped for a set without that kind.
         find_related: given the documents of that kind, returns the other objects that the rule needs.
         validate: the rule itself. It may receive more documents than it needs.
-        holds: a Sync holds the objects that fail. False if a controller decides among them instead.
+        holds: a Sync runs the rule, and does not apply the objects that fail. False if a controller decides among them
+            instead.
     """
 
     kind: GroupKind
@@ -47,7 +48,10 @@ def list_set_rules() -> tuple[SetRule, ...]:
 
 
 def validate_set(documents: Sequence[Document], *, namespace: str = "", for_sync: bool = False) -> list[Diagnostic]:
-    """Run all applicable rules. `namespace` is the default for documents without one."""
+    """Run the registered rules whose kind is among the documents, and return their diagnostics.
+
+    `namespace` is the default for documents without one. With `for_sync`, only the rules that have `holds` set are run.
+    """
     kinds = {document.id.group_kind for document in documents}
     rules = (rule for rule in _RULES.values() if rule.kind in kinds and (rule.holds or not for_sync))
     return [problem for rule in rules for problem in rule.validate(documents, namespace)]

@@ -18,5 +18,8 @@ def register_tree_rule(name: str, rule: TreeRule) -> None:
 
 
 def check_tree(documents: DocumentSet, *, paths: Collection[str], read: Callable[[str], bytes]) -> list[Diagnostic]:
-    """Run all registered rules."""
+    """Run all registered rules that need a revision's other files, and return their diagnostics.
+
+    `paths` lists the revision's regular files, and `read` returns the content of one.
+    """
     return [problem for rule in _RULES.values() for problem in rule(documents, paths, read)]

@@ -1,4 +1,7 @@
-"""Evaluate and validate the windows of a Sync. Shared by the controller, `check`, `diff` and `explain`. No I/O."""
+"""Evaluates and validates a Sync's `spec.windows`, the time windows in which it may write. No I/O.
+
+Shared by the controller, `check`, `diff` and `explain`.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -22,12 +25,12 @@ _NEVER: Final = datetime.max.replace(tzinfo=UTC)
 
 @dataclass(frozen=True, slots=True)
 class WindowState:
-    """Whether a Sync may write.
+    """Whether the time windows of a Sync allow it to write at one moment.
 
     Attributes:
         closed: why it may not, and until when; empty if it may.
         changes_at: the earliest time at which the answer can change; None if it never does.
-        opens_at: when it may write again; None if it may now, or if no opening is in sight.
+        opens_at: when it may write again; None if it may now, or if no opening was found.
     """
 
     closed: str = ""
@@ -56,7 +59,10 @@ class _Window:
 
 
 def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowState:
-    """Return the state of `spec.windows`. An invalid window keeps the Sync closed."""
+    """Return whether a Sync's `spec.windows` allow writes at `now`, and when that can change.
+
+    Without windows, writes are always allowed. An invalid window forbids them.
+    """
     if not windows:
         return WindowState()
     for index, window in enumerate(windows):
@@ -92,7 +98,10 @@ def find_closing(windows: Sequence[JsonObject], start: datetime, end: datetime) 
 
 
 def _find_next_change(windows: Sequence[_Window], now: datetime) -> tuple[str, datetime]:
-    """Return why the Sync is closed at a moment, if it is, and the earliest time at which that can change."""
+    """Return why the windows forbid writes at `now` ("" if they do not), and the earliest time that can change.
+
+    The time is `_NEVER` if it cannot.
+    """
     allow, deny = ([window for window in windows if window.allows is allows] for allows in (True, False))
     if ends := [end for window in deny if (end := window.find_end(now))]:
         return "a Deny window is active", max(ends)
@@ -112,7 +121,7 @@ def _parse(window: JsonObject) -> _Window:
 
 
 def _list_problems(window: JsonObject) -> Iterator[tuple[str, str]]:
-    """Yield the field and the problem for what a CRD cannot validate."""
+    """Yield the field and a message if a window's cron schedule or time zone is invalid. A CRD cannot check them."""
     from cronsim import CronSim, CronSimError  # noqa: PLC0415
 
     schedule = get_str(window, "schedule")

@@ -1,7 +1,7 @@
 """Look up the schema of a document: built-in, one of gitops-ctl's own kinds, or from a CRD.
 
-No cluster is contacted. An unknown kind is an error if its API group is completely known. Otherwise it is a warning,
-because its CRD may be installed separately.
+No cluster is contacted. An unknown kind is usually an error if its API group is completely known. Otherwise it is a
+warning, because its CRD may be installed separately.
 """
 
 import re
@@ -45,7 +45,7 @@ class SchemaCatalog:
             self.add(crd.tree, digest=crd.digest)
 
     def add(self, crd: JsonObject, *, digest: str) -> None:
-        """Add the kinds of a CRD."""
+        """Add the kinds and versions that a CRD serves. `digest`, of its content, goes into the catalog's digest."""
         self._digests.append(digest)
         for gvk in list_served_kinds(crd):
             self._crds[gvk] = crd
@@ -74,7 +74,10 @@ class SchemaCatalog:
         return known or _guess_plural(gvk.kind.lower())
 
     def check(self, document: Document) -> list[Diagnostic]:
-        """Validate a document against its schema."""
+        """Return a document's diagnostics from its schema and, unless lenient, from the API server's other rules.
+
+        An unknown kind is reported too. Kinds that exist only in Git are not checked.
+        """
         return [document.to_diagnostic(diagnostic) for diagnostic in self._validate(document)]
 
     def _validate(self, document: Document) -> Iterator[ObjectDiagnostic]:

@@ -59,7 +59,7 @@ def build_kind_schema(crd: JsonObject, gvk: GroupVersionKind) -> KindSchema | No
 
 
 def build_custom_schema(root: JsonObject) -> JsonObject:
-    """Return the JSON Schema of a custom resource: with apiVersion, kind and metadata, and without status."""
+    """Convert a CRD's `openAPIV3Schema` to JSON Schema, adding apiVersion, kind and metadata, and removing status."""
     schema = to_json_schema(root)
     fields = dict(get_object(schema, "properties"))
     fields.pop("status", None)
@@ -69,7 +69,7 @@ def build_custom_schema(root: JsonObject) -> JsonObject:
 
 
 def check_crd(crd: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Report the references and patterns in a CRD that the API server rejects."""
+    """Yield an error for each `$ref` and invalid regular expression in a CRD's schemas. The server rejects them."""
     for index, version in enumerate(get_objects(crd, "spec", "versions")):
         root = get_object(version, "schema", "openAPIV3Schema")
         yield from _check_node(root, ("spec", "versions", index, "schema", "openAPIV3Schema"))

@@ -37,9 +37,9 @@ def is_invalid_in_go(pattern: str) -> bool:
 
 @lru_cache(maxsize=1024)
 def translate_pattern(pattern: str) -> str | None:
-    """Return the validator's form of a pattern, or None to leave it to the server.
+    """Translate a CRD's RE2 pattern for the local validator, or return None if only the API server can check it.
 
-    An invalid pattern is returned unchanged, so that it gets reported.
+    A pattern that is invalid in Go is returned unchanged, so that it gets reported.
     """
     if is_invalid_in_go(pattern):
         return pattern

@@ -47,12 +47,12 @@ _VERSION_DEPENDENT_ERRORS: Final = (Kind.AdditionalProperties, Kind.Enum, Kind.R
 
 
 class SchemaRefusedError(ValueError):
-    """The schema is unusable: it has a remote reference or a pattern that cannot be matched in linear time."""
+    """A schema has a remote reference, a pattern that cannot run in linear time, or defaults that expand too far."""
 
 
 @dataclass(frozen=True)
 class KindSchema:
-    """A JSON Schema with Kubernetes extensions.
+    """Validates objects of one kind and version against a JSON Schema with Kubernetes extensions.
 
     Attributes:
         schema: self-contained; references point into its `$defs`.
@@ -95,7 +95,9 @@ class KindSchema:
         return filled if isinstance(filled, Mapping) else obj
 
     def validate(self, obj: JsonObject, *, nulls: Iterable[str] = ()) -> Iterator[ObjectDiagnostic]:
-        """Yield the schema violations of an object.
+        """Yield the schema violations of an object, up to a limit, and the duplicate keys in its lists.
+
+        `nulls` are the JSON pointers of the null fields that the parser removed from `obj`. They are checked too.
 
         Raises:
             SchemaRefusedError: the schema is unusable.
@@ -145,7 +147,11 @@ class KindSchema:
                 yield ObjectDiagnostic(ErrorCode.SCHEMA, _format_error(error), format_pointer(steps), severity=severity)
 
     def _check_nulls(self, nulls: Iterable[str]) -> Iterator[ObjectDiagnostic]:
-        """Check null values. A null struct field counts as omitted, but a null in a string map is an error."""
+        """Yield diagnostics for the null fields at the JSON pointers `nulls`. Most count as omitted and yield none.
+
+        A null in a map of strings is an error. An unknown field of one of gitops-ctl's own kinds is reported too, and a
+        field whose schema allows null gets a warning.
+        """
         for pointer in nulls:
             steps = parse_pointer(pointer)
             parent, node = self.get_node(steps[:-1]), self.get_node(steps)
@@ -182,7 +188,7 @@ def build_validator(schema: JsonObject) -> jsonschema_rs.Validator:
 
 
 def resolve_ref(node: JsonObject, root: JsonObject) -> JsonObject:
-    """Return the definition that `node` refers to, or `node` itself if it has no `$ref`."""
+    """Return the definition in the `$defs` of `root` that `node` refers to, or `node` itself if it has no `$ref`."""
     for _ in range(20):
         name = get_str(node, "$ref").removeprefix("#/$defs/")
         if not name:
@@ -256,7 +262,7 @@ def _describe_type(error: jsonschema_rs.ValidationError) -> str:
 
 
 def _describe_closest_branch(context: list[list[jsonschema_rs.ValidationError]]) -> str:
-    """Describe the first error of the branch that matched most deeply."""
+    """Return "; closest: …" with the first error of the anyOf or oneOf branch that failed deepest, or ""."""
     branches = [branch for branch in context if branch]
     if not branches:
         return ""

@@ -76,7 +76,10 @@ class MergeKeys:
 
 
 def build_merge_keys(schema: JsonObject) -> MergeKeys | None:
-    """Return the keyed lists of a schema, or None if it has none. Definitions may be recursive."""
+    """Reduce a schema to the paths of its keyed lists and sets, or return None if no path can lead to one.
+
+    Definitions may be recursive.
+    """
     definitions = get_object(schema, "$defs")
     built: dict[str, MergeKeys] = {}
 
@@ -125,7 +128,7 @@ def _get_list_keys(
 
 
 def _prune(node: MergeKeys, *, seen: set[int]) -> bool:
-    """Remove shared definitions that contain no keyed list. Return True if anything remains."""
+    """Remove the children of `node` that lead to no keyed list, in place. Return True if it still leads to one."""
     if id(node) in seen:
         return node.has_keyed_lists
     seen.add(id(node))

@@ -1,4 +1,4 @@
-"""Convert Kubernetes OpenAPI schemas, of the server or of a CRD, to equivalent JSON Schema.
+"""Convert Kubernetes OpenAPI schemas, of the server or of a CRD, to JSON Schema.
 
 Unknown fields become errors, because server-side apply rejects them. A field with a default is never required.
 `nullable` and int-or-string become types, and descriptions are dropped. Constraints that cannot be checked exactly are
@@ -39,7 +39,11 @@ _BRANCHES: Final = ("allOf", "anyOf", "oneOf")
 
 
 def to_json_schema(node: JsonObject, *, closed: bool = True) -> dict[str, JsonValue]:
-    """Convert a schema recursively. `closed` is False inside `allOf`, `anyOf`, `oneOf`, `not` and open nodes."""
+    """Convert a Kubernetes OpenAPI schema to JSON Schema, recursively.
+
+    With `closed`, an object with declared properties rejects others, unless its schema allows them. It is False inside
+    `allOf`, `anyOf`, `oneOf` and `not`, and below a node that preserves unknown fields.
+    """
     reference = _get_reference(node)
     if reference:
         return {"$ref": f"#/$defs/{reference}"} | _get_list_extensions(node)
@@ -56,7 +60,7 @@ def to_json_schema(node: JsonObject, *, closed: bool = True) -> dict[str, JsonVa
 
 
 def _get_reference(node: JsonObject) -> str:
-    """Return the definition that a node refers to, by `$ref` or by an `allOf` with a single `$ref`."""
+    """Return the name of the definition that a node refers to by `$ref`, or by an `allOf` of one `$ref`; else ""."""
     target = node.get("$ref")
     branches = get_list(node, "allOf")
     if target is None and len(branches) == 1 and isinstance(branches[0], Mapping):
@@ -93,7 +97,10 @@ def _add_type(schema: dict[str, JsonValue], node: JsonObject) -> None:
 
 
 def _add_bounds(schema: dict[str, JsonValue], node: JsonObject) -> None:
-    """Convert Draft 4's boolean exclusive bounds. Skip a fractional `multipleOf`, which the server rounds."""
+    """Add the exclusive bounds and `multipleOf` of the OpenAPI `node` to the JSON Schema `schema`, in place.
+
+    Draft 4's boolean exclusive bounds become numbers. A fractional `multipleOf` is skipped, because the server rounds.
+    """
     if isinstance(node.get("multipleOf"), int):
         schema["multipleOf"] = node["multipleOf"]
     for bound, exclusive in (("minimum", "exclusiveMinimum"), ("maximum", "exclusiveMaximum")):

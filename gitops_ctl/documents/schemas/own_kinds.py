@@ -20,7 +20,10 @@ _SECRET_NAME = re.compile(r"(?:password|passphrase|secret|token|privatekey|commu
 
 
 def check_own_kind(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate a document of an own kind with its model. The `trust` package validates TrustPolicy semantics."""
+    """Yield an error if the pydantic model of one of gitops-ctl's own kinds rejects a document. Others are skipped.
+
+    A CiscoDevice also gets a warning for each unknown field. The `trust` package validates TrustPolicy semantics.
+    """
     if document.id.group not in (GROUP, ICHOR_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP):
         return
     # Importing pydantic is a third of the startup time, so do it only for repositories that use these kinds.
@@ -47,7 +50,11 @@ def check_own_kind(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def _find_unknown_fields(part: object, steps: tuple[str | int, ...]) -> Iterator[ObjectDiagnostic]:
-    """Warn about unknown fields. A CiscoDevice preserves them, so neither its schema nor the server catches typos."""
+    """Yield a warning for each unknown field in `part`, a parsed piece of a CiscoDevice at the path `steps`.
+
+    A CiscoDevice preserves unknown fields, so neither its schema nor the server catches typos. A field that seems to
+    hold a password is reported as a secret in Git.
+    """
     from pydantic import BaseModel  # noqa: PLC0415
 
     if isinstance(part, tuple):

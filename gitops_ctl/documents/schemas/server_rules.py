@@ -57,7 +57,10 @@ _DNS_LABEL: Final = "at most 63 lower-case letters and digits, with - between th
 
 
 def check_server_rules(obj: JsonObject, gvk: GroupVersionKind, *, is_custom: bool) -> Iterator[ObjectDiagnostic]:
-    """Yield what the server is certain to reject. `is_custom` is True if a known CRD defines the kind."""
+    """Yield errors for names, labels, annotations, data and Pod settings that the API server is certain to reject.
+
+    `is_custom` is True if a known CRD defines the kind.
+    """
     kind = gvk.group_kind
     yield from _check_name(get_str(obj, "metadata", "name"), kind, is_custom=is_custom)
     yield from _check_metadata(obj, ("metadata",))
@@ -156,7 +159,7 @@ def _is_dns_label(name: str) -> bool:
 
 
 def _check_pod_groups(obj: JsonObject, gvk: GroupVersionKind) -> Iterator[ObjectDiagnostic]:
-    """Validate a native Workload or PodGroup. Other documents are ignored."""
+    """Yield the errors in a Workload or PodGroup of a known `scheduling.k8s.io` version. Others are ignored."""
     if gvk.api_version not in _POD_GROUP_VERSIONS or gvk.kind not in ("Workload", "PodGroup"):
         return
     spec = get_object(obj, "spec")

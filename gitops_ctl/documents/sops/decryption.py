@@ -31,7 +31,7 @@ _ONLY_ENCRYPTED_PREFIX: Final = hashlib.sha256(b"sops").digest()
 
 @dataclass(frozen=True, slots=True, repr=False)
 class DecryptedFile:
-    """A file whose MAC was checked.
+    """The decrypted content of a SOPS file whose MAC was checked.
 
     Attributes:
         values: the plain value of each ciphertext, as text.
@@ -44,7 +44,7 @@ class DecryptedFile:
     salt: bytes
 
     def format(self) -> bytes:
-        """Return the file as `sops decrypt` does, without comments."""
+        """Return the decrypted content in the file's format, as `sops decrypt` prints it but without comments."""
         first = self.documents[0]
         if self.source.format == "binary":
             return self.values.get(self.source.documents[0]["data"], b"")
@@ -56,7 +56,7 @@ class DecryptedFile:
 
 
 def parse_identities(files: Iterable[bytes]) -> list[Any]:
-    """Return the valid X25519 identities in key files, as `age-keygen` writes them."""
+    """Return the age private keys (X25519 identities) in key files from `age-keygen`. Invalid ones are skipped."""
     identities = []
     for match in (match for data in files for match in _IDENTITY.finditer(data)):
         with suppress(pyrage.IdentityError):
@@ -65,10 +65,11 @@ def parse_identities(files: Iterable[bytes]) -> list[Any]:
 
 
 def decrypt_file(file: EncryptedFile, identities: Sequence[Any]) -> DecryptedFile:
-    """Decrypt a file with one of the identities.
+    """Decrypt a SOPS file with one of the age private keys in `identities`, and check its MAC.
 
     Raises:
-        DecryptionError: no identity is a recipient, or the file was changed after it was encrypted.
+        DecryptionError: no identity is a recipient, the file needs several key groups, or it was changed after it was
+            encrypted.
     """
     key = _decrypt_data_key(file, identities)
     try:
@@ -145,5 +146,5 @@ def _parse_typed(plain: bytes, kind: str) -> Any:
 
 
 def _format_for_mac(value: Any) -> bytes:
-    """Format a value as SOPS does: a bool like Python, and a float in its shortest form without an exponent."""
+    """Return the bytes that SOPS hashes for a value: `True` or `False` for a bool, a float without an exponent."""
     return (f"{Decimal(repr(value)).normalize():f}" if isinstance(value, float) else str(value)).encode()

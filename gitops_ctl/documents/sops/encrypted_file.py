@@ -67,7 +67,7 @@ def list_ciphertexts(value: Any) -> Iterator[str]:
 
 
 def parse_encrypted_file(path: str, data: bytes) -> EncryptedFile | None:
-    """Return the file, or None if it is not a SOPS file. The format is taken from the content."""
+    """Parse a SOPS file without decrypting it, or return None if `data` is not one. The content decides the format."""
     if MARKER.encode() not in data:
         return None
     try:

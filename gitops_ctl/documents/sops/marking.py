@@ -20,10 +20,11 @@ from gitops_ctl.documents.sops.secret import EncryptedValue, list_encrypted_valu
 
 
 def add_encrypted_secrets(loaded: Loaded, read: Callable[[], bytes]) -> Loaded:
-    """Return a loaded file with its SOPS-encrypted Secrets as documents instead of errors, for a Sync that decrypts.
+    """Return a file's load result with its SOPS-encrypted Secrets as documents instead of ENCRYPTED errors.
 
-    `read` returns the file's content, and is called only if the file has an encrypted document. The verifier has not
-    seen these documents. So only a Secret with encrypted data is added, and no error names an object.
+    This is for a Sync that decrypts. `read` returns the file's content, and is called only if there is such an error.
+    The verification of commits has not seen these documents. So only a Secret with encrypted data is added, and no
+    error names an object.
     """
     errors = {item.line: item for item in loaded.problems if item.code is ErrorCode.ENCRYPTED}
     if not errors:
@@ -44,9 +45,11 @@ def add_encrypted_secrets(loaded: Loaded, read: Callable[[], bytes]) -> Loaded:
 
 
 def mark_document(document: Document, sources: Sequence[EncryptedFile] | None) -> Document | Diagnostic:
-    """Return a document without SOPS metadata, or the reason why it cannot be decrypted.
+    """Record in a Secret's document which entries must be decrypted at apply time, and drop its SOPS metadata.
 
-    `sources` are the SOPS files that its values may come from, or None if the Sync does not decrypt.
+    A document without encrypted values is returned unchanged. A diagnostic is returned for one that cannot be
+    decrypted, such as another kind of object with a ciphertext. `sources` are the SOPS files that its values may come
+    from, or None if the Sync does not decrypt.
     """
     is_secret = (document.id.group, document.id.kind) == ("", "Secret")
     values = tuple(list_encrypted_values(_drop_metadata(document.tree), sources or ())) if is_secret else ()

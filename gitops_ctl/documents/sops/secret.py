@@ -31,7 +31,10 @@ class EncryptedValue:
 
 
 def list_encrypted_values(secret: JsonObject, files: Iterable[EncryptedFile]) -> Iterator[EncryptedValue]:
-    """Yield the encrypted entries of a Secret. `files` are those that it may have come from."""
+    """Yield the SOPS-encrypted entries of a Secret, each with the file in `files` that has its ciphertext, if any.
+
+    An entry that is a whole SOPS file is its own source.
+    """
     sources = tuple(files)
     for key, (text, is_encoded) in _read_entries(secret).items():
         if is_ciphertext(text):
@@ -44,7 +47,11 @@ def list_encrypted_values(secret: JsonObject, files: Iterable[EncryptedFile]) ->
 
 
 def _read_entries(secret: JsonObject) -> Mapping[str, tuple[str, bool]]:
-    """Return the text of each entry of a Secret, and True for a ciphertext in `data`, which decrypts to base64."""
+    """Return, by key, the text of each entry of a Secret and whether it is a ciphertext written directly in `data`.
+
+    Such a ciphertext decrypts to base64. Other `data` values are decoded, or skipped if that fails. `stringData` takes
+    precedence.
+    """
     entries = {}
     for key, value in get_object(secret, "data").items():
         text = str(value)

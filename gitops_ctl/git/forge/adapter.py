@@ -26,11 +26,11 @@ class ForgeAdapter(Protocol):
 
     @property
     def name(self) -> str:
-        """`gitea`, `forgejo`, `github`, `gitlab` or `plain`. `get_repository` detects Forgejo."""
+        """The provider: `gitea`, `forgejo`, `github`, `gitlab` or `plain`. `get_repository` detects Forgejo."""
         ...
 
     async def get_repository(self) -> ForgeRepository:
-        """Return the project.
+        """Fetch the description of the project from the forge.
 
         Raises:
             RepositoryUnavailable: the project was moved.
@@ -42,11 +42,11 @@ class ForgeAdapter(Protocol):
         ...
 
     async def find_open(self, head_branch: str, *, base: str) -> PullRequest | None:
-        """Return the open pull request from `head_branch` into `base`, searching all pages, not forks."""
+        """Return the open pull request from `head_branch` into `base`, or None. Those from forks do not count."""
         ...
 
     async def list_open(self, base: str, *, limit: int = 50) -> tuple[PullRequest, ...]:
-        """Return the open pull requests into `base`, most recently updated first."""
+        """Return at most `limit` open pull requests into `base`, most recently updated first."""
         ...
 
     async def find_by_marker(self, marker: str, *, limit: int = 200) -> tuple[PullRequest, ...]:
@@ -108,15 +108,18 @@ class ForgeAdapter(Protocol):
         ...
 
     async def list_reviews(self, pr: PullRequest) -> tuple[PullReview, ...]:
-        """Return all reviews, oldest first. `stale` is relative to the head of `pr`."""
+        """Return all reviews, oldest first. A review's `stale` flag is relative to the head commit of `pr`."""
         ...
 
     async def find_by_merge_commit(self, sha: str) -> PullRequest | None:
-        """Return the pull request whose merge or squash created `sha`, with the head that was merged."""
+        """Return the pull request whose merge or squash created `sha`, with the head that was merged, or None."""
         ...
 
     async def find_base_change(self, pr: PullRequest) -> datetime | None:
-        """Return when a merged pull request last got another base, which changes the diff that reviewers see."""
+        """Return when the base branch of a merged pull request was last changed, or None if it never was.
+
+        Such a change alters the diff that reviewers see.
+        """
         ...
 
     async def get_merge_state(self, pr: PullRequest) -> MergeState: ...

@@ -21,7 +21,7 @@ _MAX_STATUS_LENGTH: Final = 140
 
 
 def add_marker(text: str, marker: str) -> str:
-    """Return the comment body with its marker, safe to post."""
+    """Return a comment's text with `marker` appended unless it is present, and with GitLab quick actions escaped."""
     return escape_quick_actions(text if marker in text else f"{text.rstrip()}\n\n{marker}")
 
 
@@ -35,7 +35,7 @@ def escape_quick_actions(text: str) -> str:
 
 
 def find_own_comment(comments: Iterable[PullComment], *, login: str, marker: str) -> PullComment | None:
-    """Return the first comment by `login` that has the marker. Copies by other users are ignored."""
+    """Return the first comment by `login`, ignoring case, that contains `marker`, or None."""
     for comment in comments:
         if comment.author.login.lower() == login.lower() and marker in comment.text:
             return comment
@@ -43,24 +43,27 @@ def find_own_comment(comments: Iterable[PullComment], *, login: str, marker: str
 
 
 def format_status_text(text: str) -> str:
-    """Return one line that fits every forge's status description. GitHub's limit is the lowest."""
+    """Return a text as one line, cut to 140 characters. That is GitHub's limit for a commit status, the lowest."""
     line = " ".join(text.split())
     return line if len(line) <= _MAX_STATUS_LENGTH else f"{line[: _MAX_STATUS_LENGTH - 1]}…"
 
 
 def get_account(obj: JsonObject, *path: str, login: str = "login") -> ForgeAccount:
-    """Return the account at `path`, which is empty for a deleted account."""
+    """Return the account at `path` in a forge's JSON response; it is empty if missing, as for a deleted user.
+
+    `login` is the name of the field that holds the user name.
+    """
     account = get_object(obj, *path)
     return ForgeAccount(get_str(account, login), get_int(account, "id"))
 
 
 def find_account(obj: JsonObject, *path: str, login: str = "login") -> ForgeAccount | None:
-    """Return the account at `path`, or None."""
+    """Return the account at `path` in a forge's JSON response, or None if its field `login` is missing or empty."""
     account = get_account(obj, *path, login=login)
     return account if account.login else None
 
 
 def parse_comment(obj: JsonObject, *, author: str = "user", login: str = "login") -> PullComment:
-    """Parse a comment. `author` and `login` name the fields of its account."""
+    """Parse a comment from a forge's JSON. `author` names the account's field, and `login` its user name field."""
     account = get_account(obj, author, login=login)
     return PullComment(get_int(obj, "id"), account, get_str(obj, "body"), get_time(obj, "updated_at"))

@@ -21,7 +21,7 @@ _NOT_MODIFIED: Final = 304
 
 
 class ConditionalHttpClient:
-    """An `HttpClient` that repeats each GET with `If-None-Match`, and turns a 304 into the response that it confirms."""
+    """An `HttpClient` that caches GET responses with an ETag and revalidates them. A 304 returns the cached one."""
 
     def __init__(self, http: HttpClient, *, limit_bytes: int = CACHE_BYTES) -> None:
         self._http = http
@@ -39,7 +39,10 @@ class ConditionalHttpClient:
         idempotent: bool | None = None,
         limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
-        """Send a request. See `core.http.HttpClient.request`."""
+        """Send a request. A GET with a cached response gets `If-None-Match`, and returns that response on a 304.
+
+        Other methods are passed through. For the arguments, see `core.http.HttpClient.request`.
+        """
         if method != "GET":
             return await self._http.request(
                 method, url, headers=headers, body=body, idempotent=idempotent, limits=limits

@@ -29,7 +29,7 @@ APP_ID, APP_INSTALLATION, APP_KEY = "githubAppID", "githubAppInstallationID", "g
 
 @dataclass(frozen=True, slots=True)
 class SecretData:
-    """The keys of one Secret. `subject` names it in errors."""
+    """The decoded data of one Kubernetes Secret, by key. `subject` names the Secret in errors."""
 
     data: Mapping[str, bytes] = field(repr=False)
     subject: str
@@ -52,10 +52,13 @@ class SecretData:
 async def read_credentials(
     client: KubeClient, *, source: GitSource, apps: GithubAppTokens | None = None
 ) -> Credentials | None:
-    """Return the GitSource's credentials, or None if it references no Secret.
+    """Return the Git credentials from a GitSource's Secret, or None if it references no Secret.
+
+    The first of these is used: a bearer token, an SSH key, a user name and password, or a GitHub App, for which `apps`
+    supplies a token.
 
     Raises:
-        BlockedError: the Secret or a required key is missing.
+        BlockedError: the Secret or a required key is missing, or a value cannot be used.
         Forbidden: the manager may not read the Secret.
     """
     reference = source.spec.credentials_secret_ref
@@ -140,7 +143,7 @@ async def read_push_credentials(
 
 
 async def read_signing_key(client: KubeClient, *, source: GitSource) -> SecretData:
-    """Return the proposer's key Secret. Nothing else reads this Secret.
+    """Return the Secret with the key that signs proposal commits, which `spec.proposer` of the GitSource names.
 
     Raises:
         BlockedError: the GitSource has no proposer, or the Secret does not exist.
@@ -172,7 +175,11 @@ async def _read_token(
 async def _log_in_as_app(
     client: KubeClient, secret: SecretData, *, source: GitSource, apps: GithubAppTokens | None
 ) -> str:
-    """Return an installation token for the repository in `spec.forge`, or else for that in `spec.url`."""
+    """Return a GitHub App installation token, using the App's ID and private key in `secret`.
+
+    It is for the repository in `spec.forge` if the provider is `github`, else for that in `spec.url`. Raises
+    BlockedError if a key is missing, `apps` is None, or the provider is neither `github` nor `plain`.
+    """
     for key in (APP_ID, APP_KEY):
         if not secret.data.get(key, b"").strip():
             raise _missing_key_error(secret.subject, key=key)
@@ -213,7 +220,10 @@ async def _read_config_map_key(client: KubeClient, source: GitSource, name: str,
 
 
 async def _read_data(client: KubeClient, source: GitSource, kind: str, name: str) -> tuple[JsonObject, str]:
-    """Return the data of a Secret or ConfigMap, and its name for errors."""
+    """Return the `data` of a Secret or ConfigMap in the GitSource's namespace, and `Kind/namespace/name` for errors.
+
+    Raises BlockedError if it does not exist.
+    """
     namespace = source.metadata.namespace
     subject = f"{kind}/{namespace}/{name}"
     try:

@@ -107,7 +107,7 @@ class PullRequestExists(Conflict):
 
 
 class AnswerRefused(TerminalError):
-    """The response is invalid, so no conclusion is drawn from it."""
+    """The forge's response is truncated, or is not JSON of the expected shape, so it is not used."""
 
     code = ErrorCode.ANSWER_REFUSED
 
@@ -117,6 +117,6 @@ class ResponseTooLong(AnswerRefused):
 
 
 class NoDiff(Refused):
-    """The head has nothing that the base lacks."""
+    """A pull request cannot be opened, because its head branch has nothing that the base branch lacks."""
 
     code = ErrorCode.NO_DIFFERENCE

@@ -31,7 +31,7 @@ ReadFile: TypeAlias = Callable[[str], tuple[int, bytes] | None]
 
 @dataclass(frozen=True, slots=True)
 class Revert:
-    """The change that takes a commit back."""
+    """A proposed change that reverts the Git commit `commit`."""
 
     commit: str
 
@@ -57,17 +57,17 @@ class EditedFiles:
 
 
 def parse_change(spec: ProposalSpec) -> ProposedChange:
-    """Return what a Proposal asks for. Raises like `parse_edits`."""
+    """Return a Proposal's file edits, or its `Revert`. Raises Refused if it has both, or if a change is invalid."""
     if spec.revert is not None and spec.changes:
         raise Refused("a revert must not have changes", code=ErrorCode.CHANGE_INVALID, subject="revert")
     return parse_edits(spec.changes) if spec.revert is None else Revert(spec.revert)
 
 
 def parse_edits(changes: Sequence[ProposalChange]) -> tuple[FileEdit, ...]:
-    """Convert `spec.changes` into edits for the document editor.
+    """Convert a Proposal's `spec.changes` into pairs of a file path and a `YamlEdit`.
 
     Raises:
-        Refused: CHANGE_INVALID if a change is contradictory or empty.
+        Refused: CHANGE_INVALID if an add has a `from` value, or a remove has a `to` value.
     """
     return tuple((change.file, _parse_edit(change, index)) for index, change in enumerate(changes))
 
@@ -103,12 +103,14 @@ def edit_to_json(edit: FileEdit) -> JsonObject:
 
 
 def digest_edits(edits: ProposedChange) -> str:
-    """Return a digest of the edits that does not depend on the base."""
+    """Return a digest of the edits, or of the commit to revert. It does not depend on the base branch."""
     return digest(edits.commit if isinstance(edits, Revert) else [edit_to_json(edit) for edit in edits])
 
 
 def apply_edits(read: ReadFile, edits: Sequence[FileEdit]) -> EditedFiles:
-    """Apply all edits and return the resulting files.
+    """Apply all edits in memory to the files that `read` returns, and return the results.
+
+    A missing file is skipped if all its edits are removals.
 
     Raises:
         SpliceRefused: an edit does not apply. The message names the file.
@@ -139,10 +141,10 @@ def apply_edits(read: ReadFile, edits: Sequence[FileEdit]) -> EditedFiles:
 
 
 def require_removed(edits: Sequence[FileEdit], *, read_before: ReadFile, read_after: ReadFile) -> None:
-    """Check that a removed key is really gone and has not just moved to another document index.
+    """Check that the key of each `remove` edit is gone, and has not just moved to another YAML document of its file.
 
     The editor sees both as absent. Other documents may have the same key and value, so it is gone only if fewer of them
-    have it than before.
+    have it in `read_after` than in `read_before`.
 
     Raises:
         SpliceRefused: the key is still present.

@@ -74,7 +74,7 @@ class GithubAppTokens:
         self._locks: WeakValueDictionary[bytes, asyncio.Lock] = WeakValueDictionary()
 
     async def get(self, login: AppLogin) -> str:
-        """Return a token that is valid for at least ten more minutes.
+        """Return an installation token from the cache, or request one. It is renewed ten minutes before it expires.
 
         Raises:
             BlockedError: the key is unusable, GitHub rejects it, or the App is not installed on the repository.
@@ -131,7 +131,10 @@ class GithubAppTokens:
 
 @contextmanager
 def discard_if_rejected(apps: GithubAppTokens | None, token: str) -> Iterator[None]:
-    """Discard an installation token if the API or Git rejects it in the block, so that the next attempt gets a new one."""
+    """Remove `token` from the cache `apps` if the block raises an authentication error, which is then re-raised.
+
+    The next attempt then gets a new installation token. With `apps` None, nothing is removed.
+    """
     try:
         yield
     except GitopsError as error:

@@ -54,7 +54,9 @@ _READ_METHODS: Final = ("GET", "HEAD")
 
 
 class ForgeHttpClient:
-    """Implements `core.http.HttpClient`. Use it as an async context manager, or close it.
+    """An `HttpClient` for forge APIs, with retries, rate limits and restricted redirects.
+
+    Use it as an async context manager, or close it.
 
     Args:
         clock: used for waits.
@@ -96,7 +98,12 @@ class ForgeHttpClient:
         idempotent: bool | None = None,
         limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
-        """Send a request. See `core.http.HttpClient.request`."""
+        """Send a request within the deadline of `limits`, and retry transient failures if it is idempotent.
+
+        GET and HEAD are idempotent by default. A rate limit raises RateLimited, as do further calls with the same token
+        and host until it ends. A server error raises too; a client error is returned. See
+        `core.http.HttpClient.request`.
+        """
         request = HttpRequest(method, _parse_url(url), headers, body)
         call = _format_call(request)
         if pause_s := self._rate_limiter.get_remaining_s(_get_server(request.url), headers):
@@ -115,7 +122,7 @@ class ForgeHttpClient:
     async def _send_with_retries(
         self, request: HttpRequest, *, limits: HttpRequestLimits, repeatable: bool
     ) -> HttpResponse:
-        """Send the request, retrying if that is allowed and may help."""
+        """Send the request. If `repeatable`, retry connection failures and server errors a few times, with backoff."""
         failures = 0
         while True:
             try:
@@ -130,7 +137,11 @@ class ForgeHttpClient:
                 await self._clock.sleep(max(requested_s, wait_s * (0.5 + self._jitter())))
 
     def _check_response(self, request: HttpRequest, response: HttpResponse, *, repeatable: bool) -> None:
-        """Raise if the response is a rate limit or a server error."""
+        """Raise RateLimited for a rate-limit response, and pause further requests with that token to that host.
+
+        A server error raises Unavailable, or ReplyLost if the request is not `repeatable` and so may have had an
+        effect.
+        """
         call, now = _format_call(request), self._clock.wall()
         requested_s = parse_rate_limit(response, now=now)
         if requested_s is not None:
@@ -147,7 +158,7 @@ class ForgeHttpClient:
     async def _send_with_redirects(
         self, request: HttpRequest, *, limits: HttpRequestLimits, repeatable: bool
     ) -> HttpResponse:
-        """Send the request once, following same-origin redirects."""
+        """Send the request without retries. A read follows a few same-origin redirects; any other redirect raises."""
         for _ in range(_MAX_REDIRECTS + 1):
             response = await self._send(request, limits=limits, repeatable=repeatable)
             if response.status not in _REDIRECTS:

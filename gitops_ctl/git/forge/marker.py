@@ -25,7 +25,7 @@ MAX_CLOSED: Final = 20
 
 
 class MarkerState(enum.Enum):
-    """Why a body has no usable marker."""
+    """Why the body of a pull request has no usable `Marker`: there is none, or it is damaged."""
 
     ABSENT = "absent"
     DAMAGED = "damaged"
@@ -33,7 +33,7 @@ class MarkerState(enum.Enum):
 
 @dataclass(frozen=True, slots=True)
 class Marker:
-    """The metadata of a proposal's pull request.
+    """The metadata that gitops-ctl keeps in an HTML comment in the body of a proposal's pull request.
 
     Attributes:
         op: the UID of the requesting operation.
@@ -66,7 +66,7 @@ MarkerResult: TypeAlias = Marker | MarkerState
 
 
 def format_marker(marker: Marker) -> str:
-    """Return the marker as an HTML comment, with any double hyphens escaped."""
+    """Return the marker as JSON in an HTML comment, with `--` and `>` escaped and only the latest of `closed_for`."""
     obj: JsonObject = {
         "v": 1,
         "purpose": marker.purpose,
@@ -80,7 +80,7 @@ def format_marker(marker: Marker) -> str:
 
 
 def get_search_text(purpose: str) -> str:
-    """Return a substring that every marker with this purpose contains."""
+    """Return the text to search pull request bodies for, to find the markers with this `purpose`."""
     return _escape(f'"purpose":{json.dumps(purpose)}')
 
 
@@ -89,7 +89,7 @@ def _escape(text: str) -> str:
 
 
 def read_marker(body: str) -> MarkerResult:
-    """Return the marker in a body, or the reason why there is none."""
+    """Parse the metadata comment in a pull request's body, or return the `MarkerState` ABSENT or DAMAGED."""
     text = _normalize_newlines(body)
     if text.count(_START) != 1:
         return MarkerState.DAMAGED if _START in text or BEGIN in text else MarkerState.ABSENT
@@ -104,7 +104,10 @@ def read_marker(body: str) -> MarkerResult:
 
 
 def replace_block(body: str, *, text: str, marker: Marker) -> str:
-    """Replace the managed block in `body`, or append one if it has none."""
+    """Return a pull request body in which the section that gitops-ctl manages holds `text` and `marker`.
+
+    The section is appended if the body has none. Text outside it is kept.
+    """
     block = f"{BEGIN}\n{text.strip()}\n\n{format_marker(marker)}"
     old = _normalize_newlines(body)
     start = old.find(BEGIN)
@@ -115,7 +118,7 @@ def replace_block(body: str, *, text: str, marker: Marker) -> str:
 
 
 def is_same_body(left: str, right: str) -> bool:
-    """Return True if two bodies are equal apart from line endings and trailing whitespace."""
+    """Return True if two texts are equal apart from line endings, and white space at line ends and around the text."""
     return [line.rstrip() for line in _normalize_newlines(left).strip().split("\n")] == [
         line.rstrip() for line in _normalize_newlines(right).strip().split("\n")
     ]

@@ -60,7 +60,7 @@ class MessageInputs:
 
 
 def format_code(text: str, *, limit: int = MAX_VALUE) -> str:
-    """Return any text as a redacted, single-line code span."""
+    """Return any text as a single-line Markdown code span, with secrets redacted and cut to `limit` characters."""
     line = format_plain(text, limit=limit)
     longest = max((len(run) for run in re.findall(r"`+", line)), default=0)
     fence = "`" * (longest + 1)
@@ -69,13 +69,19 @@ def format_code(text: str, *, limit: int = MAX_VALUE) -> str:
 
 
 def format_plain(text: str, *, limit: int = MAX_LINE) -> str:
-    """Return one redacted line without markup, for conditions and commit messages."""
+    """Return a text as one line of at most `limit` characters, with secrets redacted and `<!--` broken up.
+
+    It adds no markup, so it suits conditions and commit messages.
+    """
     # A comment that resembles the marker would invalidate the real one.
     return truncate(_CONTROL.sub(" ", redact_text(text)).replace("<!--", "<! --").strip(), limit=limit)
 
 
 def format_value(edit: YamlEdit, value: object) -> str:
-    """Return a value as JSON, or redacted if its field has a sensitive name."""
+    """Return the old or new `value` of an edit as JSON with secrets redacted, or "(absent)" if there is none.
+
+    The whole value is redacted if a key in the edit's pointer has a sensitive name.
+    """
     steps = parse_pointer(edit.inner[-1].pointer if edit.inner else edit.pointer)
     if isinstance(value, Absent):
         return "(absent)"
@@ -93,7 +99,10 @@ def format_location(edit: FileEdit) -> str:
 
 
 def format_title(inputs: MessageInputs) -> str:
-    """Return a title without characters that a forge would interpret."""
+    """Return a pull request title: `gitops-ctl: ` and the first line of the explanation, or a default text.
+
+    Secrets are redacted, characters that a forge would interpret are removed, and the length is limited.
+    """
     first = (
         inputs.explanation.strip().split("\n", 1)[0]
         or f"Change asked for by {inputs.subject.kind} {inputs.subject.name}"
@@ -103,7 +112,10 @@ def format_title(inputs: MessageInputs) -> str:
 
 
 def format_body(inputs: MessageInputs) -> str:
-    """Return the managed block: the waiting object, the changes, the deadline and the next steps."""
+    """Return the Markdown that gitops-ctl writes into a proposal's pull request.
+
+    It names the waiting object, the changes and the deadline, and says how to merge and what happens next.
+    """
     lines = [
         (
             f"**Waiting:** {format_code(str(inputs.subject))} is waiting for this change (purpose "
@@ -167,7 +179,7 @@ def format_manual_steps(edits: ProposedChange) -> str:
 
 
 def format_diff(edited: EditedFiles) -> str:
-    """Return a redacted unified diff, for plain Git.
+    """Return a truncated unified diff of the changed files, with secrets redacted, for servers without pull requests.
 
     It has no context lines, because a line in isolation may not be recognizable as a secret.
     """
@@ -180,7 +192,11 @@ def format_diff(edited: EditedFiles) -> str:
 
 
 def format_commit_message(inputs: MessageInputs, *, operation: str, content: str) -> str:
-    """Return the commit message: subject, changes, and trailers for the operation and content."""
+    """Return a proposal's commit message: the title, the list of changes, and three trailers.
+
+    The trailers hold the purpose, `operation` (the UID of the requesting operation) and `content` (the digest of the
+    edited files).
+    """
     lines = [
         format_title(inputs),
         "",
@@ -224,7 +240,10 @@ def _format_instruction(edit: FileEdit) -> str:
 
 
 def _format_fenced(text: str) -> list[str]:
-    """Return the lines in a code fence that their content cannot close."""
+    """Return the non-empty lines of a text, redacted and truncated, in a Markdown fence that they cannot close.
+
+    Without such lines, the result is empty.
+    """
     lines = [escape_quick_actions(format_plain(line)) for line in text.strip().splitlines() if line.strip()][
         :MAX_EXPLANATION_LINES
     ]

@@ -147,7 +147,7 @@ class MergeState:
 
     @classmethod
     def from_pull(cls, pr: PullRequest, *, blocked: tuple[str, ...]) -> Self:
-        """Build the merge state from a pull request's own fields."""
+        """Build the merge state from a pull request's fields and `blocked`, the reasons why it cannot be merged."""
         return cls(
             state=pr.state,
             head_sha=pr.head.sha,
@@ -161,7 +161,7 @@ class MergeState:
 
 
 def select_latest_reviews(reviews: Iterable[PullReview]) -> tuple[PullReview, ...]:
-    """Return each account's latest review, sorted by time, ignoring comments and pending reviews."""
+    """Return each account's latest review, sorted by time. Reviews that only comment or are pending do not count."""
     latest: dict[tuple[int, str], PullReview] = {}
     for review in sorted(reviews, key=lambda item: item.at):
         if review.state not in ("commented", "pending"):
@@ -170,7 +170,7 @@ def select_latest_reviews(reviews: Iterable[PullReview]) -> tuple[PullReview, ..
 
 
 def select_approvals(reviews: Iterable[PullReview], *, head: str) -> tuple[PullReview, ...]:
-    """Return the latest reviews that approve exactly `head` and are neither stale nor dismissed."""
+    """Return each account's latest review if it approves the commit `head` and is neither stale nor dismissed."""
     return tuple(
         review
         for review in select_latest_reviews(reviews)

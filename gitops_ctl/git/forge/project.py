@@ -10,7 +10,7 @@ from gitops_ctl.git.forge.model import ForgeRepository, PullRequest
 
 
 async def get_active_project(forge: ForgeAdapter) -> ForgeRepository:
-    """Return the project. This also distinguishes Gitea from Forgejo.
+    """Fetch the project from the forge and require it to be writable. The adapter also detects Forgejo by this call.
 
     Raises:
         RepositoryUnavailable: the project is archived or was moved.
@@ -36,7 +36,7 @@ def require_in_project(pull: PullRequest, project: ForgeRepository) -> PullReque
 
 
 def add_default_branch(error: BaseMissing, project: ForgeRepository) -> BaseMissing:
-    """Add the forge's current default branch to the error as a hint. It is never used as a fallback."""
+    """Return a new BaseMissing error whose message also names the project's current default branch, if any."""
     known = f"the default branch of {project.full_name} is {project.default_branch} now"
     missing = f"{project.full_name} has no default branch now"
     return BaseMissing(f"{error.message}; {known if project.default_branch else missing}", subject=error.subject)

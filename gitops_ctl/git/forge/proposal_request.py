@@ -1,4 +1,4 @@
-"""Build the Proposal objects that a domain applies to request a change in Git."""
+"""Build and inspect Proposal objects, which other controllers apply to request a change in Git."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -59,7 +59,10 @@ def build_proposal(desired: DesiredProposal, *, owner: JsonObject | None = None)
 
 
 def is_watched(proposal: JsonObject) -> bool:
-    """Return True if a Proposal has or may get a pull request, or is watched for a revert."""
+    """Return True if a Proposal has changes or a revert, and its phase is not Closed, Superseded or Expired.
+
+    It then has or may get a pull request, or it is merged and watched in case the change is reverted.
+    """
     return get_str(proposal, "status", "phase") not in _ENDED and has_change(proposal)
 
 
@@ -69,13 +72,13 @@ def has_change(proposal: JsonObject) -> bool:
 
 
 def build_withdrawn(proposal: JsonObject) -> JsonObject:
-    """Return the Proposal without changes. Applying it closes an unmodified pull request."""
+    """Return a Proposal's manifest without its changes or revert. Applying it closes an unmodified pull request."""
     spec = {name: value for name, value in get_object(proposal, "spec").items() if name != "revert"}
     return {**extract_desired(proposal), "spec": {**spec, "changes": []}}
 
 
 def extract_desired(proposal: JsonObject) -> JsonObject:
-    """Return the applied fields of a stored Proposal, for comparison with the desired one."""
+    """Reduce a Proposal from the cluster to the fields that `build_proposal` sets, to compare the two."""
     metadata = get_object(proposal, "metadata")
     kept = {name: metadata[name] for name in ("name", "namespace", "ownerReferences") if name in metadata}
     explanation = get_str(metadata, "annotations", ANNOTATION_WHY)

@@ -41,7 +41,10 @@ def parse_rate_limit(response: HttpResponse, *, now: datetime) -> float | None:
 
 
 def parse_retry_after(headers: Mapping[str, str], *, now: datetime) -> float | None:
-    """Return `retry-after`, a number or a date, in seconds and at most an hour; None if absent."""
+    """Return the wait that the `retry-after` header asks for, in seconds and at most an hour.
+
+    The header is a number or a date. Returns None if it is absent or invalid.
+    """
     text = headers.get("retry-after", "").strip()
     if text.isascii() and text.isdigit():
         return min(MAX_PAUSE_S, float(text[:9]))
@@ -51,7 +54,7 @@ def parse_retry_after(headers: Mapping[str, str], *, now: datetime) -> float | N
 
 
 def _parse_reset(headers: Mapping[str, str], *, now: datetime) -> float | None:
-    """Return the seconds until the quota resets, from GitHub's or GitLab's header."""
+    """Return the seconds until the rate limit resets, from 1 to 3600, by GitHub's or GitLab's header; else None."""
     for name in ("x-ratelimit-reset", "ratelimit-reset"):
         text = headers.get(name, "").strip()
         if text.isascii() and text.isdigit():
@@ -73,17 +76,17 @@ class ForgeRateLimiter:
         self._next_slots: dict[str, float] = {}
 
     def get_remaining_s(self, host: str, headers: Mapping[str, str]) -> float:
-        """Return how long these credentials must still wait for `host`, or 0."""
+        """Return the seconds for which requests to `host` with the credentials in `headers` are still paused, or 0."""
         return max(0.0, self._until.get(_build_key(host, headers), 0.0) - self._clock.boot_s())
 
     def pause(self, host: str, headers: Mapping[str, str], *, seconds: float) -> None:
-        """Record a pause that the forge requested."""
+        """Record that requests to `host` with the credentials in `headers` must pause for `seconds` from now."""
         now = self._clock.boot_s()
         self._until = {key: until for key, until in self._until.items() if until > now}
         self._until[_build_key(host, headers)] = now + seconds
 
     async def wait_for_slot(self, host: str, *, gap_s: float) -> None:
-        """Wait until `gap_s` has passed since the previous slot for `host`, in FIFO order."""
+        """Wait as long as needed to keep requests to `host` at least `gap_s` apart. Callers proceed in FIFO order."""
         now = self._clock.boot_s()
         self._next_slots = {key: free for key, free in self._next_slots.items() if free > now}
         begin = self._next_slots.get(host, now)
@@ -93,6 +96,6 @@ class ForgeRateLimiter:
 
 
 def _build_key(host: str, headers: Mapping[str, str]) -> str:
-    """Return a key that distinguishes tokens without storing them."""
+    """Return a dictionary key of the host and a hash of the credential headers, so that no token is stored."""
     secret = "\n".join(value for name, value in headers.items() if name.lower() in _CREDENTIALS)
     return f"{host} {hashlib.sha256(secret.encode()).hexdigest()}"

@@ -90,10 +90,10 @@ def _require_project(provider: str, project: str) -> None:
 
 
 def build_adapter_factory(http: HttpClient, clock: Clock) -> AdapterFactory:
-    """Return a function that gives the forge adapter of a GitSource, or None for plain Git.
+    """Return a function that gives the forge adapter for a GitSource, token and CA bundle, or None for plain Git.
 
-    Adapters are cached, because each must first query the dialect and the account. Those for GitHub share a cache of
-    responses, because it does not count a conditional request against the rate limit.
+    Adapters are cached for up to ten minutes, because each must first query the server's type and its own account.
+    Those for GitHub share a cache of responses, because it does not count a conditional request against the rate limit.
     """
     conditional = ConditionalHttpClient(http)
 

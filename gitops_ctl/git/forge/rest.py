@@ -108,12 +108,12 @@ class RestClient:
         return self._check_status(await self._request("GET", self._build_url(path, query)), permission=permission)
 
     async def find(self, path: str, *, permission: str, query: Mapping[str, str] | None = None) -> RestResponse | None:
-        """Get a resource, or return None if it does not exist."""
+        """Get a resource, or return None on a 404. `permission` names what the token needs, for other errors."""
         response = await self._request("GET", self._build_url(path, query))
         return None if response.status == 404 else self._check_status(response, permission=permission)
 
     async def send(self, method: str, path: str, payload: JsonObject, *, permission: str) -> RestResponse:
-        """Send a write request, raising on an error status."""
+        """Send `payload` as JSON, and raise on an error status. `permission` names what the token needs, for errors."""
         return self._check_status(await self.try_send(method, path, payload), permission=permission)
 
     async def try_send(self, method: str, path: str, payload: JsonObject) -> RestResponse:
@@ -124,9 +124,10 @@ class RestClient:
     async def paginate(
         self, path: str, *, permission: str, query: Mapping[str, str], next_page: NextPage, complete: bool = False
     ) -> AsyncIterator[JsonObject]:
-        """Yield the objects of a list, reading at most 100 pages.
+        """Yield the objects of a paginated list, reading at most 100 pages.
 
-        An oversized page is requested again in smaller pages. A single oversized object is skipped, so that its author
+        `next_page` returns the URL of the following page, and `permission` names what the token needs, for errors. An
+        oversized page is requested again in smaller pages. A single oversized object is skipped, so that its author
         cannot hide the others.
 
         Raises:
@@ -152,7 +153,7 @@ class RestClient:
             raise Unavailable(message, code=ErrorCode.FORGE_UNAVAILABLE, hint="open a new pull request for the change")
 
     async def _split_page(self, url: str, *, number: int, permission: str) -> AsyncIterator[JsonObject]:
-        """Yield the objects of an oversized page by requesting smaller pages."""
+        """Yield the objects of the oversized page `number` from smaller pages. An oversized object is skipped."""
         name, size = _get_page_size(url)
         if size <= 1:
             return  # a single oversized object
@@ -171,7 +172,10 @@ class RestClient:
                 return
 
     def raise_for_status(self, response: RestResponse, *, permission: str) -> NoReturn:
-        """Raise the error for a failed response."""
+        """Raise the error that matches a response's HTTP status. `permission`, which the token needs, is named in it.
+
+        This always raises, so call it only for a failed response. Only the errors for 403 and 404 name the permission.
+        """
         raise self._status_error(response, permission=permission)
 
     def format_error(self, response: RestResponse) -> str:
@@ -182,7 +186,10 @@ class RestClient:
         return f"{self.base}{path}" + (f"?{urlencode(query)}" if query else "")
 
     def _rebase_url(self, url: str, response: RestResponse) -> str:
-        """Return the original request URL with only the query of `url`, which came from the server."""
+        """Return the URL that `response` answered, with the query of `url`, a next-page link from the server.
+
+        The rest of `url` is ignored, so that the server cannot send the token elsewhere.
+        """
         requested = urlsplit(response.call.partition(" ")[2])
         query = parse_qsl(urlsplit(url).query)
         return f"{requested.scheme}://{requested.netloc}{requested.path}?{urlencode(query)}"
@@ -227,7 +234,7 @@ def _replace_query(url: str, changed: Mapping[str, str]) -> str:
 
 
 def _get_page_size(url: str) -> tuple[str, int]:
-    """Return the name and value of the page size parameter. The default size is 1."""
+    """Return the name (`limit` or `per_page`) and value of a URL's page size parameter. The value defaults to 1."""
     query = dict(parse_qsl(urlsplit(url).query))
     name = "limit" if "limit" in query else "per_page"
     return name, int(query.get(name, "1"))
@@ -246,11 +253,13 @@ def validate_token(token: str) -> str:
 
 
 def parse_body(raw: HttpResponse, *, call: str) -> JsonValue:
-    """Parse a response body. Return None for an empty body or a non-JSON error response.
+    """Parse a response body as JSON. Return None for an empty body, or for invalid JSON with an error status.
+
+    `call` is the method and URL, for the message.
 
     Raises:
-        AnswerRefused: the body is truncated, not UTF-8, too deeply nested, or contains a lone
-            surrogate, a duplicate key or NaN.
+        AnswerRefused: the body is not valid JSON in UTF-8, is too deeply nested, or contains a lone surrogate, a
+            duplicate key or NaN.
     """
     if not raw.body.strip():
         return None
@@ -268,7 +277,7 @@ def parse_body(raw: HttpResponse, *, call: str) -> JsonValue:
 
 
 def get_next_link(response: RestResponse, _: int) -> str:
-    """Return the next page's URL from the `link` header, which GitHub and Gitea use."""
+    """Return the next page's URL from the `link` header, which GitHub and Gitea use, or "" on the last page."""
     for link in _LINKS.split(response.headers.get("link", "")):
         url, closed, parameters = link.strip().removeprefix("<").partition(">")
         if closed and _NEXT.search(parameters):
@@ -292,7 +301,7 @@ def quote_segment(text: str) -> str:
 
 
 def get_time(obj: JsonObject, *path: str) -> datetime:
-    """Return the time at `path`, or the Unix epoch if it is missing."""
+    """Return the RFC 3339 time at the key path `path`, or the Unix epoch if it is missing or invalid."""
     try:
         return from_rfc3339(get_str(obj, *path))
     except ValueError:
@@ -300,7 +309,7 @@ def get_time(obj: JsonObject, *path: str) -> datetime:
 
 
 def find_time(obj: JsonObject, *path: str) -> datetime | None:
-    """Return the time at `path`, or None if it is missing."""
+    """Return the RFC 3339 time at the key path `path`, or None if it is missing, invalid or the Unix epoch."""
     timestamp = get_time(obj, *path)
     return None if timestamp == _EPOCH else timestamp
 
@@ -317,7 +326,7 @@ def _reject_constant(name: str) -> NoReturn:
 
 
 def _flatten_message(value: JsonValue) -> str:
-    """Flatten an error message. GitLab also sends lists and objects of lists."""
+    """Return a forge's error message as one line. GitLab also sends lists and objects, whose parts are joined."""
     if isinstance(value, str):
         return " ".join(value.split())
     if isinstance(value, Mapping):
@@ -328,7 +337,7 @@ def _flatten_message(value: JsonValue) -> str:
 
 
 def _list_error_details(obj: JsonObject) -> list[str]:
-    """Return GitHub's `errors`: strings, or objects with a message or with a field and code."""
+    """Return a text for each entry of `errors` in a GitHub response: a string, its message, or its field and code."""
     details = [_flatten_message(item) for item in get_list(obj, "errors") if isinstance(item, str)]
     for item in get_objects(obj, "errors"):
         details.append(

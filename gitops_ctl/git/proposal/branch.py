@@ -44,7 +44,7 @@ class ProposalGit(GitTransport, GitPusher, GarbageCollector, Protocol):
 
 @dataclass(frozen=True, slots=True)
 class BaseView:
-    """The current base commit with the edits applied.
+    """A commit of the base branch, and the result of applying a Proposal's edits to its files in memory.
 
     Attributes:
         content: the digest of the edited files.
@@ -65,7 +65,10 @@ class Authorship:
 
 
 class ProposalBranch:
-    """Git access for one reconcile. Use it as a context manager, which removes temporary files."""
+    """Does the Git work of one Proposal reconcile: fetches, applies edits, commits and pushes.
+
+    Use it as an async context manager, which removes temporary files.
+    """
 
     def __init__(
         self,
@@ -99,11 +102,11 @@ class ProposalBranch:
         return self._request.ref.name
 
     async def fetch_base(self, *, keep: tuple[str, ...] = ()) -> str:
-        """Fetch the base branch and return its current tip.
+        """Fetch the base branch and return its current tip. `keep` names commits that garbage collection must retain.
 
         Raises:
             BaseMissing: the branch was deleted or renamed. No replacement is guessed.
-            TransientError, Refused: with a 30xx code.
+            TransientError, Refused: the fetch failed.
         """
         try:
             tip = (await self._git.fetch(replace(self._request, shallow_only=True))).tip
@@ -122,10 +125,11 @@ class ProposalBranch:
         return tip
 
     async def apply_edits(self, commit: str, edits: ProposedChange) -> BaseView:
-        """Apply the edits to a commit.
+        """Return the files that result from applying the edits, or a revert, to a commit. No commit is created.
 
         Raises:
-            SpliceRefused, Refused: see `file_edits.apply_edits`.
+            SpliceRefused, Refused: see `file_edits.apply_edits`. Refused also if the commit to revert cannot be
+                fetched.
         """
         if isinstance(edits, Revert):
             await self._fetch_with_parent(edits.commit)
@@ -140,24 +144,26 @@ class ProposalBranch:
         raise Refused(message, code=ErrorCode.CHANGE_INVALID, subject=commit)
 
     async def digest_content(self, commit: str, edits: ProposedChange) -> str:
-        """Return the digest of the edited files on an older base, or an empty string if it is unknown."""
+        """Return the digest of the files that result from applying the edits to `commit`, or "" if that fails."""
         try:
             return (await self.apply_edits(commit, edits)).content
         except GitopsError:
             return ""
 
     async def has_change(self, commit: str, edits: ProposedChange) -> bool:
-        """Return True if an older base already had the result of all edits."""
+        """Return True if applying the edits to `commit` would change nothing; False if it would, or if that fails."""
         try:
             return not (await self.apply_edits(commit, edits)).edited.changed
         except GitopsError:
             return False
 
     async def require_removed(self, commit: str, edits: ProposedChange, *, since: str) -> None:
-        """Check that the keys to remove have not merely moved between `since` and `commit`.
+        """Check that the keys to remove have not merely moved to another YAML document between `since` and `commit`.
+
+        Nothing is checked for a revert, or if `since` cannot be fetched.
 
         Raises:
-            SpliceRefused: see `file_edits.require_removed`.
+            SpliceRefused: a key has moved.
         """
         if (
             not isinstance(edits, Revert)
@@ -167,7 +173,7 @@ class ProposalBranch:
             await asyncio.to_thread(self._require_removed, commit, edits, since)
 
     async def ensure_commits(self, oldest: str, *later: str) -> bool:
-        """Return True if these base commits are readable, deepening the clone if necessary."""
+        """Return True if these commits of the base branch are available locally, after fetching history if needed."""
         if await asyncio.to_thread(self._contains, oldest, *later):
             return True
         try:
@@ -182,11 +188,15 @@ class ProposalBranch:
         return await asyncio.to_thread(self._is_in_history, base, commit)
 
     async def resolve_tip(self, branch: str) -> str | None:
-        """Return the server's current tip of a branch, or None."""
+        """Return the commit that a branch points to on the server now, or None if the branch does not exist."""
         return (await self._git.resolve(replace(self._request, ref=Ref("branch", branch)))).commit
 
     async def inspect_tip(self, branch: str, commit: str, *, base: BaseView, edits: ProposedChange) -> BranchTip:
-        """Compare a commit that the controller pushed with the desired change."""
+        """Fetch a proposal branch, and compare `commit`, which the controller pushed to it, with the desired change.
+
+        The result says whether it makes the same edits, is based on `base`, or conflicts with it. If the branch has
+        moved to another commit, that one is returned with `ours` False.
+        """
         request = replace(self._request, ref=Ref("branch", branch))
         fetched = await self._git.fetch(replace(request, shallow_only=True))
         if fetched.tip != commit:
@@ -197,17 +207,20 @@ class ProposalBranch:
         return await asyncio.to_thread(self._inspect_tip, commit, base, edits)
 
     async def commit(self, base: BaseView, *, message: str, authorship: Authorship) -> str:
-        """Create the commit that makes the change on `base`, and return its ID."""
+        """Create a signed local commit of the edited files on `base.commit`, and return its ID. It is not pushed."""
         return await asyncio.to_thread(self._commit, base, message, authorship)
 
     async def is_resigned_copy(self, branch: str, commit: str, *, expected: str, signer: PayloadSigner) -> bool:
-        """Return True if the tip differs from `expected` only by a nondeterministic signature of this key."""
+        """Return True if `commit` is the branch tip, is signed by `signer`, and otherwise equals `expected`.
+
+        This is always False for a signer with deterministic signatures, which would have produced the same commit.
+        """
         return not signer.is_deterministic and await self.is_signed(branch, commit, signer=signer, like=expected)
 
     async def is_signed(self, branch: str, commit: str, *, signer: PayloadSigner, like: str = "") -> bool:
-        """Return True if `commit` is the branch tip and signed by `signer`.
+        """Fetch a branch, and return True if `commit` is its tip and is signed by `signer`.
 
-        If `like` is given, both commits must also have the same payload.
+        If `like` is given, the two commits must also be equal apart from their signatures.
         """
         try:
             fetched = await self._git.fetch(replace(self._request, ref=Ref("branch", branch), shallow_only=True))
@@ -216,7 +229,9 @@ class ProposalBranch:
         return fetched.tip == commit and await asyncio.to_thread(self._is_signed, commit, like or commit, signer)
 
     async def push(self, branch: str, commit: str, *, base: BaseView, expected: str | None) -> None:
-        """Move the server's branch from `expected` to `commit`.
+        """Push `commit` to the server's branch, provided that it is still at `expected`, or absent if that is None.
+
+        `base` supplies the commit's parent and the files that it changes.
 
         Raises:
             LeaseLost, PushRefused, TransientError: see `ChildTransport.push`.
@@ -309,12 +324,12 @@ def _edit_tree(store: ObjectStore, tree: str, edits: ProposedChange) -> EditedFi
 
 
 def _has_files(store: ObjectStore, tree: str, result: EditedFiles) -> bool:
-    """Return True if the tree has exactly the edited versions of the files."""
+    """Return True if a Git tree has the edited version of each file in `result`, and lacks the removed ones."""
     return all(read_file(store, tree, path) == result.files.get(path) for path in {*result.files, *result.changed})
 
 
 def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, base_tip: str) -> bool:
-    """Return True if the change of the file from `parent` to `proposal` conflicts with `base_tip`."""
+    """Return True if the change of a file from `parent` to `proposal` conflicts with `base_tip`, or is unreadable."""
     try:
         ancestor, ours, theirs = (
             read_file(store, store.links(commit).tree, path) for commit in (parent, proposal, base_tip)

@@ -36,12 +36,12 @@ def build_branch_name(subject: ObjectId, *, purpose: str) -> str:
 
 
 def add_suffix(first: str, number: int) -> str:
-    """Return candidate name `number`. Candidate 1 has no suffix."""
+    """Return the branch name `first` with `-NUMBER` appended, or unchanged if `number` is 1."""
     return first if number == 1 else f"{first}-{number}"
 
 
 def parse_suffix(branch: str, *, first: str) -> int:
-    """Return the candidate number of `branch`, or 0 if it is not derived from `first`."""
+    """Return N if `branch` is `first` plus `-N` with N from 2, 1 if it is `first` itself, and otherwise 0."""
     if branch == first:
         return 1
     match = _SUFFIX.fullmatch(branch.removeprefix(first)) if branch.startswith(first) else None

@@ -60,7 +60,10 @@ class ProposalController(ManagedController):
         http: HttpClient,
         options: ProposalOptions | None = None,
     ) -> None:
-        """Share one `http` client per process, because it tracks the forges' rate limits."""
+        """Set up the informers, work queue and reconciler for Proposals. Nothing is started yet.
+
+        Share one `http` client per process, because it tracks the forges' rate limits.
+        """
         self._options = options or ProposalOptions()
         self._proposals, self._sources = (
             Informer(

@@ -43,7 +43,10 @@ class ProposalDependencies:
 
 
 async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_file: bool) -> ProposalBranch:
-    """Open Git access for one reconcile, with the GitSource's credentials and limits."""
+    """Return a `ProposalBranch` for one reconcile, with the GitSource's credentials and limits. Nothing is fetched.
+
+    `allow_file` accepts a `file://` URL.
+    """
     spec, client = source.spec, deps.client
     request = FetchRequest(
         url=parse_url(spec.url, allow_file=allow_file),
@@ -64,7 +67,10 @@ async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_fi
 
 
 async def load_authorship(deps: ProposalDependencies, source: GitSource, proposal: Proposal) -> Authorship:
-    """Return the GitSource's proposer identity and key, dated at the Proposal's creation."""
+    """Return the author, date and signer of a proposal commit.
+
+    Author and key are those of the GitSource's `spec.proposer`. The date is the Proposal's creation time.
+    """
     secret = await credentials.read_signing_key(deps.client, source=source)
     proposer = source.spec.proposer
     assert proposer is not None

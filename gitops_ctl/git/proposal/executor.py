@@ -61,7 +61,7 @@ log = structlog.get_logger(__name__)
 
 @dataclass(slots=True)
 class _Observation:
-    """The planner's inputs, and the objects that they were derived from."""
+    """What was observed for one decision: the inputs of `decide`, the edited base commit and the pull request."""
 
     inputs: ProposalInputs
     view: BaseView | None
@@ -94,7 +94,7 @@ class ProposalExecutor:
         self._lookup: PullLookup | None = None
 
     async def run(self) -> ProposalOutcome:
-        """Observe, decide and act.
+        """Read the Proposal's pull request and branch, take one action such as a push, and return the outcome.
 
         Raises:
             SpliceRefused: the edits do not apply to the current base; nothing was pushed.
@@ -128,13 +128,16 @@ class ProposalExecutor:
     # -- Observe --
 
     async def _retract_close_comment(self, pull: PullRequest) -> None:
-        """Retract the close comment after a user reopens, so that their next close counts as a decline."""
+        """After a user reopens, overwrite the controller's closing comment, so that a new close counts as a decline."""
         if self.record.phase != "Open" and await self._is_closed_by_us(pull):
             assert self._forge is not None
             await self._forge.put_comment(pull, marker=CLOSE_MARKER, text=f"Reopened.\n\n{OPEN_MARKER}")
 
     async def _load_base(self, pull: PullRequest | None) -> BaseView | None:
-        """Apply the edits to the current base. Return None if they fail but the Proposal has ended."""
+        """Fetch the base branch, and apply the edits to its tip in memory.
+
+        If they do not apply, return None for an ended Proposal. Otherwise comment on an open pull request, and raise.
+        """
         keep = tuple(filter(None, (self.record.head, self.record.base)))
         commit = await self._branch.fetch_base(keep=keep)
         try:
@@ -157,7 +160,7 @@ class ProposalExecutor:
     async def _choose_branch(
         self, pull: PullRequest | None, view: BaseView | None
     ) -> tuple[_Observation, ProposalDecision]:
-        """Try candidate branch names until one is free or belongs to this Proposal."""
+        """Try up to ten branch names; return the observation and decision for a usable one, or raise Unavailable."""
         first = self._request.first_branch
         branch = (pull.head.branch if pull is not None else "") or self.record.branch or first
         start = parse_suffix(branch, first=first) or 1
@@ -193,9 +196,9 @@ class ProposalExecutor:
         return tip
 
     async def _is_ours(self, branch: str, commit: str, *, pull: PullRequest | None, view: BaseView | None) -> bool:
-        """Return True if the controller made the tip.
+        """Return True if the controller made `commit`: the status records it, or the same one would be made now.
 
-        Users can edit the marker, so a commit that only the marker names must carry the proposer's signature.
+        Users can edit the pull request's marker, so a commit that only it names must carry the proposer's signature.
         """
         if commit in (self.record.head, self.record.pushing):
             return True
@@ -233,7 +236,7 @@ class ProposalExecutor:
         )
 
     async def _is_merged(self, pull: PullRequest | None, view: BaseView | None) -> bool:
-        """Return True if the last push was merged. Checked only when there are no edits to compare."""
+        """Return True if the Proposal is withdrawn or deleted, and its pull request or last push was merged."""
         if self._request.ended not in ("withdrawn", "deleted"):
             return False
         if pull is not None and pull.state == "merged":
@@ -288,7 +291,7 @@ class ProposalExecutor:
     # -- Act --
 
     async def _act(self, observed: _Observation, decision: ProposalDecision) -> PullRequest | None:
-        """Take the action. Return the updated pull request, or None if there is none or it is unchanged."""
+        """Take the decided action. Return the pull request that it created, updated or closed, or else None."""
         match decision.action:
             case ProposalAction.PUSH_CREATE | ProposalAction.CREATE:
                 return await self._run_with_fallback(observed, self._create)
@@ -338,7 +341,7 @@ class ProposalExecutor:
     async def _run_with_fallback(
         self, observed: _Observation, work: Callable[[_Observation], Awaitable[PullRequest | None]]
     ) -> PullRequest | None:
-        """Run `work`, falling back to the next branch name if the existing branch cannot be rewritten."""
+        """Run `work`. If its push to an existing branch is refused, continue under the next branch name instead."""
         try:
             return await work(observed)
         except PushRefused:
@@ -347,7 +350,7 @@ class ProposalExecutor:
             return await self._move_to_next_branch(observed)
 
     async def _move_to_next_branch(self, observed: _Observation) -> PullRequest | None:
-        """Continue under the next branch name and close the old pull request, without a force push."""
+        """Propose the change under the next branch name, close the old pull request, and return the new one."""
         old = observed.pull
         branch = self._get_next_branch(observed.inputs.branch)
         existing = await self._find_open(branch)
@@ -380,7 +383,7 @@ class ProposalExecutor:
         return add_suffix(first, parse_suffix(branch, first=first) + 1)
 
     async def _push(self, observed: _Observation) -> str:
-        """Push the proposal commit unless the branch already has it, and return its ID."""
+        """Push the proposal commit unless the branch has it, and return its ID. The status records it beforehand."""
         inputs, view = observed.inputs, observed.view
         assert view is not None
         if inputs.tip is not None and inputs.tip.is_current:
@@ -403,7 +406,7 @@ class ProposalExecutor:
         return commit
 
     async def _update(self, observed: _Observation, marker: Marker | None) -> PullRequest:
-        """Update the managed block of the body. User text and a damaged marker are left unchanged."""
+        """Update the pull request's generated text and title, keeping user edits. Without an intact marker, warn."""
         assert self._forge is not None
         assert observed.pull is not None
         if marker is None or not isinstance(read_marker(observed.pull.body), Marker):
@@ -417,7 +420,7 @@ class ProposalExecutor:
         return await self._forge.update(observed.pull, title=title, body=body)
 
     async def _wait_for_head(self, pull: PullRequest, head: str) -> PullRequest:
-        """Poll until the forge shows the pushed head. After a few reads, warn and return the latest."""
+        """Poll until the forge shows `head` on the pull request, and return it. After a few reads, give up and warn."""
         assert self._forge is not None
         for _ in range(VERIFY_READS):
             if pull.head.sha == head:
@@ -442,7 +445,7 @@ class ProposalExecutor:
         return Marker(purpose, operation, observed.view.content, observed.view.commit, head, self.record.declined)
 
     def _get_expected_marker(self, pull: PullRequest | None) -> Marker | None:
-        """Return the marker for the current commit. A reconcile may have stopped between push and update."""
+        """Return the pull request's marker, updated to the last push and current operation; None if not intact."""
         if pull is None or not isinstance(marker := read_marker(pull.body), Marker):
             return None
         last = self.record
@@ -459,7 +462,7 @@ class ProposalExecutor:
     # -- Record --
 
     async def _confirm_push(self, commit: str, tip: BranchTip) -> None:
-        """Complete the record of a push whose response was lost, before the next push overwrites it."""
+        """Record `commit` as pushed. Its push got no response, but it has now been found on the branch."""
         self.record = replace(self.record, head=commit, pushing="", pushing_branch="")
         if tip.same_edit:
             content = await self._branch.digest_content(tip.parent, self._request.edits)

@@ -71,7 +71,7 @@ class DesiredChange:
 
 @dataclass(frozen=True, slots=True)
 class BranchTip:
-    """The commit at the tip of a remote branch.
+    """The commit at the tip of a proposal's remote branch, and how it compares with the desired change.
 
     Attributes:
         ours: the controller pushed it.
@@ -118,7 +118,7 @@ class ObservedPull:
 
 @dataclass(frozen=True, slots=True)
 class ProposalInputs:
-    """The inputs of the planner.
+    """The desired, recorded and observed state from which the next action for a Proposal is decided.
 
     Attributes:
         branch: the candidate branch name.

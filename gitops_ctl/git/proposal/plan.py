@@ -38,7 +38,7 @@ _END_MESSAGES = {
 
 
 def decide(inputs: ProposalInputs) -> ProposalDecision:
-    """Return the single action to take."""
+    """Decide the one action to take on a Proposal's branch and pull request, and the resulting phase and reason."""
     if inputs.desired.in_base and inputs.desired.ended not in ("withdrawn", "deleted"):
         return _finish(inputs, phase="Merged", message="the base branch has the change")
     if inputs.desired.ended:
@@ -47,7 +47,10 @@ def decide(inputs: ProposalInputs) -> ProposalDecision:
 
 
 def record_declined(record: ProposalRecord, digests: tuple[str, ...], *, desired: DesiredChange) -> ProposalRecord:
-    """Add declined digests to the record. A reopen request removes those of the current change."""
+    """Return the record with `digests` added to the changes that users declined, of which the last 20 are kept.
+
+    If a user asked to reopen, the digests of the `desired` change are removed.
+    """
     known = tuple(dict.fromkeys((*record.declined, *digests)))
     if desired.reopen:
         known = tuple(digest for digest in known if digest not in (desired.content, desired.edits))
@@ -67,10 +70,10 @@ def _decide_with_pull(inputs: ProposalInputs, pull: ObservedPull) -> ProposalDec
 
 
 def _decide_other_base(pull: ObservedPull) -> ProposalDecision:
-    """Leave a retargeted pull request alone.
+    """Decide for a pull request that targets another branch: comment if it is open, else try the next branch name.
 
-    A push would bring the base's whole history into the other branch, and its outcome there says nothing about the
-    base.
+    Nothing is pushed to it, because that would bring the base's whole history into the other branch. Its outcome there
+    says nothing about the base.
     """
     message = f"pull request {pull.number} targets a branch other than the one that the source follows"
     if pull.state != "open":
@@ -95,7 +98,10 @@ def _decide_ended(inputs: ProposalInputs) -> ProposalDecision:
 
 
 def _finish(inputs: ProposalInputs, *, phase: str, message: str) -> ProposalDecision:
-    """Close an open pull request, or only comment on it if it has commits from others."""
+    """Return the decision that ends a Proposal in `phase`: Merged, Expired, or else Superseded.
+
+    An open pull request is to be closed, or only commented on if someone else pushed its tip.
+    """
     action = ProposalAction.NOTHING
     if _is_open(inputs.pull) and not inputs.plain:
         action = ProposalAction.CLOSE if inputs.tip is None or inputs.tip.ours else ProposalAction.COMMENT
@@ -122,7 +128,10 @@ def _decide_without_pull(inputs: ProposalInputs) -> ProposalDecision:
 
 
 def _decide_plain_git(inputs: ProposalInputs) -> ProposalDecision:
-    """Decide for plain Git, where the branch is the proposal."""
+    """Decide the action for a Git server without pull requests, where the pushed branch is the proposal.
+
+    Deleting the branch counts as declining the change, and a branch that someone else pushed to is left alone.
+    """
     tip, record = inputs.tip, inputs.record
     was_open = record.phase == OPEN and record.branch == inputs.branch
     if tip is None and was_open and not inputs.desired.reopen:
@@ -150,9 +159,9 @@ def _decide_open(inputs: ProposalInputs, pull: ObservedPull) -> ProposalDecision
 
 
 def _decide_rebuild(inputs: ProposalInputs, tip: BranchTip, otherwise: ProposalAction) -> ProposalDecision:
-    """Decide to push a new commit if the branch is out of date, or else take the action `otherwise`.
+    """Decide to push a new commit if the branch is out of date, or else to take the action `otherwise`.
 
-    It is out of date if the change differs, or if the base moved and the refresh policy or a user requires a rebuild.
+    It is out of date if its change differs, or if the base moved and the refresh policy or a user requires a rebuild.
     """
     if tip.is_current:
         stale = False

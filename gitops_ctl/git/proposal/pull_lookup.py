@@ -13,7 +13,10 @@ from gitops_ctl.git.proposal.model import ProposalRecord
 
 @dataclass(frozen=True, slots=True)
 class PullLookup:
-    """A read-only lookup. `first` is the branch name without a suffix; `base` is the target branch."""
+    """Finds the pull request of a Proposal on the forge, without changing anything.
+
+    `first` is the Proposal's branch name without a number suffix, and `base` is the target branch.
+    """
 
     forge: ForgeAdapter
     project: ForgeRepository
@@ -22,7 +25,10 @@ class PullLookup:
     base: str
 
     async def find(self, record: ProposalRecord) -> tuple[PullRequest | None, ProposalRecord]:
-        """Return the pull request, and the record with its number cleared if that is no longer valid."""
+        """Find the Proposal's pull request by its recorded number, its branch or the marker in its body.
+
+        Returns it or None, and the record, whose number and URL are cleared if they are no longer valid.
+        """
         branch = record.branch or self.first
         if record.number and (known := await self._get_recorded(record)) is not None:
             on_branch = known if known.head.branch == branch else None
@@ -38,9 +44,9 @@ class PullLookup:
         return require_in_project(pull, self.project) if pull is not None else None
 
     async def _get_recorded(self, record: ProposalRecord) -> PullRequest | None:
-        """Return the recorded pull request, or None if its number now belongs to another.
+        """Fetch the pull request with the recorded number. Return None if it is missing or is not this Proposal's.
 
-        If the token merely lacks access, the next call fails.
+        A token that lacks access also gives None; the next call to the forge then fails.
         """
         try:
             known = require_in_project(await self.forge.get(record.number), self.project)
@@ -73,7 +79,9 @@ class PullLookup:
 
 
 def require_same_project(project: ForgeRepository, record: ProposalRecord) -> None:
-    """Require the repository that was pushed to, since anyone can claim a freed name.
+    """Check that `project` has the repository ID that the Proposal was pushed to, as anyone can claim a freed name.
+
+    Nothing is checked before the first push.
 
     Raises:
         RepositoryUnavailable: the name now belongs to a different repository.

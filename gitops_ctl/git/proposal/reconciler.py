@@ -71,7 +71,7 @@ Lookup = Callable[[NamespacedName], JsonObject | None]
 
 
 class ProposalReconciler:
-    """Reconciles Proposals."""
+    """Keeps each Proposal's branch and pull request in line with its spec, and writes its status and finalizer."""
 
     def __init__(
         self,
@@ -92,10 +92,10 @@ class ProposalReconciler:
         self._locks: WeakValueDictionary[NamespacedName, asyncio.Lock] = WeakValueDictionary()
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile one Proposal and return the seconds until the next reconcile.
+        """Reconcile one Proposal. Return the seconds until the next reconcile, or None if it is gone or finished.
 
         Raises:
-            GitopsError: the reconcile failed. The error has been written to the status.
+            GitopsError: the reconcile failed. A Git or forge error is also in the status, except during deletion.
         """
         obj = self._lookup(key)
         if obj is None:
@@ -138,7 +138,7 @@ class ProposalReconciler:
     async def _attempt(
         self, obj: JsonObject, *, proposal: Proposal, state: ProposalState, ended: EndReason
     ) -> ProposalResult:
-        """Execute the Proposal. External errors are returned in the result, not raised."""
+        """Execute the Proposal once. Errors but LeadershipLost and InternalError are returned in the result."""
         before = parse_record(proposal.status)
         state.stored = obj
         executor: ProposalExecutor | None = None
@@ -202,7 +202,7 @@ class ProposalReconciler:
     async def _follow_repository(
         self, source: GitSource, proposal: Proposal, *, request: ProposalRequest, state: ProposalState
     ) -> ProposalRecord:
-        """Return the record for the source's repository, first closing a pull request in a previous one."""
+        """Return the status record for the GitSource's repository, first closing a pull request in a previous one."""
         before = parse_record(proposal.status)
         current = replace(before, source=source.metadata.name, repository=get_repository_key(source.spec.url))
         is_moved = before.repository not in ("", current.repository)
@@ -223,7 +223,10 @@ class ProposalReconciler:
     async def _close_former(
         self, proposal: Proposal, *, request: ProposalRequest, before: ProposalRecord, state: ProposalState
     ) -> str:
-        """Withdraw the change from the previous repository. Return why that was given up, or an empty string."""
+        """Close the pull request in the repository that the Proposal used before. Return why that was given up, or "".
+
+        Transient errors are raised for a retry, until `MOVE_TIMEOUT_S` has passed.
+        """
         if not (before.pushing or (before.head and before.phase in ("Pending", "Open"))):
             return ""
         ended = replace(request, inputs=replace(request.inputs, edits=()), ended="withdrawn", reopen="")
@@ -258,7 +261,7 @@ class ProposalReconciler:
         return ""
 
     def _list_newer(self, proposal: Proposal, obj: JsonObject) -> tuple[JsonObject, ...]:
-        """Return newer Proposals with the same purpose and repository, however its URL is spelled."""
+        """Return the namespace's newer Proposals with the same purpose and repository, unless withdrawn or deleted."""
         own, spec = _get_age_key(obj), proposal.spec
         repository = self._get_repository_key(proposal.metadata.namespace, spec.source_ref.name)
         return tuple(
@@ -274,15 +277,15 @@ class ProposalReconciler:
         )
 
     def _get_repository_key(self, namespace: str, name: str) -> str:
-        """Return the repository key of a GitSource, or its name if the GitSource is unknown."""
+        """Return the normalized host and path of a GitSource's URL, or `name` if the GitSource is unknown."""
         obj = self._lookup_source(NamespacedName(namespace, name))
         url = get_str(obj, "spec", "url") if obj is not None else ""
         return get_repository_key(url) if url else name
 
     def _is_finished(self, proposal: Proposal, obj: JsonObject) -> bool:
-        """Return True if the current spec needs no more reconciles.
+        """Return True if the Proposal is superseded, or merged and withdrawn, with a current and Ready status.
 
-        A superseded Proposal is never withdrawn by its owner, so it must not restart automatically.
+        A superseded one is never withdrawn by its owner, so it restarts only on a request to reopen or a new spec.
         """
         status = get_object(obj, "status")
         is_current = get_int(status, "observedGeneration") == get_int(obj, "metadata", "generation")
@@ -296,7 +299,7 @@ class ProposalReconciler:
         return proposal.status.phase == "Superseded"
 
     def _is_taken_over(self, proposal: Proposal, obj: JsonObject, ended: EndReason) -> bool:
-        """Return True if a newer Proposal uses the same branch, which this one must then leave alone."""
+        """Return True if this Proposal is superseded, deleted or withdrawn, and a newer one uses the same branch."""
         if ended not in ("superseded", "deleted", "withdrawn"):
             return False
         own = build_branch_name(_get_subject(proposal), purpose=proposal.spec.reason)
@@ -374,7 +377,7 @@ class ProposalReconciler:
         return self._deps.adapter(source, token, ca)
 
     async def _describe_branch(self, source: GitSource, executor: ProposalExecutor, outcome: ProposalOutcome) -> str:
-        """For plain Git, describe the pushed branch so that a user can merge it."""
+        """Return a request to merge the pushed branch by hand, or "" unless it is open without a pull request."""
         if outcome.decision.phase != "Open" or executor.record.number:
             return ""
         url, branch = parse_url(source.spec.url, allow_file=True).display, executor.record.branch
@@ -384,7 +387,7 @@ class ProposalReconciler:
     # -- Status --
 
     async def _persist(self, record: ProposalRecord, state: ProposalState) -> None:
-        """Store the record before a push, leaving the conditions unchanged."""
+        """Write `record` to the Proposal's status, as before a push, and keep its conditions. Requires leadership."""
         self._deps.require_leader()
         obj = state.stored
         status = {**get_object(obj, "status"), **record_to_json(record)}
@@ -430,7 +433,7 @@ class ProposalReconciler:
         return state.stored
 
     async def _release(self, obj: JsonObject, error: GitopsError | None) -> float | None:
-        """Remove the finalizer. Before the deletion timeout, re-raise a transient `error` instead."""
+        """Remove a deleted Proposal's finalizer. Until a timeout, raise a transient or conflict `error` instead."""
         since = from_rfc3339(get_str(obj, "metadata", "deletionTimestamp"))
         waited_s = (self._deps.clock.wall() - since).total_seconds()
         if isinstance(error, TransientError | Conflict) and waited_s < DELETION_TIMEOUT_S:
@@ -460,7 +463,7 @@ class ProposalReconciler:
 
 
 def get_repository_key(url: str) -> str:
-    """Return a key that is the same for https and ssh URLs, with or without `.git` or a trailing slash."""
+    """Return a Git URL's host and path, without `.git` or a trailing slash, so that https and ssh URLs match."""
     parsed = parse_url(url, allow_file=True)
     return f"{parsed.host}{parsed.path.removesuffix('/').removesuffix('.git')}"
 
@@ -489,5 +492,5 @@ def _get_ready(status: JsonObject) -> JsonObject:
 
 
 def _needs_manual_steps(error: GitopsError) -> bool:
-    """Return True if the status should include instructions for making the change manually."""
+    """Return True unless the error is transient or a conflict. The status then says how to make the change by hand."""
     return not isinstance(error, TransientError | Conflict)

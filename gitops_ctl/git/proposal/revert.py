@@ -1,4 +1,4 @@
-"""Takes a commit back on a later base, as `git revert` does: a merge against its first parent, file by file."""
+"""Reverts a commit on a later base, as `git revert` does: by a three-way merge with its first parent, file by file."""
 
 import pygit2
 from pygit2.enums import FileMode
@@ -16,7 +16,7 @@ _File = tuple[int, bytes] | None
 
 
 def revert_commit(store: ObjectStore, tree: str, commit: str) -> EditedFiles:
-    """Return the files of `tree` without the change of `commit`. Modes stay as they are.
+    """Return the file edits that revert `commit` in the Git tree `tree`. Existing files keep their modes.
 
     Raises:
         SpliceRefused: a later commit has changed the same lines.

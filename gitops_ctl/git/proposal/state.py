@@ -27,13 +27,14 @@ class ProposalState:
     move_failed_s: float = math.inf
 
     def record_write(self, stored: JsonObject, clock: Clock) -> None:
-        """Record the object that a write returned."""
+        """Remember the Proposal that a write to the API server returned, and the time of that write."""
         self.stored, self.written_s = stored, clock.boot_s()
 
     def select_newest(self, cached: JsonObject, *, now_s: float) -> JsonObject:
-        """Return the cached object, or the result of the last write if the cache may be behind.
+        """Return the Proposal from the informer cache, or the result of the last write if the cache is behind it.
 
-        After the deadline the cache wins: the API server must have been restored to an earlier state.
+        `DEADLINE_S` after that write, the cache always wins: the API server must have been restored to an earlier
+        state.
         """
         if now_s - self.written_s >= DEADLINE_S:
             return cached

@@ -38,7 +38,7 @@ class ProposalResult:
 
 
 def parse_record(status: ProposalStatus) -> ProposalRecord:
-    """Read the durable record from a status."""
+    """Return the state that a Proposal's status keeps between reconciles, such as its branch and pull request."""
     return ProposalRecord(
         phase=status.phase or "",
         branch=status.branch,
@@ -58,7 +58,7 @@ def parse_record(status: ProposalStatus) -> ProposalRecord:
 
 
 def record_to_json(record: ProposalRecord) -> dict[str, JsonValue]:
-    """Return the status fields of the durable record, omitting empty ones."""
+    """Return a `ProposalRecord` as a Proposal's status fields, without empty ones. The phase defaults to Pending."""
     fields: dict[str, JsonValue] = {
         "phase": record.phase or "Pending",
         "branch": record.branch,
@@ -79,7 +79,10 @@ def record_to_json(record: ProposalRecord) -> dict[str, JsonValue]:
 
 
 def build_status(result: ProposalResult, *, previous: JsonObject, generation: int, now: datetime) -> JsonObject:
-    """Return the complete status to store."""
+    """Return a Proposal's complete status: its record, conditions and reviews.
+
+    `previous` is the stored status. Its reviews are kept if the reconcile failed.
+    """
     status = record_to_json(result.record)
     status["observedGeneration"] = generation
     desired = build_conditions(result)
@@ -92,7 +95,7 @@ def build_status(result: ProposalResult, *, previous: JsonObject, generation: in
 
 
 def build_conditions(result: ProposalResult) -> tuple[Condition, ...]:
-    """Return all conditions for a result."""
+    """Return a Proposal's Ready condition for a result, and Stalled, Reconciling or Mergeable where they apply."""
     return tuple(_iter_conditions(result))
 
 

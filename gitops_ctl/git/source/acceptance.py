@@ -1,6 +1,6 @@
-"""Pure functions that apply a poll or verdict to a source's snapshot.
+"""Pure functions that update a GitSource's snapshot after a poll of its ref or a verification of its commits.
 
-The durable acceptance record changes only here.
+The durable record of the accepted revision changes only here.
 """
 
 from dataclasses import replace
@@ -75,7 +75,10 @@ def build_range_request(
 
 
 def _get_policy_path(accepted: Acceptance | None) -> str | None:
-    """Return the record's policy path, or None if its verifier stored none, so an upgrade is not a change."""
+    """Return the trust policy path under which a revision was accepted, or None if there is no such record.
+
+    Old verifier versions stored no path. They also give None, so that an upgrade does not look like a change.
+    """
     if accepted is None or accepted.verifier_version in _VERSIONS_WITHOUT_POLICY_PATH:
         return None
     return accepted.policy_path
@@ -88,7 +91,10 @@ def apply_verdict(
     request: RangeRequest,
     readings: tuple[ReviewReading, ...] = (),
 ) -> GitSourceSnapshot:
-    """Return the snapshot after a verdict. `readings` holds the reviews read in this reconcile."""
+    """Return a GitSource's snapshot updated with a verification result: the accepted revision and any rejection.
+
+    `readings` holds the pull request reviews that were read in this reconcile. Those that counted are stored.
+    """
     verdict = verified.verdict
     message = verdict.message
     if verdict.verdict == GitSourceReason.ACCEPTED:
@@ -107,7 +113,10 @@ def apply_verdict(
 
 
 def apply_offline_verdict(before: GitSourceSnapshot, *, verified: GitSourceSnapshot) -> GitSourceSnapshot:
-    """Return the snapshot after verifying the accepted revision offline, which says nothing of the tip.
+    """Return the snapshot to publish after the accepted revision was verified again without reaching the server.
+
+    That says nothing about the tip. So an earlier rejection of the tip is kept if nothing else changed, and otherwise
+    the verdict is cleared unless the tip is the accepted revision. A verdict that disallows effects always stands.
 
     Args:
         before: the snapshot with the previous verdict on the tip.
@@ -125,19 +134,19 @@ def apply_offline_verdict(before: GitSourceSnapshot, *, verified: GitSourceSnaps
 
 
 def clear_verdict(snapshot: GitSourceSnapshot) -> GitSourceSnapshot:
-    """Return the snapshot without a verdict on the tip."""
+    """Return a GitSource's snapshot with its verdict, message, pending flag and rejection cleared."""
     return replace(snapshot, verdict="", message="", pending=False, rejection=None)
 
 
 def _get_known_signer(snapshot: GitSourceSnapshot, verdict: RangeVerdict) -> str:
-    """Return the signer of a revision that an earlier reconcile in this process accepted."""
+    """Return the snapshot's signer if the verdict accepts the same revision as the snapshot, else ""."""
     return snapshot.signer if snapshot.accepted is not None and snapshot.accepted.revision == verdict.accepted else ""
 
 
 def _merge_evidence(
     before: Acceptance | None, *, verified: VerificationResult, readings: tuple[ReviewReading, ...]
 ) -> tuple[JsonObject, ...]:
-    """Return the stored review evidence, followed by what this reconcile used."""
+    """Return the pull request reviews to store: earlier ones, then those that this verification counted, trimmed."""
     kept = before.reviews if before else ()
     new = tuple(
         evidence_to_json(item, counted=verified.counted[item.evidence.merge])
@@ -169,14 +178,15 @@ def _build_rejection(verdict: RangeVerdict) -> CommitRejection | None:
 def _build_acceptance(
     before: Acceptance | None, *, verified: VerificationResult, request: RangeRequest, reviews: tuple[JsonObject, ...]
 ) -> Acceptance | None:
-    """Return the record to store, or the old one with its timestamp if nothing changed.
+    """Return the record of the accepted revision to store. If nothing changed, that is `before`, with its timestamp.
 
     A verdict without digests (a rewritten ref) was reached before the accepted revision was read, so it establishes
-    neither a root nor a verifier version.
+    neither a root nor a verifier version. `before`, which may be None, is then kept.
 
     While effects are disallowed, the revision still advances, so a force push cannot undo a revocation that was once
-    seen. The settings it was accepted under lag behind, which tells the next process to re-verify the range. A pin is
-    used up regardless: if it stayed new while the range is rejected, it would let such a force push through.
+    seen. The settings it was accepted under lag behind, which tells the next process to re-verify the range. A newly
+    pinned root is marked as used regardless: if it stayed new while the range is rejected, it would let such a force
+    push through.
     """
     verdict = verified.verdict
     pin = request.root.commit if before is None or verdict.is_pin_used else before.used_pin or before.root
@@ -210,7 +220,11 @@ def _set_used_pin(record: Acceptance, pin: str) -> Acceptance:
 
 
 def _get_accepted_tag(before: Acceptance | None, *, verified: VerificationResult, request: RangeRequest) -> str:
-    """Return the accepted tag object, which is the current one only if it was itself accepted."""
+    """Return the ID of the tag object to record as accepted, or "" for none.
+
+    It is the requested tag if the verdict accepts it. Otherwise the earlier tag is kept, provided that the accepted
+    revision and the policy path are unchanged.
+    """
     if verified.verdict.verdict == GitSourceReason.ACCEPTED:
         return request.tag or ""
     if before is None or request.has_new_policy_path:

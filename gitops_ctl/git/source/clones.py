@@ -17,7 +17,7 @@ from gitops_ctl.core.repository.url import GitUrl, parse_url
 
 
 def get_tenant(source: GitSource) -> str:
-    """Return the tenant whose clone this source uses."""
+    """Return the key that separates this GitSource's clone from others: its namespace and credentials Secret."""
     secret = source.spec.credentials_secret_ref
     return get_source_tenant(source.metadata.namespace, secret=secret.name if secret else "")
 
@@ -43,7 +43,10 @@ def list_clones(sources: Iterable[JsonObject]) -> Iterator[tuple[GitUrl, str]]:
 
 
 def list_needed_objects(sources: Iterable[JsonObject], *, tenant: str) -> tuple[str, ...]:
-    """Return the refs, roots and revisions to keep. Garbage collection skips those of other URLs."""
+    """Return what garbage collection must keep for the GitSources of `tenant`: refs, trust roots and accepted objects.
+
+    The result covers all their URLs. Garbage collection skips the entries that a clone does not have.
+    """
     needed = set()
     for obj in sources:
         source = view_as(GitSource, obj)

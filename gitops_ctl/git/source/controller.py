@@ -41,8 +41,8 @@ class GitSourceOptions:
         namespace: watch only this namespace; empty for all.
         allow_file: accept `file://` URLs.
         require_leader: raises LeadershipLost if the manager may no longer write.
-        find_stale_files: compares resolved files with their data; None turns that off.
-        wait_for_quiet: returns when that comparison may take the CPU.
+        find_stale_files: finds generated Network as Code files that no longer match their data; None turns that off.
+        wait_for_quiet: returns when that search may use the CPU.
     """
 
     workers: int = 12
@@ -117,7 +117,7 @@ class GitSourceController(ManagedController):
         return self._informer
 
     def request_poll(self, source: NamespacedName) -> None:
-        """Poll a source immediately, as a webhook delivery requests."""
+        """Queue an urgent poll of a GitSource, as after a webhook delivery."""
         self.reconciler.request_poll(source)
         self.queue.add(source, urgent=True)
 
@@ -151,7 +151,7 @@ class GitSourceController(ManagedController):
             await self._clones_changed.wait()
 
     def _may_exist(self, source: NamespacedName) -> bool:
-        """Return True if the source exists or the cache has not synced yet."""
+        """Return True if the GitSource is in the informer cache, or if the cache has not synced yet."""
         return not self._informer.settled.is_set() or self._informer.cache.get(source) is not None
 
     def _on_change(self, change: CacheChange[JsonObject]) -> None:

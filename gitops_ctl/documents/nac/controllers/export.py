@@ -34,7 +34,7 @@ _SPLIT_HINT: Final = "split the project, and give each part's NetworkControllerC
 
 @dataclass(frozen=True, slots=True)
 class ControllerModel:
-    """What an adapter accepts: its controller type, and the format, version and sections of its documents."""
+    """What the adapter for a network controller accepts: its type, and the format, version and sections of its data."""
 
     type: str
     format: str
@@ -44,11 +44,12 @@ class ControllerModel:
 
 @dataclass(frozen=True, slots=True)
 class ExportTarget:
-    """Where a document is written. An empty setting keeps the value in the existing file.
+    """Where a NetworkControllerConfig is written, and its names. An empty name keeps the one in the existing file.
 
     Attributes:
         source: the path from `directory` to the project.
-        has_moved: tells whether another such path no longer exists, in which case this project takes over its file.
+        has_moved: given the `source` that an existing file records, returns True if that project no longer exists. This
+            project then takes over the file.
     """
 
     directory: str
@@ -62,12 +63,15 @@ class ExportTarget:
 def list_managed_sections(
     document: ResolvedDocument, model: ControllerModel, left_out: Collection[str] = ()
 ) -> list[str]:
-    """Return the sections of the data that the adapter knows, without those in `left_out`."""
+    """Return the sorted names of the document's sections that `model` supports, without those in `left_out`."""
     return sorted(set(document.sections).intersection(model.sections).difference(left_out))
 
 
 def list_left_out_sections(config: JsonObject, product: str) -> list[str]:
-    """Return the sections that a resolved file has in its document, and that its owner took out of managedSections."""
+    """Return the sections in a NetworkControllerConfig's inline data that `spec.managedSections` does not list.
+
+    If `managedSections` is empty, none is returned.
+    """
     managed = get_list(config, "spec", "managedSections")
     return [name for name in get_object(config, "spec", "source", "inline", product) if managed and name not in managed]
 
@@ -75,7 +79,12 @@ def list_left_out_sections(config: JsonObject, product: str) -> list[str]:
 def build_config(
     document: ResolvedDocument, model: ControllerModel, target: ExportTarget, existing: JsonObject
 ) -> dict[str, Any]:
-    """Build the NetworkControllerConfig. Metadata and the other fields of `existing` are kept."""
+    """Build the NetworkControllerConfig manifest for a resolved document.
+
+    `existing` is the manifest of an earlier run, or empty. Its metadata, its mode and the spec fields that are not
+    generated are kept, and the sections that it leaves unmanaged stay so. Raises NacError if no section is left to
+    manage.
+    """
     controller = target.controller or get_str(existing, "spec", "controllerRef", "name", default=model.type)
     name = target.name or get_str(existing, "metadata", "name", default=controller)
     managed = list_managed_sections(document, model, list_left_out_sections(existing, document.product))
@@ -109,7 +118,11 @@ def build_config(
 def plan_config_export(
     document: ResolvedDocument, model: ControllerModel, files: ProjectFiles, target: ExportTarget
 ) -> ExportPlan:
-    """Compare a document without errors with the files in the target directory."""
+    """Plan whether the NetworkControllerConfig file of a document is created, changed or left as it is.
+
+    `document` must have no errors. Nothing is written. A conflict or an exceeded size limit is in the plan's
+    `problems`.
+    """
     plan = ExportPlan()
     try:
         path, existing = _find_own_file(model, files, target, plan)

@@ -1,4 +1,4 @@
-"""Detects which products a project has data for, without parsing the data."""
+"""Detects which products, such as `iosxe`, a Network as Code project has data for, without parsing its YAML."""
 
 import posixpath
 import re
@@ -43,9 +43,10 @@ def list_products(files: ProjectFiles, root: str) -> list[str]:
 
 
 def select_device_files(files: ProjectFiles, data_files: Collection[str]) -> list[str]:
-    """Return the data files that may belong to a project of devices.
+    """Return those of `data_files` that may hold data for devices, as opposed to network controllers.
 
-    A file without a product, such as one with only `defaults`, is left out if a project of controllers alone reads it.
+    A file with a device product as a top-level key is kept. A file without any product, such as one with only
+    `defaults`, is kept unless its project has data for controllers alone.
     """
     products = {path: list_file_products(files, path) for path in data_files}
     directories = {posixpath.dirname(path) for path in data_files}

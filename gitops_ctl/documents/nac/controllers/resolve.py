@@ -1,4 +1,4 @@
-"""Resolves the data of a controller into one document: merged, with its defaults, and without secrets."""
+"""Merges the Network as Code data of a network controller into one document, with defaults and secret placeholders."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -34,7 +34,7 @@ _ALIAS: Final = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
 
 @dataclass(frozen=True, slots=True)
 class ResolvedDocument:
-    """The result of `resolve_document`. If it has errors, it is incomplete and must not be written.
+    """The merged Network as Code data of a network controller. If it has errors, it must not be written.
 
     Attributes:
         root: the path that was resolved, relative to the checkout.
@@ -62,7 +62,7 @@ class ResolvedDocument:
         return any(problem.is_error for problem in self.problems)
 
     def find_origin(self, pointer: str) -> Origin:
-        """Return the nearest position in a file at or above `pointer`."""
+        """Return the file position of the value at a JSON pointer, or of its nearest ancestor that a file sets."""
         node = self.tree
         for step in parse_pointer(pointer):
             child = node.find_child(step)
@@ -73,9 +73,10 @@ class ResolvedDocument:
 
 
 def resolve_document(files: ProjectFiles, root: str, product: str, *, defaults: JsonObject = EMPTY) -> ResolvedDocument:
-    """Resolve one product of the project at `root`. Bad input is reported in `problems`.
+    """Merge the data below the top-level key `product` in the project at `root`, and apply defaults.
 
-    A value in the data beats the project's `defaults`, which beat the module's `defaults`.
+    A value in the data takes precedence over the project's own defaults, and those over the argument `defaults`, which
+    holds the Terraform module's. Invalid input is reported in the result's `problems`, not raised.
     """
     recorded = RecordingFiles(files)
     problems: list[Diagnostic] = []
@@ -135,7 +136,7 @@ def _merge(loaded: list[Node], origin: Origin, product: str, defaults: JsonObjec
 
 
 def _rename_sections(tree: Node, names: Mapping[str, str]) -> Node:
-    """Give sections their present names, unless the data has both."""
+    """Rename top-level sections by `names`, from old to new. A section keeps its old name if the new one exists."""
     renamed = {old: new for old, new in names.items() if new not in tree.value}
     return tree.replace_value({renamed.get(name, name): section for name, section in tree.value.items()})
 
@@ -157,7 +158,10 @@ def _drop_unset(node: Node) -> Node:
 
 
 def _extract(node: Node, path: list[str | int], secrets: list[SecretReference], problems: list[Diagnostic]) -> Any:
-    """Return plain data, and collect its secret references."""
+    """Return a node as plain data with a placeholder for each secret, and append those references to `secrets`.
+
+    Encrypted text without a `!vault` tag, and text that looks like an unfilled variable, are reported in `problems`.
+    """
     value = node.value
     if type(value) is dict:
         return {key: _extract(child, [*path, key], secrets, problems) for key, child in value.items()}
@@ -181,7 +185,10 @@ def _extract(node: Node, path: list[str | int], secrets: list[SecretReference], 
 
 
 def _assign_aliases(secrets: list[SecretReference], problems: list[Diagnostic]) -> Iterator[SecretReference]:
-    """Turn each variable name into an alias: `WLAN_PSK` becomes `wlan-psk`."""
+    """Yield each secret reference with its key converted to an alias: `WLAN_PSK` becomes `wlan-psk`.
+
+    An invalid alias, or one that two different keys share, is also reported in `problems`.
+    """
     owners: dict[str, SecretReference] = {}
     for secret in secrets:
         alias = re.sub(r"[_.]", "-", secret.key.lower())
@@ -196,7 +203,7 @@ def _assign_aliases(secrets: list[SecretReference], problems: list[Diagnostic]) 
 
 
 def list_origins(node: Node, path: tuple[str | int, ...] = ()) -> Iterator[tuple[str, Origin]]:
-    """Yield the pointer and the origin of each single value."""
+    """Yield the JSON pointer and the file position of each scalar below a node."""
     if type(node.value) not in (dict, list):
         yield format_pointer(path), node.origin
         return

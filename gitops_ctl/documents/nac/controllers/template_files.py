@@ -1,4 +1,4 @@
-"""Puts the texts of Catalyst Center's CLI templates into the data. The module reads them from files of their own."""
+"""Inlines the texts of Catalyst Center's CLI templates, which Cisco's Terraform module reads from separate files."""
 
 import posixpath
 from collections.abc import Callable
@@ -14,7 +14,10 @@ _SUFFIXES: Final = (".j2", ".vlt", ".vtl")
 
 
 def add_template_texts(tree: Node, files: ProjectFiles, inputs: ProjectInputs) -> Node:
-    """Give each template the text of the file `PROJECT#NAME` or else `NAME`, unless the data has its text."""
+    """Return the Catalyst Center data with `template_content` filled in from files, where a CLI template lacks it.
+
+    The file is named `PROJECT#NAME` or else `NAME`, plus an extension. A template without such a file is unchanged.
+    """
     if tree.find_child("templates") is None:
         return tree
     paths = {posixpath.basename(path).partition(".")[0]: path for path in _list_paths(files, inputs)}

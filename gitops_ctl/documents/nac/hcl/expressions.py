@@ -47,7 +47,7 @@ class Expression:
     offset: int
 
     def evaluate(self, scope: Scope, convert: Callable[[Any], Any] | None = None) -> Any:
-        """Compute and convert the value. An error without an offset gets the offset of this node."""
+        """Compute the value and apply `convert`, if given. An HclError without an offset gets that of this node."""
         try:
             value = self.compute(scope)
             return value if convert is None else convert(value)
@@ -84,7 +84,7 @@ class Variable(Expression):
 
 @dataclass(slots=True)
 class Attribute(Expression):
-    """`target.name`."""
+    """The HCL expression `target.name`, which reads a key of a mapping."""
 
     target: Expression
     name: str
@@ -100,7 +100,7 @@ class Attribute(Expression):
 
 @dataclass(slots=True)
 class Index(Expression):
-    """`target[key]`."""
+    """The HCL expression `target[key]`, which reads an element of a list or a mapping."""
 
     target: Expression
     key: Expression
@@ -114,7 +114,10 @@ SPLAT_ITEM: Final = "*"
 
 @dataclass(slots=True)
 class Splat(Expression):
-    """`target[*].rest`. `each` refers to the current element as the variable `SPLAT_ITEM`."""
+    """The HCL splat `target[*].rest`, which evaluates `each` for every element of `target` and returns a list.
+
+    `each` refers to the element as the variable `SPLAT_ITEM`. `weight` is the number of steps that one element costs.
+    """
 
     target: Expression
     each: Expression
@@ -289,7 +292,7 @@ class Loop:
     weight: int = 1
 
     def iterate(self, scope: Scope) -> Iterator[Scope]:
-        """Yield the same scope for each element, with the loop variables updated."""
+        """Yield a child scope once for each element of the collection. It is one object, with the variables updated."""
         collection = self.collection.evaluate(scope)
         entries = Literal(self.collection.offset, collection).evaluate(scope, list_entries)
         scope.budget.spend(len(collection) * self.weight)
@@ -329,9 +332,9 @@ class For(Expression):
 
 @dataclass(slots=True)
 class Cached(Expression):
-    """Reuses the last value while the variables `names` are the same objects.
+    """Wraps an expression, and reuses its last value while the variables `names` are the same objects.
 
-    Fabric templates filter `GLOBAL.devices` for every device, which would take quadratic time.
+    Templates for a network fabric filter `GLOBAL.devices` for every device, which would take quadratic time.
     """
 
     expression: Expression

@@ -133,7 +133,10 @@ class _Parser:
 
     @contextmanager
     def _nest(self, space: re.Pattern[str] = _SPACE) -> Iterator[None]:
-        """Enter brackets, which decide whether a line break ends an expression."""
+        """Enter one level of nesting, or raise LimitError beyond `MAX_DEPTH`.
+
+        `space` matches the white space to skip inside, and so decides whether a line break ends an expression.
+        """
         if self._depth == MAX_DEPTH:
             raise LimitError(f"nested deeper than {MAX_DEPTH} levels", self.position)
         outer, self._space = self._space, space
@@ -277,7 +280,7 @@ class _Parser:
 
     @contextmanager
     def _parse_loop(self) -> Iterator[syntax.Loop]:
-        """Parse what follows `for`. The caller parses the body inside the context."""
+        """Parse `[key,] value in collection` after `for`, and yield the loop. The caller parses its body meanwhile."""
         key_name, value_name = "", self._expect_name()
         if self._accept(","):
             key_name, value_name = value_name, self._expect_name()
@@ -316,7 +319,11 @@ class _Parser:
         return syntax.Template(state.offset, parts)
 
     def _parse_parts(self, state: _TemplateState, closers: tuple[str, ...], opener: int) -> tuple[list[Part], str]:
-        """Parse up to one of the directives `closers`, or without any, to the end of the template."""
+        """Parse template parts up to a directive in `closers`, and return them with that directive's keyword.
+
+        Without `closers`, parse to the end of the template; the keyword is then "". `opener` is the offset to report if
+        the closing directive is missing.
+        """
         parts: list[Part] = []
         with self._nest():
             while not self._accept_template_end(state):
@@ -369,7 +376,7 @@ class _Parser:
         raise HclError(f"{match[0]} is not an escape sequence; write \\\\ for a backslash", self.position)
 
     def _parse_sequence(self, state: _TemplateState, parts: list[Part]) -> str:
-        """Parse `${...}` or `%{...}` into `parts`. Return the keyword of a directive that closes another."""
+        """Parse `${...}` or `%{...}` into `parts`. Return the keyword if it is `else`, `endif` or `endfor`, else ""."""
         offset, first_name = self.position, len(self.names)
         self._note_line_start(state, syntax.Text(offset, "$"), offset)
         self.position += 2

@@ -42,7 +42,7 @@ class LimitError(UnsupportedError):
 
 
 class Budget:
-    """The evaluation steps that are left."""
+    """Counts down the steps that an evaluation may take, and raises LimitError when they are exceeded."""
 
     def __init__(self, steps: int) -> None:
         self.limit = steps
@@ -54,7 +54,7 @@ class Budget:
             raise LimitError(f"the evaluation takes more than {self.limit:,} steps")
 
     def spend_shallow(self, value: Any) -> None:
-        """Take steps from the budget for each direct element of a value."""
+        """Spend a step for each direct element of a list or mapping, or steps in proportion to a string's length."""
         if isinstance(value, str):
             check_text_length(len(value))
             self.spend(len(value) // CHARACTERS_PER_STEP)
@@ -72,12 +72,12 @@ class Budget:
 
 
 class HclSet(list[Any]):
-    """A set: distinct elements in sorted order. In a `for`, each element is its own key."""
+    """An HCL set, as a list of distinct elements. In a `for`, each element is its own key."""
 
 
 @dataclass(frozen=True, slots=True)
 class SpelledValue:
-    """An unquoted variable such as `010`, `2.100` or `True`: `text` where it is written out, otherwise `value`."""
+    """An unquoted YAML scalar in a variable, such as `010` or `True`. As a string it is `text`, otherwise `value`."""
 
     value: float | bool | None
     text: str
@@ -95,7 +95,7 @@ def check_text_length(length: int) -> None:
 
 
 def describe_type(value: Any) -> str:
-    """Name the type of a value for a message, which never shows the value."""
+    """Return the name of a value's type, such as "a string", for a message that must not show the value."""
     value = drop_spelling(value)
     if value is None:
         return "null"
@@ -104,14 +104,14 @@ def describe_type(value: Any) -> str:
 
 
 def normalize_number(value: Number) -> Number:
-    """Return a whole number as an int, and reject a number that has grown too large."""
+    """Return a whole number as an int, and a fraction unchanged. Raises LimitError if it needs too many bits."""
     if max(value.numerator.bit_length(), value.denominator.bit_length()) > _MAX_NUMBER_BITS:
         raise LimitError(f"a number needs more than {_MAX_NUMBER_BITS} bits")
     return value.numerator if value.denominator == 1 else value
 
 
 def to_number(value: Any) -> Number:
-    """Convert a number or a numeric string."""
+    """Convert a number or a numeric string to an exact int or Fraction; raise HclError for any other value."""
     if type(value) is int or type(value) is Fraction:
         return value
     if type(value) is float:
@@ -124,7 +124,7 @@ def to_number(value: Any) -> Number:
 
 
 def to_integer(value: Any) -> int:
-    """Convert to a whole number."""
+    """Convert a number or a numeric string to an int; raise HclError if it is not a whole number."""
     number = to_number(value)
     if not isinstance(number, int):
         raise HclError("a whole number is required")
@@ -132,7 +132,7 @@ def to_integer(value: Any) -> int:
 
 
 def to_bool(value: Any) -> bool:
-    """Convert a bool, or its spelling as a string."""
+    """Convert a bool, or the string "true", "false", "1" or "0", to a bool; raise HclError for any other value."""
     if type(value) is bool:
         return value
     if type(value) is SpelledValue:
@@ -143,7 +143,7 @@ def to_bool(value: Any) -> bool:
 
 
 def format_value(value: Any) -> str:
-    """Convert a primitive value to a string. A secret reference stays a reference."""
+    """Convert a string, number or bool to a string; raise HclError for other values. Secret markers pass unchanged."""
     if type(value) is str:
         return value
     if type(value) is bool:
@@ -167,7 +167,7 @@ def to_text(value: Any) -> str:
 
 
 def to_list(value: Any) -> list[Any]:
-    """Return a list or a set as a list; raise HclError for any other value."""
+    """Return the value if it is a list or an `HclSet`; raise HclError otherwise."""
     if not isinstance(value, list):
         raise HclError(f"a list is required, not {describe_type(value)}")
     return value
@@ -195,7 +195,7 @@ def build_identity(value: Any) -> Hashable:
 
 
 def unify_elements(elements: Iterable[Any]) -> list[Any]:
-    """Give the elements of a list one type: next to a string, numbers and bools become strings."""
+    """Return the elements as a list. If one is a string, numbers and bools are converted to strings too."""
     values = list(elements)
     if any(type(value) is str for value in values):
         return [None if value is None else format_value(value) for value in values]
@@ -203,7 +203,7 @@ def unify_elements(elements: Iterable[Any]) -> list[Any]:
 
 
 def build_set(elements: Iterable[Any]) -> HclSet:
-    """Build a set, in the order in which Terraform iterates primitive elements."""
+    """Build an HCL set without duplicates. It is sorted as in Terraform, unless it holds a null or a collection."""
     distinct = list({build_identity(value): value for value in unify_elements(elements)}.values())
     if not any(drop_spelling(value) is None or isinstance(value, (list, dict)) for value in distinct):
         distinct.sort(key=drop_spelling)
@@ -211,7 +211,10 @@ def build_set(elements: Iterable[Any]) -> HclSet:
 
 
 def list_entries(collection: Any) -> Iterable[tuple[Any, Any]]:
-    """Return the keys and values that a `for` visits."""
+    """Return the (key, value) pairs that an HCL `for` visits: a mapping's by sorted key, a list's with their index.
+
+    Each element of a set is its own key. Any other value raises HclError.
+    """
     if isinstance(collection, dict):
         return [(key, collection[key]) for key in sorted(collection)]
     if isinstance(collection, HclSet):

@@ -1,1 +1,1 @@
-"""Lays imported configurations out as data files: global, groups and devices."""
+"""Arranges configurations imported from devices as Network as Code files: one per device, and one per shared group."""

@@ -30,12 +30,12 @@ _GROUP_COMMENT: Final = "# Applies to each device that lists {name} in its devic
 
 @dataclass(frozen=True, slots=True)
 class ImportedDevice:
-    """A device and its running configuration.
+    """A device to add to a Network as Code project, with the running configuration that was read from it.
 
     Attributes:
-        secret_keys: for each pointer that is to be an `!env` reference, its key.
+        secret_keys: the Secret key for each JSON pointer whose value is to be written as an `!env` reference.
         profile: `release` and `platform`.
-        groups: those that the device list gives.
+        groups: the groups that the user's list of devices assigns it to.
     """
 
     name: str
@@ -55,7 +55,7 @@ class GroupMisfit:
     reason: str
 
     def describe(self) -> str:
-        """Return the note for the user."""
+        """Return a note that says why the devices are not in the group, with a command that adds the first of them."""
         command = shlex.join(("gitops-ctl", "device", "group", self.devices[0], self.group))
         return (
             f"The group {self.group} is not given to {format_list(self.devices)}, because {self.reason}. "
@@ -80,12 +80,13 @@ def plan_data_files(
     product: str = "iosxe",
     load_model: LoadModel = build_bare_model,
 ) -> DataFiles:
-    """Return the files for those devices of one product that the project at `root` does not have yet.
+    """Plan new data files for those `devices` that the project at `root` does not have yet. Nothing is written.
 
-    Each device resolves to its imported configuration, unless the project gives it more, which a note then says.
+    Each device gets a file, and configuration that devices share goes into files of device groups. Each device resolves
+    to its imported configuration, unless the project's existing data adds to it, which a note then says.
 
     Raises:
-        NacError: the existing data is not valid, or would not include new files.
+        NacError: the existing data is not valid, or the project would not read new files.
     """
     project = _Project(files, root, product, load_model)
     inventory = project.inventory

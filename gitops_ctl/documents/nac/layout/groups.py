@@ -31,7 +31,10 @@ class GroupMember:
 
     @property
     def wanted_groups(self) -> list[str]:
-        """The groups of the device list, or else the start of the name: `access` for `access-b12`."""
+        """The groups that the device should join: `common`, then its listed groups.
+
+        If none is listed, the leading letters of its name are used instead: `access` for `access-b12`.
+        """
         listed = [name for name in map(build_object_name, self.listed_groups) if name]
         stem = re.match(r"[a-z]+(?=[^a-z])", build_object_name(self.name))
         return list(dict.fromkeys((COMMON_GROUP, *(listed or ([stem[0]] if stem else [])))))
@@ -47,10 +50,11 @@ def join_existing_groups(
 ) -> Iterator[tuple[str, str, list[PartId]]]:
     """Let each device join those of its wanted groups whose whole configuration it has.
 
-    A group that is None in `existing` has templates. Its effect is not known, so no device joins it.
+    A group that is None in `existing` has templates or variables. Its effect is not known, so no device joins it.
 
     Yields:
-        The device, a group that it does not join, and the parts of the group that it lacks.
+        For each existing group that a device wants but cannot join: the device's name, the group's name, and the parts
+            of the group's configuration that the device lacks.
     """
     names = {build_object_name(name): name for name in existing}
     for member in members:
@@ -64,7 +68,11 @@ def join_existing_groups(
 
 
 def create_groups(members: Sequence[GroupMember], taken: Sequence[str]) -> dict[str, Parts]:
-    """Return new groups, the widest first, and have the members join them. `taken` are the existing groups."""
+    """Move configuration that `members` share into new groups, and return each group's configuration by name.
+
+    The members are updated in place. Their wanted groups come first, the largest first. Other devices with many equal
+    values then get groups named `shared-N`. `taken` are the names of existing groups, which are not used again.
+    """
     used = set(map(build_object_name, taken))
     listed = {build_object_name(name) for member in members for name in member.listed_groups}
     candidates: dict[str, list[GroupMember]] = {}
@@ -102,7 +110,10 @@ def _find_common_parts(members: Sequence[GroupMember]) -> Parts:
 
 
 def _find_similar_devices(members: Sequence[GroupMember]) -> list[tuple[GroupMember, ...]]:
-    """Return the sets of devices that alone have several parts in common, the set that saves most first."""
+    """Return the sets of devices that share several configuration parts which no other device has.
+
+    The sets with the most duplicated parts come first, and at most `_MAX_SHARED_GROUPS` are returned.
+    """
     owners: dict[PartId, list[GroupMember]] = {}
     for member in members:
         for part in filter(_is_shareable, member.rest):

@@ -54,7 +54,7 @@ Parts: TypeAlias = dict[PartId, Any]
 
 
 def split_configuration(configuration: Mapping[str, Any]) -> Parts:
-    """Split a configuration into parts: single values, the items of unordered lists, and whole ordered lists."""
+    """Split a configuration into parts: scalars, the items of known unordered lists, and any other list as a whole."""
     return {
         PartId(path, item, json.dumps(value, sort_keys=True)): value for path, item, value in _walk(configuration, ())
     }
@@ -72,7 +72,7 @@ def _walk(mapping: Mapping[str, Any], above: tuple[str, ...]) -> Iterator[tuple[
 
 
 def _name_items(items: list[Any], keys: tuple[str, ...]) -> list[str]:
-    """Return a name for each item, or none unless the keys tell all items apart."""
+    """Return a name such as `id=10` for each list item, built from `keys`, or [] unless they identify every item."""
     if not keys or not all(
         isinstance(item, dict) and type(item.get(key)) in (str, int) for item in items for key in keys
     ):
@@ -82,7 +82,7 @@ def _name_items(items: list[Any], keys: tuple[str, ...]) -> list[str]:
 
 
 def join_parts(parts: Parts) -> dict[str, Any]:
-    """Return the configuration that consists of the parts."""
+    """Rebuild a nested configuration from its parts. This is the inverse of `split_configuration`."""
     configuration: dict[str, Any] = {}
     for part, value in parts.items():
         parent = configuration

@@ -1,4 +1,4 @@
-"""What the adapters of all forges with a REST API do alike."""
+"""The base class of the adapters for forges with a REST API, with the logic that they share."""
 
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Mapping
@@ -12,7 +12,7 @@ from gitops_ctl.git.forge.rest import RestClient, RestResponse, take
 
 
 class TokenPermissions(NamedTuple):
-    """What a token needs for each kind of request, in the words of the forge. Errors quote it."""
+    """The names of the permissions that a token needs for each kind of request to a forge, for error messages."""
 
     read: str
     pulls: str
@@ -44,7 +44,10 @@ class RestAdapter(ABC):
     def _list_pulls(
         self, state: Literal["open", "all"], *, base: str = "", head: str = ""
     ) -> AsyncIterator[PullRequest]:
-        """Yield pull requests, the last updated first unless `head` is given. The forge may ignore `head`."""
+        """Yield the pull requests in `state`, filtered by `base` branch if given. The forge may ignore `head`.
+
+        The most recently updated come first, unless `head` is given.
+        """
 
     @abstractmethod
     async def _write_comment(self, pr: PullRequest, body: str, *, replaces: PullComment | None) -> RestResponse: ...

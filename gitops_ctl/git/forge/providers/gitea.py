@@ -126,7 +126,8 @@ class GiteaAdapter(GithubStyleAdapter):
     async def find_base_change(self, pr: PullRequest) -> datetime | None:
         """Return when the pull request's base branch was last changed before the merge, or None.
 
-        The timeline is read up to the merge event. It has no `link` header, and a page of only code comments is empty.
+        The timeline is read up to the merge event; Unavailable is raised if it has none. It has no `link` header, and a
+        page of only code comments is empty.
         """
         changed_at, empty_pages = None, 0
         for page in range(1, MAX_PAGES + 1):
@@ -215,13 +216,17 @@ class GiteaAdapter(GithubStyleAdapter):
         await self._send("POST", f"/issues/{pr.number}/labels", chosen, self._NEEDS.comments)
 
     async def _list_signature_notes(self, pr: PullRequest) -> tuple[str, ...]:
-        """Describe what required signatures would need. Only an administrator can read that setting."""
+        """Return notes on what a merge would need if the protected branch requires signed commits.
+
+        Only an administrator can read that setting. A second note is added if the server does not verify the head
+        commit.
+        """
         verification = await self.get_verification(pr.head.sha)
         unverified = f"the server does not verify the head ({verification}): give the signing key to the bot's account"
         return (_SIGNATURE_NOTE,) if verification == "verified" else (_SIGNATURE_NOTE, unverified)
 
     async def _list_blockers(self, pr: PullRequest, branch: JsonObject) -> tuple[str, ...]:
-        """Describe what blocks an open pull request from merging."""
+        """Return the reasons why an open pull request cannot be merged. `branch` is its base branch from the API."""
         reviews = await self.list_reviews(pr)
         given = len(select_approvals(reviews, head=pr.head.sha))
         needed = get_int(branch, "required_approvals")
@@ -243,7 +248,7 @@ class GiteaAdapter(GithubStyleAdapter):
         return [f"check not successful: {name}" for name in required if name not in passed]
 
     def _parse_pull(self, obj: JsonObject) -> PullRequest:
-        """Parse a pull request. The head's label keeps the branch name even if its ref is rewritten."""
+        """Parse a pull request from the API. The head branch is read from its label, which survives a deletion."""
         branch = get_str(obj, "head", "label").rpartition(":")[2]
         has_lock = self.name == "gitea" and "content_version" in obj
         return replace(

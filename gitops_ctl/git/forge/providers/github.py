@@ -172,7 +172,7 @@ class GithubAdapter(GithubStyleAdapter):
             return next((item for item in comments if item.author.login.endswith(_APP) and marker in item.text), None)
 
     async def _read_event_times(self, pr: PullRequest, *names: str) -> list[datetime]:
-        """Return when the named events happened, by GitHub's clock."""
+        """Return the times of a pull request's issue events whose type is in `names`, by GitHub's clock."""
         events = self._paginate(f"/issues/{pr.number}/events", complete=True)
         return [get_time(obj, "created_at") async for obj in events if get_str(obj, "event") in names]
 
@@ -221,7 +221,7 @@ class GithubAdapter(GithubStyleAdapter):
         await self._send("POST", f"/issues/{pr.number}/labels", {"labels": missing}, self._NEEDS.comments)
 
     async def _list_blockers(self, pr: PullRequest, obj: JsonObject) -> tuple[str, ...]:
-        """Describe what blocks an open pull request from merging."""
+        """Return the reasons why an open pull request cannot be merged. `obj` is its JSON from the API."""
         state = get_str(obj, "mergeable_state")
         reasons = ["draft"] if pr.draft else []
         if blocker := _MERGE_BLOCKERS.get(state):
@@ -233,7 +233,10 @@ class GithubAdapter(GithubStyleAdapter):
         return tuple(reasons)
 
     async def _list_rule_blockers(self, pr: PullRequest, *, given: int) -> list[str]:
-        """Describe the base branch's rules, as far as the token may read them."""
+        """Describe what the rules of the base branch require for a merge, or say that they cannot be read.
+
+        `given` is the number of valid approvals that the pull request has.
+        """
         response = await self._find(f"/rules/branches/{quote_segment(pr.base.branch)}")
         return ["protection not readable"] if response is None else _describe_rules(response.objects, given=given)
 

@@ -21,7 +21,10 @@ from gitops_ctl.git.forge.rest import RestClient, RestResponse, find_time, get_t
 
 
 class GithubStyleAdapter(RestAdapter):
-    """A project below `/repos`, where the comments and labels of a pull request are those of an issue."""
+    """The base of the adapters for GitHub, Gitea and Forgejo, whose APIs are alike.
+
+    A project is below `/repos`, and the comments and labels of a pull request are those of an issue.
+    """
 
     def __init__(self, rest: RestClient, *, project: str) -> None:
         super().__init__(rest, project=project, root="/repos/" + "/".join(map(quote_segment, project.split("/"))))
@@ -57,7 +60,7 @@ class GithubStyleAdapter(RestAdapter):
         return await self._add_labels(pr, labels or ())
 
     async def _add_labels(self, pr: PullRequest, labels: tuple[str, ...]) -> PullRequest:
-        """Add the labels on a best-effort basis, and return the updated pull request."""
+        """Add any missing labels, and return the updated pull request. A refusal by the forge is ignored."""
         if set(labels) <= set(pr.labels):
             return pr
         with suppress(Forbidden, Refused, Conflict):
@@ -77,7 +80,10 @@ class GithubStyleAdapter(RestAdapter):
 
 
 def parse_pull(obj: JsonObject, *, merged: bool, head_branch: str, repository_id: tuple[str, ...]) -> PullRequest:
-    """Parse the fields that both APIs have. `repository_id` is the path to that ID in the head and in the base."""
+    """Build a `PullRequest` from the JSON fields that GitHub and Gitea have in common.
+
+    The caller supplies what differs. `repository_id` is the key path to the repository's ID within `head` and `base`.
+    """
     # A deleted repository has no ID, or a negative one.
     head_id, base_id = (str(max(0, get_int(obj, side, *repository_id)) or "") for side in ("head", "base"))
     return PullRequest(
@@ -100,6 +106,6 @@ def parse_pull(obj: JsonObject, *, merged: bool, head_branch: str, repository_id
 
 
 def describe_change_requests(reviews: Iterable[PullReview]) -> list[str]:
-    """Name the reviewers whose latest review requests changes."""
+    """Return "changes requested by LOGIN" for each reviewer whose latest review requests changes."""
     latest = select_latest_reviews(reviews)
     return [f"changes requested by {review.user.login}" for review in latest if review.state == "changes_requested"]

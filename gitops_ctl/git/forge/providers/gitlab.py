@@ -166,7 +166,10 @@ class GitlabAdapter(RestAdapter):
         )
 
     async def list_reviews(self, pr: PullRequest) -> tuple[PullReview, ...]:
-        """Return the approvals. They survive pushes, so one counts only if it is newer than the head's push."""
+        """Return the merge request's approvals as reviews, oldest first.
+
+        GitLab keeps approvals across pushes, so each is marked stale unless it is newer than the push of the head.
+        """
         approvals = get_objects(await self._get_approvals(pr), "approved_by")
         if not approvals:
             return ()
@@ -252,7 +255,10 @@ class GitlabAdapter(RestAdapter):
         return pushed_at
 
     async def _read_approval_notes(self, pr: PullRequest) -> dict[int, datetime]:
-        """Return the time of each account's last approval, for releases whose approvals carry no time."""
+        """Return the time of each account's last approval, by account ID, from the merge request's system notes.
+
+        This is for GitLab releases whose approvals carry no time.
+        """
         notes = self._paginate(f"/merge_requests/{pr.number}/notes", _OLDEST_FIRST)
         return {
             get_int(note, "author", "id"): get_time(note, "created_at")
@@ -300,7 +306,7 @@ class GitlabAdapter(RestAdapter):
 
 
 def _parse_pull(obj: JsonObject) -> PullRequest:
-    """Parse a merge request. List responses have no `diff_refs`."""
+    """Build a `PullRequest` from a GitLab merge request. `base.sha` is empty for one from a list response."""
     state = _STATES.get(get_str(obj, "state"), "closed")
     merge_sha = get_str(obj, "merge_commit_sha") or get_str(obj, "squash_commit_sha")
     return PullRequest(
@@ -328,7 +334,10 @@ def _parse_pull(obj: JsonObject) -> PullRequest:
 
 
 def _is_mergeable(obj: JsonObject) -> bool | None:
-    """Return whether it merges without conflicts, ignoring approvals and pipelines; None if unknown."""
+    """Return False if a GitLab merge request has conflicts, None while GitLab is checking, and otherwise True.
+
+    Approvals and pipelines are not considered.
+    """
     if get_bool(obj, "has_conflicts"):
         return False
     return None if get_str(obj, "detailed_merge_status") in _PENDING_MERGE_STATUSES else True

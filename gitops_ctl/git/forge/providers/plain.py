@@ -45,7 +45,10 @@ class BranchReader(Protocol):
 
 
 class PlainAdapter:
-    """A repository without a forge. Texts, comments and statuses are dropped; reviews are empty."""
+    """The forge adapter for plain Git, which treats a pushed branch as a pull request.
+
+    Texts, comments and statuses are not stored, and there are no reviews.
+    """
 
     name = "plain"
 
@@ -73,14 +76,17 @@ class PlainAdapter:
         return ()
 
     async def find_by_marker(self, marker: str, *, limit: int = 200) -> tuple[PullRequest, ...]:
-        """Return nothing, because there are no bodies. Use the branch name instead."""
+        """Return an empty tuple, because plain Git has no pull request bodies to search."""
         return ()
 
     async def get(self, number: int) -> PullRequest:
         raise NotOffered(f"{self._url}: plain Git has no pull request {number}; check the branch")
 
     async def create(self, head: str, *, base: str, title: str, body: str, labels: tuple[str, ...] = ()) -> PullRequest:
-        """Return the pushed branch as a pull request."""
+        """Describe the pushed branch `head` as an open pull request. Nothing is written.
+
+        Raises HeadMissing if the branch does not exist.
+        """
         tips = await self._branches.tips()
         if head not in tips:
             raise HeadMissing(f"{self._url}: the branch {head} does not exist")
@@ -121,7 +127,10 @@ class PlainAdapter:
         return None
 
     async def get_merge_state(self, pr: PullRequest) -> MergeState:
-        """Report a merge if the base contains the tip. A squash can be detected only by content."""
+        """Return "merged" if the base branch contains the head commit, else "open" if its branch exists, else "closed".
+
+        A squash merge is not detected here; it can be detected only by file content.
+        """
         tips = await self._branches.tips()
         base = tips.get(pr.base.branch, "")
         head = tips.get(pr.head.branch)

@@ -39,7 +39,7 @@ PROVIDER_FUNCTIONS: Final[dict[str, Function]] = {
 
 
 def build_functions(files: ProjectFiles, base: str) -> dict[str, Function]:
-    """Return Terraform's functions. Those that read files take paths relative to `base`."""
+    """Return the supported Terraform functions by name. Those that read files take paths relative to `base`."""
     table: dict[str, Function] = {
         **containers.FUNCTIONS,
         **encoding.FUNCTIONS,

@@ -57,7 +57,7 @@ def _split_into_chunks(elements: list[Any], size: int) -> list[list[Any]]:
 
 
 def find_first(values: Any, predicate: Callable[[Any], bool]) -> Any:
-    """Return the first argument that is not null and satisfies `predicate`."""
+    """Return the first of `values` that is not null and satisfies `predicate`; raise HclError if there is none."""
     for value in values:
         if value is not None and predicate(value):
             return value

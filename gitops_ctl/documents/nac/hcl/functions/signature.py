@@ -1,4 +1,4 @@
-"""Argument checks and step accounting around the implementation of a function."""
+"""Wraps a Python function as an HCL function: checks and converts its arguments, and counts evaluation steps."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -15,15 +15,16 @@ def keep(value: Any) -> Any:
 
 
 def to_texts(value: Any) -> list[str]:
-    """Convert to a list of strings."""
+    """Convert an HCL list of strings, numbers or bools to a list of strings; raise HclError for anything else."""
     return [to_text(element) for element in to_list(value)]
 
 
 @dataclass(frozen=True, slots=True)
 class Builtin:
-    """A function with one converter per parameter.
+    """A callable HCL function. It checks and converts the arguments, spends steps, and calls `implementation`.
 
     Attributes:
+        parameters: one converter for each required argument.
         rest: the converter of further arguments, if there may be any.
         cost: how much of its arguments the function reads: one element, each element, or everything nested.
     """

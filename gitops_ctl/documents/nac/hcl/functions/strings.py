@@ -99,7 +99,7 @@ def _replace_pattern(text: str, pattern: str, replacement: str) -> str:
 
 
 def replace_text(text: str, old: str, new: str) -> str:
-    """Replace every occurrence of a plain string."""
+    """Replace every occurrence of the plain string `old` with `new`. Raises LimitError if the result is too long."""
     check_text_length(len(text) + text.count(old) * len(new))
     return text.replace(old, new)
 
