@@ -51,14 +51,21 @@ class DeviceCredentials:
 
     @property
     def gnoi_problem(self) -> str:
-        """Why `target` is None; empty when it is not."""
+        """A message for a device without a gNOI `target`: `problem`, or else that TLS is not configured.
+
+        It is empty if there is a target and no `problem`.
+        """
         return self.problem or ("" if self.target is not None else _TLS_UNCONFIGURED)
 
 
 def build_credentials(
     device: Device, secrets: Mapping[str, ObservedSecret | None], *, template_digest: str
 ) -> DeviceCredentials:
-    """Build the credentials from a device and its Secrets by name; None is a missing Secret."""
+    """Build a device's NETCONF and gNOI connection settings from its spec and its Secrets by name.
+
+    None in `secrets` is a missing Secret. An unusable part is None in the result, which says why. `template_digest` is
+    that of the worker's Pod template, and goes into the revision.
+    """
     secret_names = get_device_secrets(device.spec)
     versions = DeviceSecrets(*(_get_version(secrets, name) for name in secret_names))
     revision = worker_revision(template_digest=template_digest, **versions._asdict())

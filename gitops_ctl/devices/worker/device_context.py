@@ -85,7 +85,7 @@ class DeviceWorkerDependencies:
         return self.client.clock
 
     async def patch_device_status(self, device: Device, patch: JsonObject) -> None:
-        """Store a report in any version of the device. Only for fields that no other writer has."""
+        """Patch a CiscoDevice's status even if it changed since it was read. Only for fields with no other writer."""
         path, read = DEVICE.path(device.namespace, device.name), Precondition(device.uid, None)
         await patch_status(self.client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
 
@@ -197,7 +197,10 @@ class DeviceContext:
         return self.credentials
 
     async def reload_or_keep(self) -> tuple[DeviceCredentials, GitopsError | None]:
-        """Reload and return the credentials. If a Secret cannot be read, return the old ones with the error."""
+        """Reload the device's credentials, and return them with None, or the current ones with the error of the reload.
+
+        The error is raised if there are no credentials to return.
+        """
         try:
             return await self.reload_credentials(), None
         except GitopsError as error:
@@ -206,7 +209,7 @@ class DeviceContext:
             return self.credentials, error
 
     async def run_until_rotated(self, coroutine: Coroutine[Any, Any, T]) -> T:
-        """Run a read, and abort it if the credentials change. Never use it to change the device.
+        """Await a read of the device, and abort it if new credentials are loaded. Never use it to change the device.
 
         Raises:
             Unavailable: the read was aborted.

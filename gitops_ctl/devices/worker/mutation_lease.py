@@ -1,4 +1,7 @@
-"""Takes and releases a device's mutation Lease, for both workers. `devices/model/lease.py` explains the Lease."""
+"""Takes and releases a device's mutation Lease, which lets only one operation at a time change the device.
+
+The node worker and the network worker both use it. `devices/model/lease.py` explains the Lease.
+"""
 
 from collections.abc import Mapping
 from typing import Self
@@ -16,7 +19,9 @@ from gitops_ctl.kube.retry import with_preconditions
 
 
 class MutationLease:
-    """The Lease as it was last read or written. A write raises Conflict if there is a newer version.
+    """The Kubernetes Lease that lets one holder at a time change a device, as it was last read or written.
+
+    A write raises Conflict if there is a newer version.
 
     Attributes:
         obj: empty while the manager has not created the Lease.
@@ -28,7 +33,10 @@ class MutationLease:
 
     @classmethod
     async def fetch(cls, client: KubeClient, device: NamespacedName, *, namespace: str) -> Self:
-        """Read the canonical Lease, or else one with another name that has the device's key and this purpose."""
+        """Read a device's mutation Lease from `namespace`, by its standard name or else by the device's label.
+
+        If there is none, `obj` of the result is empty.
+        """
         if canonical := await client.find(LEASE.path(namespace, mutation_lease_name(*device))):
             return cls(client, canonical)
         key = device_key(*device)
@@ -45,7 +53,11 @@ class MutationLease:
         return is_expired(self.obj, now=self._client.clock.wall())
 
     async def is_orphaned(self) -> bool:
-        """Return True if the hold has expired, or is that of an upgrade which has been deleted."""
+        """Return True if the Lease's holder is gone.
+
+        An upgrade is gone once its object is deleted, even if the Lease has not expired. Any other holder is gone once
+        the Lease has expired.
+        """
         ref = get_requester(self.obj)
         if ref is None or not ref.uid or self.holder != f"{names.HOLDER_UPGRADE}{ref.uid}":
             return self.is_expired
@@ -53,18 +65,22 @@ class MutationLease:
         return upgrade is None or get_str(upgrade, "metadata", "uid") != ref.uid
 
     async def is_available(self, holder: str) -> bool:
-        """Return True if `holder` has the Lease or may take it."""
+        """Return True if the Lease exists, and is free, orphaned or already held by `holder`."""
         return bool(self.obj) and (self.holder in ("", holder) or await self.is_orphaned())
 
     async def hold(self, holder: str, *, duration_s: int, request: Mapping[str, str] | None, step: str = "") -> None:
-        """Take or renew the Lease, which the caller has found available. A `request` or `step` replaces the stored one."""
+        """Take or renew the Lease for `holder`. The caller must have found it available.
+
+        `request` replaces the annotations that ask the manager for a maintenance session, unless it is None. A
+        non-empty `step` replaces the annotation that records the step of a configuration write.
+        """
         now = format_micro_time(self._client.clock.wall())
         acquired = {} if holder == self.holder else {"acquireTime": now}
         spec: JsonObject = {"holderIdentity": holder, "leaseDurationSeconds": duration_s, "renewTime": now, **acquired}
         await self._patch(spec, request, step)
 
     async def release(self, holder: str) -> None:
-        """Clear the holder and its request, if the Lease is held by `holder`."""
+        """Clear the holder and the annotations of its maintenance request, if the Lease is held by `holder`."""
         if self.holder == holder:
             await self._patch({"holderIdentity": None, "acquireTime": None, "renewTime": None}, {})
 

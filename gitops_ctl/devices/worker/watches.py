@@ -1,6 +1,6 @@
-"""The kinds that a device worker watches, and the tasks that it runs for their objects.
+"""Keeps one asyncio task for each object that a device worker watches, so that it can be cancelled with its object.
 
-A task is cancelled when its object is deleted. Each task logs its own exceptions, so no task ends another.
+Each task must log its own exceptions. No task ends another.
 """
 
 import asyncio
@@ -13,7 +13,7 @@ K = TypeVar("K")
 
 
 class KeyedTasks(Generic[K]):
-    """One task for each key."""
+    """Starts, awaits and cancels asyncio tasks, one for each key."""
 
     def __init__(self) -> None:
         self._tasks: dict[K, asyncio.Task[None]] = {}

@@ -1,6 +1,6 @@
-"""Builds the schema of each release and platform from a driver's YANG facts.
+"""Builds the YANG schema of each release and platform from a driver's facts file.
 
-The facts are a generated file, `yang-facts.json`, with those nodes of the vendor's models that the tables name.
+That file, `yang-facts.json`, is generated. It has those nodes of the vendor's models that the mapping tables name.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -21,11 +21,13 @@ _NO_NODES: Final[Mapping[str, YangNode]] = {}
 
 
 class NodeRecord(msgspec.Struct, omit_defaults=True):
-    """A node as stored, in its newest form. Equal subtrees are stored once, so children and types are ids.
+    """A YANG schema node as `yang-facts.json` stores it, in its form in the newest release.
+
+    Equal subtrees are stored once, so children and types are ids.
 
     Attributes:
-        missing: where the parent exists without this node: words such as `17.9`, `ISR` and `17.12/C9000`.
-        differences: the fields that have other values there, by such words.
+        missing: the releases and platforms on which the parent lacks this node, such as `17.9 ISR 17.12/C9000`.
+        differences: the fields that have other values on some releases and platforms, keyed like `missing`.
     """
 
     name: str
@@ -57,7 +59,7 @@ class FactsFile(msgspec.Struct):
 
 
 class YangFacts:
-    """The facts of one driver.
+    """Builds and caches a driver's YANG schema for each release and platform, from its `yang-facts.json`.
 
     Attributes:
         targets: each release with each platform, the newest first.
@@ -123,7 +125,10 @@ class YangFacts:
         return frozenset(target for target in self.targets if {*target, "/".join(target)}.intersection(words.split()))
 
     def _list_forms(self, record: NodeRecord, targets: frozenset[Target]) -> tuple[str, ...]:
-        """Return the keys of the differences that apply, the newest first. "" is the record itself."""
+        """Return the keys of `record.differences` that apply to the (release, platform) `targets`, the newest first.
+
+        "" stands for the record without differences.
+        """
         if not record.differences:
             return ("",)
         by_target = {target: words for words in record.differences for target in self.select_targets(words)}
@@ -161,7 +166,10 @@ class YangFacts:
 
 
 def _merge_types(types: Sequence[tuple[YangType, ...]]) -> tuple[YangType, ...]:
-    """Return the first type, widened to the values of the others. An empty leaf stays one."""
+    """Merge the types that a leaf has in several releases into one union that accepts the values of all.
+
+    If the first is YANG's `empty`, it is returned alone. Otherwise `empty` members are dropped when the types differ.
+    """
     if len(set(types)) == 1 or all(member.base == "empty" for member in types[0]):
         return types[0]
     merged: dict[YangType, YangType] = {}

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 
 class LinkSetting(NamedTuple):
-    """A value in its normal form, and its place in the device's data."""
+    """A normalized setting that is compared between devices, and its JSON pointer in the device's configuration."""
 
     value: str
     pointer: str
@@ -23,7 +23,7 @@ class LinkAddress(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class LinkEnd:
-    """An interface that is not shut down.
+    """An interface that is not shut down, with the settings to compare with the other end of its link.
 
     Attributes:
         channel: the port channel that has the settings of this port.

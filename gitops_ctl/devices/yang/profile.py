@@ -59,7 +59,10 @@ class DeviceProfile:
 
     @property
     def model_release(self) -> str:
-        """The nearest of `releases`; empty if the release is not given or is no version number."""
+        """The known release whose YANG model is used: the nearest of `releases`.
+
+        It is empty if `release` is not given or is no version number.
+        """
         if (number := _parse_release(self.release)) is None:
             return ""
         return min(self.releases, key=lambda known: abs((_parse_release(known) or 0) - number))
@@ -72,7 +75,7 @@ class DeviceProfile:
 
     @property
     def release_note(self) -> str:
-        """Says which model stands in for a release that has none of its own; otherwise empty."""
+        """A message that names the YANG model used for a release that has none of its own; otherwise empty."""
         if not self.release or _parse_release(self.release) in map(_parse_release, self.releases):
             return ""
         used = f"that of {self.model_release} is" if self.model_release else "those of all known releases are"
@@ -91,7 +94,9 @@ def _parse_release(text: str) -> int | None:
 
 
 class Dialect:
-    """Tables and facts, with methods that suit a device that does as its model says. A driver overrides what it must.
+    """Base class for what is specific to one network operating system: mapping tables, YANG schemas and hooks.
+
+    The hooks' defaults suit a device that behaves as its YANG model says. A driver overrides what differs.
 
     Attributes:
         data_key: the top-level key of its raw data files.
@@ -109,72 +114,102 @@ class Dialect:
     # Rendering and planning
 
     def finish_rendering(self, desired: DesiredConfig, profile: DeviceProfile) -> None:
-        """Change a rendered tree into the form in which it is compared.
+        """Hook to adjust a rendered tree in place, before it is compared with a device. The default does nothing.
 
         No child of the root may depend on another, because a diff renders only those that can differ.
         """
 
     def read_ownership(self, text: str) -> Ownership:
-        """Decode a stored record, also one that an earlier version of the driver wrote; raises Refused."""
+        """Decode the stored record of which configuration nodes the controller manages; raises Refused.
+
+        A driver overrides this to convert records that its earlier versions wrote.
+        """
         return decode_ownership(text)
 
     def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
-        """Return the undeclared nodes that the write will drop and must set again, each with its top-level key."""
+        """Hook for the undeclared nodes that a device drops in this write, and that must be set again. Default: none.
+
+        Each is returned as its path and its top-level key in the data.
+        """
         return []
 
     # Validation. A `path` is dotted keys, and an empty text leaves the wording to the engine.
 
     def find_mistyped_secrets(self, desired: DesiredConfig) -> Iterable[MappingDiagnostic]:
-        """Return the secrets that cannot be of their declared encryption type. They are never sent."""
+        """Hook to report secrets that do not fit their declared encryption type. They are not sent. Default: none."""
         return ()
 
     def check_data(
         self, configuration: JsonObject, profile: DeviceProfile, secret_pointers: Collection[str]
     ) -> "Iterable[ObjectDiagnostic]":
-        """Return the problems of data that the tables accept."""
+        """Hook for a driver's own checks of configuration data that the mapping tables accept. Default: no problems.
+
+        `secret_pointers` are the JSON pointers of the values that come from secrets.
+        """
         return ()
 
     def read_links(self, configuration: JsonObject) -> DeviceLinks:
-        """Return what `check` compares with the other devices."""
+        """Hook to extract the interface and routing settings that must agree with other devices. Default: none."""
         return DeviceLinks()
 
     def suggest_removal(self, removal: str) -> str:
-        """Return the hint for a key that cannot be written."""
+        """Return the hint for a key that cannot be written: the advice `removal`, and another way to configure it.
+
+        That is a CLI template if the driver takes CLI, else a change by hand.
+        """
         return f"{removal}, {'or use a CLI template' if self.takes_cli else 'and set it on the device by hand'}"
 
     def describe_type(self, path: str, leaf: YangNode) -> str:
-        """Describe the valid values at a key, if the driver can do it better than the YANG type."""
+        """Hook to describe the valid values of the dotted key `path`. The default, "", leaves it to the YANG type."""
         return ""
 
     def suggest_value(self, path: str, text: str) -> str:
-        """Return a hint for a text that the key does not accept."""
+        """Hook for a hint about a value `text` that the dotted key `path` does not accept. The default is ""."""
         return ""
 
     def suggest_mapping(self, shape: Shape) -> str:
-        """Return a hint for a value or a list that stands where a mapping is required."""
+        """Hook for a hint about a value or a list that stands where a mapping is required. The default is ""."""
         return ""
 
     # From a tree back to data
 
     def finish_import(self, configuration: dict[str, Any], observed: ConfigNode) -> None:
-        """Add to imported data what no table can read."""
+        """Hook to add settings to an imported `configuration` that no mapping table reads from the device's tree.
+
+        The default does nothing.
+        """
 
     def is_imported(self, name: str, parent: ConfigNode | None) -> bool:
-        """Return True if `finish_import` has covered the child of this name that no table has."""
+        """Hook that returns True if `finish_import` imports the child `name` of `parent`, which no table maps.
+
+        The default is False.
+        """
         return False
 
     def narrow_data(self, configuration: JsonObject, trails: Sequence[Trail]) -> JsonObject:
-        """Leave out entries that no trail leads through, to explain a few changes quickly. Positions must stay."""
+        """Hook to return `configuration` without the entries that none of the node paths `trails` concerns.
+
+        This speeds up explaining a few changes. Remaining entries must keep their positions. The default omits nothing.
+        """
         return configuration
 
     def narrow_tree(self, root: ConfigNode, trails: Sequence[Trail]) -> None:
-        """Remove from a tree what no trail leads through, to explain a few changes quickly."""
+        """Hook to remove the nodes of `root` that none of the node paths `trails` concerns. The default does nothing.
+
+        This speeds up explaining a few changes.
+        """
 
     def add_owner(self, root: ConfigNode, trail: Trail) -> None:
-        """Add the list entry under which the data keeps a node, if that is not one of its YANG parents."""
+        """Hook to add to `root` the list entry under which the data keeps the node at `trail`.
+
+        It is needed where that entry is not one of the node's YANG parents. The default does nothing.
+        """
 
     def render_commands(
         self, before: DataNode, after: DataNode, changes: Sequence[DataChange]
     ) -> tuple[list[str], list[DataChange]]:
-        """Return a change as commands, for reading, and the changes that none of them shows."""
+        """Hook to show changes as CLI commands, for people to read. Return the commands and the changes they omit.
+
+        The default returns no commands.
+        """
         return [], list(changes)

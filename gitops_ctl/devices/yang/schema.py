@@ -20,7 +20,7 @@ NodeId: TypeAlias = tuple[str, ...]
 
 
 class YangType(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True):
-    """A type without unions. `ranges` bounds the value of a number and the length of a string."""
+    """A YANG leaf type, or one member of a union. `ranges` bounds a number's value and a string's length."""
 
     base: Literal["string", "integer", "decimal", "boolean", "empty", "enumeration"]
     ranges: tuple[tuple[int | float, int | float], ...] = ()
@@ -75,11 +75,11 @@ class NodeRules:
     removes_displaced = False
 
     def resolve_id(self, node_id: NodeId) -> NodeId:
-        """Return one id for sibling nodes that are the same setting."""
+        """Hook to map the ids of sibling nodes that are the same setting to one id. The default returns it as is."""
         return node_id
 
     def finish_writing(self, element: "etree._Element", schema: "YangNode") -> None:
-        """Change the XML of a node that is sent whole into the form that a device takes."""
+        """Hook to adjust in place the XML of a node that is sent whole to a device. The default does nothing."""
 
 
 @dataclass(slots=True, eq=False)

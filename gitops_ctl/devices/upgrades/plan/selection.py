@@ -12,11 +12,11 @@ from gitops_ctl.devices.upgrades.plan.spec import MAX_TARGETS, PlanSpec
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """The selected devices, in name order.
+    """The devices that a rollout's plan selects, in name order.
 
     Attributes:
-        canaries: cohort by device name. All other devices are in the second wave.
-        problems: in the order of the checks.
+        canaries: the cohort of each device that is upgraded first, by device name. All others follow in a second wave.
+        problems: what makes the selection invalid, in the order of the checks.
     """
 
     devices: tuple[Device, ...]
@@ -29,12 +29,15 @@ class Selection:
 
 
 def target_cap(plan_cap: int, policy_cap: int) -> int:
-    """Return the maximum number of targets. In both inputs, 0 means the default."""
+    """Return the most devices that a rollout may select: the lowest of both caps and `MAX_TARGETS`. 0 means no cap."""
     return min(plan_cap or MAX_TARGETS, policy_cap or MAX_TARGETS, MAX_TARGETS)
 
 
 def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str, policy_cap: int) -> Selection:
-    """Select the devices for `plan`, excluding retired and released ones and those in other namespaces."""
+    """Select the devices of `namespace` that `plan` targets, and validate their number and the canaries.
+
+    Devices that are retired or being handed off are left out. `policy_cap` is the fleet policy's limit on the number.
+    """
     managed = (item for item in devices if item.namespace == namespace and item.retired is None and not item.handoff)
     selected = sorted((item for item in managed if _is_selected(plan, item)), key=lambda item: item.name)
     if plan.device:
@@ -47,7 +50,10 @@ def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str,
 
 
 def _select_named(selected: list[Device], name: str, namespace: str) -> Selection:
-    """Return the selection of a plan that names one device. That device is the canary of its cohort."""
+    """Return the selection of a plan that targets the one device `name`, which is its own canary.
+
+    It has a problem if `selected` is empty or the device lacks the cohort label.
+    """
     if not selected:
         message = f"this namespace has no device {name}, or it is retired"
         return Selection((), {}, (PlanProblem(PlanReason.NO_TARGETS, message),))

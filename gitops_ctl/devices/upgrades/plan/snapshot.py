@@ -1,6 +1,6 @@
-"""Snapshots of the fleet policy, taken when a plan is frozen or an epoch starts.
+"""Snapshots of the fleet policy, taken when a rollout's plan is frozen and when the rollout adopts a changed policy.
 
-A snapshot is published in the status and is part of the plan hash, so its field order is fixed.
+A snapshot is published in the rollout's status and is part of the plan hash, so its field order is fixed.
 """
 
 from collections.abc import Iterable
@@ -12,7 +12,7 @@ from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, semantic_hash,
 
 @dataclass(frozen=True, slots=True)
 class PolicyRecord:
-    """A policy and the identity of its ConfigMap. `ledger_uid` is "" until a ledger is bound."""
+    """The fleet policy and the identity of its ConfigMap. `ledger_uid` is "" until a reservation ledger is bound."""
 
     policy: FleetPolicy
     name: str
@@ -24,7 +24,10 @@ class PolicyRecord:
 
 @dataclass(frozen=True, slots=True)
 class SnapshotDomain:
-    """Limits per value of one topology key. None means that the policy sets no such limit."""
+    """The fleet policy's limits on image transfers and unavailable devices, per value of the topology label `key`.
+
+    None means that the policy sets no such limit.
+    """
 
     key: str
     transfers: int | None
@@ -37,7 +40,7 @@ class SnapshotDomain:
 
 @dataclass(frozen=True, slots=True)
 class PolicySnapshot:
-    """Identity and limits of a policy. `max_targets` is the policy's cap, not a plan's."""
+    """The fleet policy's identity and limits as a rollout records them. `max_targets` is the policy's, not a plan's."""
 
     name: str
     namespace: str
@@ -57,7 +60,7 @@ class PolicySnapshot:
     max_ledger_bytes: int
 
     def to_json(self) -> JsonObject:
-        """Return the published form, in hash order."""
+        """Return the snapshot as stored in the rollout's status. The plan hash depends on the order of the keys."""
         return {
             "name": self.name,
             "namespace": self.namespace,
@@ -79,7 +82,7 @@ class PolicySnapshot:
 
 
 def build_snapshot(record: PolicyRecord) -> PolicySnapshot:
-    """Snapshot a policy that is bound to its ledger."""
+    """Copy the identity and limits of the fleet policy and its reservation ledger, and compute the policy's hashes."""
     policy = record.policy
     return PolicySnapshot(
         name=record.name,
@@ -105,7 +108,7 @@ def build_snapshot(record: PolicyRecord) -> PolicySnapshot:
 
 
 def parse_snapshot(obj: JsonObject) -> PolicySnapshot:
-    """Parse a published snapshot. Missing fields are empty or zero."""
+    """Parse a snapshot of the fleet policy from a rollout's status. Missing fields are empty or zero."""
     return PolicySnapshot(
         name=get_str(obj, "name"),
         namespace=get_str(obj, "namespace"),

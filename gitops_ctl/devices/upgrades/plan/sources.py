@@ -35,7 +35,7 @@ class SourceSecret:
 
 @dataclass(frozen=True, slots=True)
 class FrozenSource:
-    """A source as frozen into a target: one endpoint with the UID of its Secret, or a file on the device."""
+    """The image source fixed for one device of a rollout: a URL with the UID of its Secret, or a file on the device."""
 
     name: str
     priority: int
@@ -50,7 +50,7 @@ class FrozenSource:
         return get_local_path(self.url)
 
     def to_json(self) -> JsonObject:
-        """Return the published form, in hash order."""
+        """Return the source as stored in the rollout's status. The plan hash depends on the order of the keys."""
         obj: dict[str, JsonValue] = {
             "name": self.name,
             "priority": self.priority,
@@ -64,16 +64,17 @@ class FrozenSource:
 
 @dataclass(frozen=True, slots=True)
 class SourceSet:
-    """The validated sources of a plan. Call `choose` only if there are no problems."""
+    """The image sources of a plan and what is wrong with them. Call `choose` only if there are no problems."""
 
     specs: tuple[ImageSourceSpec, ...]
     frozen: Mapping[str, FrozenSource]
     problems: tuple[PlanProblem, ...]
 
     def choose(self, labels: Mapping[str, str]) -> FrozenSource | PlanProblem:
-        """Return the matching source with the lowest priority number, or else the catch-all source.
+        """Choose the image source for a device with these labels.
 
-        Two matches with the same priority are a problem even if a third source would win.
+        Of the sources whose selector matches, the lowest priority number wins. If none matches, the source without a
+        selector does. Two matches with the same priority return a problem, even if a third source would win.
         """
         matching = [spec for spec in self.specs if not spec.is_catch_all and _matches(spec, labels)]
         by_priority: dict[int, ImageSourceSpec] = {}
@@ -123,7 +124,7 @@ def _decode_key(data: JsonObject, key: str) -> str:
 
 
 def parse_frozen_source(obj: JsonObject) -> FrozenSource:
-    """Parse the source of a published target."""
+    """Parse the image source of a target in a rollout's status."""
     return FrozenSource(
         get_str(obj, "name"),
         get_int(obj, "priority"),
@@ -160,7 +161,7 @@ def freeze_sources(
 
 
 def find_digest_problem(plan: PlanSpec, spec: ImageSourceSpec) -> str:
-    """Return what is wrong with the digest of a file on the devices, or an empty string."""
+    """Return a message if the source gives another SHA-256 for its file than the plan does for the image, else ""."""
     if plan.sha256 and spec.file_sha256 not in ("", plan.sha256):
         return f"{spec.local_path} has a SHA-256 that differs from the image's sha256: give only one"
     return ""
@@ -175,7 +176,10 @@ class ImageServerAddress(NamedTuple):
 
 
 def parse_endpoint(url: str) -> ImageServerAddress | None:
-    """Return the canonical scheme, host and port of an image URL, or None if it is invalid."""
+    """Return the scheme, lowercase host and port of an image URL. The port defaults to that of the scheme.
+
+    Return None if the URL is malformed, is not https or sftp, or contains a user name.
+    """
     try:
         parts = urlsplit(url)
         port = parts.port

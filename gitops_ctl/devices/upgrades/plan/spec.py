@@ -22,10 +22,10 @@ DEFAULT_WAVE_SOAK_S: Final = 300
 
 @dataclass(frozen=True, slots=True)
 class ImageSourceSpec:
-    """One location of the image.
+    """One place from which devices get the software image, as a rollout's plan declares it.
 
     Attributes:
-        selector: None or empty for the catch-all source.
+        selector: the devices that use it. None or empty for the source of all devices that match no other.
         secret: the name of its Secret, or "".
         is_catalyst_center: it names a Catalyst Center instead of a URL.
         local_path: the file on the device, or "".
@@ -56,7 +56,10 @@ class CanaryGroup:
 
 @dataclass(frozen=True, slots=True)
 class DomainBudget:
-    """The rollout's own limits per value of one topology key. 0 means unset."""
+    """A rollout's own limits on image transfers and unavailable devices, per value of the topology label `key`.
+
+    0 means unset.
+    """
 
     key: str
     transfers: int
@@ -65,12 +68,12 @@ class DomainBudget:
 
 @dataclass(frozen=True, slots=True)
 class PlanSpec:
-    """A parsed plan.
+    """A rollout's parsed `spec.plan`: which devices get which image, and within which limits.
 
     Attributes:
         obj: the raw JSON.
         device: the name of the only target, or "" if `selector` decides. With it, `image_family` may be "".
-        network: None if the plan has no network gate.
+        network: the settings of the network health checks, which may be disabled, or None if there are none.
     """
 
     obj: JsonObject
@@ -104,7 +107,7 @@ class PlanSpec:
 
     @property
     def effective_canary_soak_s(self) -> int:
-        """The canary soak time. Zero counts as unset."""
+        """The seconds for which a canary's health is watched after its upgrade. Zero in the plan means the default."""
         return self.canary_soak_s or DEFAULT_CANARY_SOAK_S
 
     @property

@@ -1,7 +1,7 @@
-"""Freezes one device as a target, and checks that it is eligible.
+"""Checks that a device is eligible for a rollout, and records it as a target of the frozen plan.
 
-The checks run in a fixed order. The initialization taint is checked before the binding, because a device that is still
-initializing must not be reported as broken.
+The checks run in a fixed order. The Node's initialization taint is checked before its binding to the device, because a
+device that is still initializing must not be reported as broken.
 """
 
 from collections.abc import Iterator
@@ -69,7 +69,7 @@ class FrozenTarget:
     child_name: str
 
     def to_json(self) -> JsonObject:
-        """Return the published form, in hash order."""
+        """Return the target as stored in the rollout's status. The plan hash depends on the order of the keys."""
         obj: dict[str, JsonValue] = {
             "deviceName": self.device_name,
             "deviceUID": self.device_uid,
@@ -103,7 +103,7 @@ def image_source(target: FrozenTarget) -> JsonObject:
 
 
 def parse_target(obj: JsonObject) -> FrozenTarget:
-    """Parse a published target."""
+    """Parse a target of the frozen plan in a rollout's status."""
     return FrozenTarget(
         device_name=get_str(obj, "deviceName"),
         device_uid=get_str(obj, "deviceUID"),
@@ -128,11 +128,11 @@ def parse_target(obj: JsonObject) -> FrozenTarget:
 
 @dataclass(frozen=True, slots=True)
 class ObservedTarget:
-    """A selected device with its observed state.
+    """A device that a plan selects, with its Kubernetes Node.
 
     Attributes:
         node: None if the Node does not exist.
-        history_lost: an upgrade of the device reports a lost claim journal.
+        history_lost: an upgrade of the device reports that the worker lost its journal of the requests it sent.
     """
 
     device: Device
@@ -156,12 +156,12 @@ class PlanContext:
 
     @property
     def freshness_s(self) -> int:
-        """Maximum evidence age in seconds: the lower of the policy's and the plan's."""
+        """The maximum age of a health observation, in seconds: the lower of the policy's limit and the plan's."""
         return min(self.policy.health_freshness_s, self.plan.max_age_s)
 
 
 def freeze_target(target: ObservedTarget, context: PlanContext, *, source: FrozenSource, wave: int) -> FrozenTarget:
-    """Freeze a device that passed `check_target`."""
+    """Record a device's identity, topology, image source and wave for the plan. It must have passed `check_target`."""
     device, policy = target.device, context.policy
     identity, projection = device.node_identity, device.projection
     assert identity is not None
@@ -190,13 +190,16 @@ def freeze_target(target: ObservedTarget, context: PlanContext, *, source: Froze
 
 
 def check_target(target: ObservedTarget, context: PlanContext, *, observed: bool = True) -> Iterator[PlanProblem]:
-    """Yield a device's problems in deciding order. Without `observed`, check only its document."""
+    """Yield the reasons why a device cannot be part of the rollout, in the order of the checks.
+
+    If `observed` is False, check only its labels and driver, not its status and Node.
+    """
     for problem in chain(check_declared(target, context), _check_observed(target, context) if observed else ()):
         yield replace(problem, device=target.name)
 
 
 def check_declared(target: ObservedTarget, context: PlanContext) -> Iterator[PlanProblem]:
-    """Yield the problems that are visible in the device's document."""
+    """Yield the ways in which a device's labels and driver conflict with the plan or the fleet policy."""
     device, plan, policy = target.device, context.plan, context.policy
     if not matches_fleet(policy, device.labels):
         yield PlanProblem(PlanReason.OUTSIDE_FLEET, "the policy's fleet selector does not match it")
@@ -238,7 +241,11 @@ def _check_observed(target: ObservedTarget, context: PlanContext) -> Iterator[Pl
 
 
 def _check_binding(target: ObservedTarget) -> Iterator[PlanProblem]:
-    """Check that the device and its Node are bound to each other."""
+    """Yield the first problem, if any, in the binding between a device and its Node.
+
+    The device must record the Node and the labels copied to it. The Node's annotations must name the device, the
+    current worker protocol and a worker account.
+    """
     device, node, identity = target.device, target.node, target.device.node_identity
     if identity is None:
         yield PlanProblem(PlanReason.IDENTITY_MISSING, "it is not bound to a Node yet")

@@ -62,7 +62,9 @@ def plan_warnings(plan: PlanSpec, *, policy_freshness_s: int) -> Iterator[PlanWa
 
 
 def version_warnings(target_version: str, running: Mapping[str, str]) -> Iterator[PlanWarning]:
-    """Warn about devices that format versions differently from the plan, so verification may never pass.
+    """Warn about each device whose version is zero-padded differently from the plan's, as in 17.3 and 17.03.
+
+    Versions are compared as text, so the upgrade may never be verified.
 
     Args:
         running: the version that each device's gNOI OS service reports, by device name, if known.
@@ -78,11 +80,11 @@ def version_warnings(target_version: str, running: Mapping[str, str]) -> Iterato
 
 
 def transfer_warning(device: str, *, size: int, rate: int, install_timeout_s: int) -> PlanWarning | None:
-    """Warn if the transfer takes longer than the install timeout.
+    """Return a warning if the image cannot be transferred within the install timeout at the rate limit, else None.
 
     Args:
         size: image size in bytes, or 0 if unknown.
-        rate: the frozen limit in bytes per second, or 0 if unlimited.
+        rate: the limit in bytes per second, or 0 if unlimited.
     """
     if not size or not rate or size <= rate * install_timeout_s:
         return None
@@ -111,9 +113,9 @@ def rollout_warnings(rollout: FrozenRollout, preflights: Mapping[str, Preflight]
 
 
 def find_style_mismatch(target: str, running: str) -> int:
-    """Return the first segment, from 1, where only one version pads with a leading zero, or 0.
+    """Return the position, from 1, of the first segment that only one of two versions pads with a zero, or else 0.
 
-    Only numbers below ten reveal padding: 17.12 does not show how 17.3 would be written.
+    A segment counts only if both numbers are below ten: 17.12 does not show how 17.3 would be written.
     """
     pairs = zip(_segments(target), _segments(running), strict=False)
     for position, (desired, actual) in enumerate(pairs, start=1):

@@ -1,7 +1,8 @@
-"""Plans a rollout's Proposals: approval, activation, invalidation, and a control set in the cluster.
+"""Decides which Proposals (pull requests that edit its spec) a rollout needs.
 
-A Proposal takes effect only when someone with the required verb merges it. UIDs and hashes are filled in; names and
-times are omitted. It is desired until its block is in Git or has become obsolete.
+They approve the plan, activate or invalidate prepared images, or record a pause or cancel that was set in the cluster.
+A Proposal takes effect only when someone with the required permission merges it. UIDs and hashes are filled in; names
+of people and times are omitted. It is needed until its change is in Git or has become obsolete.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -98,7 +99,7 @@ def desired_proposals(inputs: RolloutProposalInputs, location: GitLocation) -> I
 
 
 def build_subject(rollout: FrozenRollout) -> JsonObject:
-    """Build the subject reference of a Proposal."""
+    """Build the reference to the rollout that a Proposal holds in `spec.subject`."""
     return {
         "apiVersion": API_VERSION,
         "kind": ROLLOUT_KIND,
@@ -109,7 +110,10 @@ def build_subject(rollout: FrozenRollout) -> JsonObject:
 
 
 def get_approval_deadline(inputs: RolloutProposalInputs) -> datetime | None:
-    """Return when to propose approval without the missing preflights, or None if none is awaited."""
+    """Return the time at which approval is proposed even if some devices have not reported their preflight checks.
+
+    Return None if the rollout does not await approval, or all devices have reported.
+    """
     created = get_str(inputs.rollout.obj, "status", "frozenPlan", "createdAt")
     if _get_phase(inputs) != RolloutPhase.AWAITING_APPROVAL or not created or _has_all_preflights(inputs):
         return None
@@ -117,7 +121,7 @@ def get_approval_deadline(inputs: RolloutProposalInputs) -> datetime | None:
 
 
 def _desired_blocks(inputs: RolloutProposalInputs, location: GitLocation) -> Iterator[tuple[str, str, JsonObject, str]]:
-    """Yield the purpose, spec field, block and description of each Proposal."""
+    """Yield each Proposal that the rollout needs: its purpose, the spec field, that field's value, a description."""
     rollout = inputs.rollout
     if rollout.deleting:
         return
@@ -145,7 +149,11 @@ def _needs_approval(inputs: RolloutProposalInputs, location: GitLocation) -> boo
 def _prepared_blocks(
     inputs: RolloutProposalInputs, location: GitLocation
 ) -> Iterator[tuple[str, str, JsonObject, str]]:
-    """Yield the blocks for devices that are prepared but not activated."""
+    """Yield the Proposal for a PrepareOnly rollout's unused images, as (purpose, spec field, value, description).
+
+    It activates them if the rollout prepared every device, or invalidates them if it was cancelled. Nothing is yielded
+    once Git has that field, and no activation once one has begun.
+    """
     rollout = inputs.rollout
     if rollout.plan.strategy != PREPARE_ONLY:
         return
@@ -163,7 +171,7 @@ def _prepared_blocks(
 
 
 def _collect_receipts(inputs: RolloutProposalInputs) -> dict[str, JsonObject]:
-    """Return references to the valid, unused receipts by device name, in plan order."""
+    """Return references to the valid receipts of prepared, still unused images, by device name in plan order."""
     prepared = {upgrade.binding.device_uid: upgrade for upgrade in find_unused(inputs.upgrades)}
     receipts: dict[str, JsonObject] = {}
     for target in inputs.rollout.targets:
@@ -182,7 +190,10 @@ def _get_phase(inputs: RolloutProposalInputs) -> str:
 
 
 def _build_edits(location: GitLocation, key: str, before: JsonObject, after: JsonObject) -> Iterator[YamlEdit]:
-    """Yield the edits from the block in Git to the desired one. A missing block is added whole."""
+    """Yield the YAML edits that turn `spec.<key>` from `before` into `after`, one for each field that differs.
+
+    If `before` is empty, a single edit adds the whole object.
+    """
     pointer = f"{location.base}/spec/{key}"
     if not before:
         yield YamlEdit(document=location.document, pointer=pointer, op="add", after=after)

@@ -1,4 +1,4 @@
-"""Pull request descriptions for approval, activation, invalidation and control.
+"""Descriptions of the pull requests that approve, activate, invalidate, pause or cancel a rollout.
 
 The text is stable while its inputs are unchanged. It contains no secrets: URLs are reduced to scheme, host, port and
 path.
@@ -62,7 +62,7 @@ def approval_text(
 
 
 def activation_text(rollout: FrozenRollout, receipts: int) -> str:
-    """Describe the activation of prepared devices."""
+    """Return the text of the pull request that reboots devices into a prepared version. `receipts` counts them."""
     name = f"{rollout.namespace}/{rollout.name}"
     return "\n".join(
         (
@@ -81,7 +81,7 @@ def activation_text(rollout: FrozenRollout, receipts: int) -> str:
 
 
 def invalidation_text(rollout: FrozenRollout, devices: Sequence[str]) -> str:
-    """Describe the invalidation of prepared devices."""
+    """Return the text of the pull request that gives up the images that a cancelled rollout prepared on `devices`."""
     name = f"{rollout.namespace}/{rollout.name}"
     return "\n".join(
         (
@@ -100,7 +100,7 @@ def invalidation_text(rollout: FrozenRollout, devices: Sequence[str]) -> str:
 
 
 def control_text(rollout: FrozenRollout, control: RolloutControl) -> str:
-    """Describe a control that was set in the cluster and is now proposed for Git."""
+    """Return the text of the pull request that records in Git a pause or cancel that was set in the cluster."""
     name = f"{rollout.namespace}/{rollout.name}"
     action = "cancelled" if control.cancel else "paused"
     return "\n".join(
@@ -114,7 +114,7 @@ def control_text(rollout: FrozenRollout, control: RolloutControl) -> str:
 
 
 def sort_targets(targets: Sequence[FrozenTarget]) -> Sequence[FrozenTarget]:
-    """Sort targets in start order."""
+    """Sort targets in the order in which they start: by wave, then by device name."""
     return sorted(targets, key=lambda target: (target.wave, target.device_name))
 
 
@@ -127,7 +127,7 @@ def _format_target(rollout: FrozenRollout, target: FrozenTarget, preflight: Pref
 
 
 def format_preflight(preflight: Preflight | None) -> str:
-    """Summarize a preflight, naming the checks that did not pass."""
+    """Format a device's preflight result with the checks that failed, warned or are unknown. None is "not run yet"."""
     if preflight is None:
         return _NO_CHECK
     wrong = [
@@ -148,7 +148,9 @@ def _redact_url(url: str) -> str:
 
 
 def summarize_plan(rollout: FrozenRollout, allowed: Mapping[str, Sequence[str]]) -> Iterator[str]:
-    """Yield the summary lines for the plan as a whole.
+    """Yield lines that tell an approver a plan's budgets, timing, network checks, risk groups and image networks.
+
+    They also name what is unverified on real switches for the target version.
 
     Args:
         allowed: the non-public networks that each device's worker accepts images from, by device name.

@@ -76,7 +76,11 @@ class ProposalWriter:
         """The (commit, file) and the document index in that file, by rollout UID."""
 
     async def reconcile(self, name: NamespacedName) -> float | None:
-        """Reconcile one rollout's Proposals. Return the seconds until one becomes due, or None."""
+        """Create, update and withdraw one rollout's Proposals. A GitopsError while doing so is logged, not raised.
+
+        Return the seconds until approval is proposed despite missing preflight results, or None if there is no such
+        wait.
+        """
         if not self._deps.is_synced():
             return None
         obj = await self._deps.client.find(ROLLOUT.path(name.namespace, name.name))
@@ -188,7 +192,10 @@ def get_rollout_key(proposal: JsonObject) -> NamespacedName | None:
 
 
 def find_document_index(data: bytes, document: Document) -> int | None:
-    """Return a document's zero-based index, counting empty ones, or None if the file cannot be edited."""
+    """Return the zero-based index of `document` in the YAML file `data`, counting empty documents too.
+
+    Return None if the file cannot be edited or has too few documents.
+    """
     try:
         documents = read_documents(data)
     except SpliceRefused:
@@ -198,7 +205,10 @@ def find_document_index(data: bytes, document: Document) -> int | None:
 
 
 def _build_owner_ref(rollout: FrozenRollout, namespace: str) -> JsonObject | None:
-    """Make the rollout own the Proposal for garbage collection. That works only within one namespace."""
+    """Return an owner reference to the rollout for a Proposal in `namespace`, or None if the rollout is in another.
+
+    Kubernetes garbage collection works only within one namespace.
+    """
     if namespace != rollout.namespace:
         return None
     return {

@@ -1,9 +1,9 @@
-"""Admits one target: lock the device, reserve it, create and bind its upgrade, and set it Pending.
+"""Admits one device of a rollout: locks it, reserves budget in the ledger, and creates its upgrade as Pending.
 
 Each step is one idempotent write, and after a crash the next reconcile repeats them all: an identical lock is adopted,
 an identical reservation is a no-op, and an existing upgrade is compared with the plan. A step that is blocked after the
-lock releases exactly this acquisition. A step with a lost response releases nothing, because the next reconcile finds
-out what happened.
+lock releases that lock and its reservation. A step with a lost response releases nothing, because the next reconcile
+finds out what happened.
 """
 
 from dataclasses import dataclass, replace
@@ -47,7 +47,7 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 @dataclass(frozen=True, slots=True)
 class AdmittedTarget:
-    """A target whose upgrade waits for its worker."""
+    """The result of admitting a device: its upgrade, and the lock and reservation that it holds (`acquisition`)."""
 
     upgrade_name: str
     upgrade_uid: str
@@ -93,13 +93,14 @@ async def admit(
     activation: Activation | None = None,
     budgets: BudgetPrecheck | None = None,
 ) -> AdmittedTarget | Blocker:
-    """Admit one target, or return its blocker.
+    """Lock a target's device, reserve budget for it, and create its upgrade as Pending. Or return what blocks that.
 
-    This also repairs an upgrade without an admission, re-arms one for a new epoch, and finishes a partial release. With
-    `budgets`, nothing is written for a target that has no capacity.
+    This also admits an upgrade that exists without an admission, admits one again after a policy change, and finishes a
+    partial release. With `budgets`, an unlocked device for which no budget is left is refused before any write.
+    `activation` is set when the upgrade activates a prepared image.
 
     Raises:
-        Refused: the ledger is not the bound one, or the API server rejects the upgrade.
+        Refused: the ledger is not the one that the plan was frozen with, or the API server rejects the upgrade.
     """
     context = _AdmissionContext(deps, rollout, target, activation)
     inputs, valid = await context.observe()
@@ -134,7 +135,12 @@ async def admit(
 
 
 async def _release_leftover(context: _AdmissionContext, inputs: TargetInputs) -> None:
-    """Release a lock left by an earlier reconcile, so that a blocked target does not keep its device."""
+    """Release the device lock that an earlier reconcile left to a target that is now blocked.
+
+    The lock stays if it is another rollout's, or an upgrade is admitted or has claimed work under it. It also stays if
+    the worker lost its journal and no active upgrade exists. A revoked upgrade is then created, so that a recovery can
+    refer to it.
+    """
     lock = inputs.device.lock if inputs.device is not None else None
     claim = build_lock_claim(context.rollout, context.target)
     if lock is not None and (lock.campaign_uid, lock.reservation_id) != (claim.campaign_uid, claim.reservation_id):
@@ -156,7 +162,10 @@ async def _release_leftover(context: _AdmissionContext, inputs: TargetInputs) ->
 
 
 async def _create_tombstone(context: _AdmissionContext, inputs: TargetInputs) -> None:
-    """Create an upgrade for a device that cannot be proven unclaimed, so that a recovery can refer to it."""
+    """Create a revoked upgrade that a recovery can refer to, for a device whose worker lost its journal.
+
+    Does nothing without a valid fleet policy.
+    """
     if inputs.policy.record is None:
         return
     account = service_account_username(
@@ -208,7 +217,7 @@ async def _reserve(context: _AdmissionContext, acquisition: Acquisition) -> Bloc
 
 
 async def _recheck(context: _AdmissionContext, acquisition: Acquisition) -> Blocker | None:
-    """Check the lock and the rollout again, now that the record exists."""
+    """Return a blocker if the device lock was lost or the rollout changed while the reservation was written."""
     blocker = await context.deps.locks.check(build_lock_claim(context.rollout, context.target), acquisition)
     return blocker or check_rollout_unchanged(await context.deps.read_rollout(context.rollout), context.rollout)
 
@@ -216,7 +225,10 @@ async def _recheck(context: _AdmissionContext, acquisition: Acquisition) -> Bloc
 async def _ensure_upgrade(
     context: _AdmissionContext, plan: UpgradePlan, valid: ValidTarget, acquisition: Acquisition
 ) -> Upgrade | Blocker:
-    """Create the upgrade, or compare the existing one. Return it only if it may be admitted."""
+    """Create the target's upgrade object, or use the existing one, and return it.
+
+    Return a blocker if it differs from the plan, is being deleted, or has a conflicting admission.
+    """
     obj = await context.deps.create_upgrade(plan, plan.to_manifest(device=valid.device, node=valid.node))
     if conflict := plan.check_stored(obj):
         return replace(conflict, holders=(get_str(obj, "metadata", "uid"),))
@@ -229,7 +241,11 @@ async def _ensure_upgrade(
 async def set_admission_pending(
     deps: StepDependencies, plan: UpgradePlan, upgrade_uid: str, acquisition: Acquisition
 ) -> AdmittedTarget | Blocker:
-    """Write the Pending admission and the neutral control. An existing admission changes only to re-arm."""
+    """Write a Pending admission to the upgrade's status, with the rollout's control if that is newer.
+
+    An upgrade that is already admitted under `acquisition` is left as it is. Return a blocker if the upgrade was
+    recreated, or has another admission that a policy change does not allow to be replaced.
+    """
 
     async def attempt() -> AdmittedTarget | Blocker:
         obj = await deps.client.get(plan.path)
@@ -248,7 +264,10 @@ async def set_admission_pending(
 
 
 def _check_not_admitted(upgrade: Upgrade, acquisition: Acquisition) -> Blocker | None:
-    """Return a blocker if the upgrade has another acquisition's admission and cannot be re-armed."""
+    """Return a blocker if the upgrade has an admission, unless that is active under `acquisition` or may be replaced.
+
+    A policy change can allow the replacement; see `may_rearm`.
+    """
     is_this = upgrade.is_admitted and get_admitted_acquisition(upgrade) == acquisition
     if upgrade.admission is None or is_this or may_rearm(upgrade, epoch=acquisition.policy_epoch):
         return None

@@ -57,13 +57,13 @@ class StepDependencies:
         return DeviceLocks(self.client, clock=self.clock, new_id=self.new_id)
 
     def ledger(self, rollout: FrozenRollout) -> LedgerStore:
-        """Return the store for the ledger that the plan was frozen with."""
+        """Return the store for the reservation ledger that the rollout's plan was frozen with."""
         frozen = rollout.frozen
         ref = LedgerRef(frozen.ledger_namespace, frozen.ledger_name, frozen.ledger_uid)
         return LedgerStore(self.client, ref, size=self.ledger_size)
 
     async def read_rollout(self, initial: FrozenRollout) -> FrozenRollout | None:
-        """Read the rollout again. Return None if it was deleted or recreated."""
+        """Read the rollout again. Return None if it was deleted or recreated, or has no frozen plan."""
         obj = await self.client.find(ROLLOUT.path(initial.namespace, initial.name))
         current = parse_frozen_rollout(obj) if obj is not None else None
         return current if current is not None and current.uid == initial.uid else None
@@ -99,7 +99,10 @@ class StepDependencies:
             return obj
 
     async def read_inputs(self, initial: FrozenRollout, target: FrozenTarget) -> TargetInputs:
-        """Read everything that the target depends on. Only the fleet comes from the informers."""
+        """Read what a target's admission depends on: the rollout, policy, device, Node, Pods, upgrades and Secrets.
+
+        The reads bypass the caches. Only the scan of the whole fleet comes from the informers.
+        """
         rollout, policy = await self.read_rollout(initial), await self.read_policy(initial)
         device = await self.read_device(initial.namespace, target.device_name)
         node = await self.read_node(target.node_name)
@@ -120,7 +123,7 @@ class StepDependencies:
 
 
 def observe_policy(config_map: JsonObject | None) -> ObservedFleetPolicy:
-    """Parse the policy ConfigMap. A missing or invalid one is a result too, which fences a rollout."""
+    """Parse the fleet policy's ConfigMap. If it is None or invalid, the result has the reason instead of a policy."""
     if config_map is None:
         return ObservedFleetPolicy("", None, "it does not exist")
     uid = get_str(config_map, "metadata", "uid")

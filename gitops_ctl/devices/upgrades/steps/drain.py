@@ -1,4 +1,4 @@
-"""Runs the drain of one upgrade: cordon, evict one Pod at a time, and recover.
+"""Drains a device's Node before an upgrade: cordons it, evicts one Pod at a time, and later uncordons it.
 
 Every step starts from `status.managerDrain` and the live objects, and every write is conditional, so any manager can
 continue after any write. A drain runs while the admission is Pending, under the target's reservation. The reservation
@@ -56,7 +56,10 @@ _PHASE_TIMES: Final = {
 
 
 async def recover_drain(deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> str:
-    """End the drain of an upgrade that can no longer change its device. Return what it still waits for, or ""."""
+    """Undo the Node drain of an upgrade that can no longer change its device.
+
+    Return what that still waits for, or "" if the drain has ended or there was none.
+    """
     drain = get_drain(upgrade)
     if drain is None or drain.state == "Settled":
         return ""
@@ -65,7 +68,7 @@ async def recover_drain(deps: StepDependencies, rollout: FrozenRollout, target: 
 
 
 class DrainSession:
-    """One reconcile's work on one upgrade's drain."""
+    """Advances or undoes the drain of a device's Node for one upgrade. An instance serves one reconcile."""
 
     def __init__(self, deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
         self._deps, self._rollout, self._target, self._upgrade = deps, rollout, target, upgrade
@@ -74,7 +77,11 @@ class DrainSession:
         """The drain for which this process last set a cordon or a finalizer."""
 
     async def advance(self, limits: WorkloadDrain, authorize: Authorize) -> _Stop:
-        """Drain as far as possible. Return None once the upgrade may be granted."""
+        """Cordon the Node and evict its Pods as far as possible now. Return what the drain must wait for.
+
+        Return None once the Node is drained, or the upgrade's admission is no longer Pending. `authorize` repeats the
+        checks of a grant before the drain begins and before each eviction.
+        """
 
         async def run() -> _Stop:
             while self._upgrade.admission_state == "Pending":
@@ -88,7 +95,11 @@ class DrainSession:
         return await self._run_fresh(run)
 
     async def recover(self) -> _Stop:
-        """Recover as far as possible. Return None once the drain is Settled."""
+        """Undo the drain as far as possible now: uncordon the Node, release its Pods, and wait for their workloads.
+
+        The Node stays cordoned until the upgrade's outcome is known, or it is abandoned or recovered. Return None once
+        the drain is Settled or if there is none, else what it waits for or is blocked by.
+        """
 
         async def run() -> _Stop:
             while (drain := get_drain(self._upgrade)) is not None and drain.state != "Settled":
@@ -190,7 +201,10 @@ class DrainSession:
         )
 
     async def _is_interrupted(self, drain: DrainRecord) -> bool:
-        """Return True after a pause or the deadline, or if the cordon is gone or another Pod reached the Node."""
+        """Return True if the drain must be undone, because the rollout is paused or the drain's deadline has passed.
+
+        Once the Node was cordoned, that also holds if the cordon is gone or another Pod has reached the Node.
+        """
         if self._rollout.control.pause or self._deps.clock.wall() >= drain.deadline:
             return True
         if drain.state == "Preparing":
@@ -238,7 +252,10 @@ class DrainSession:
     async def _finish_pod(
         self, drain: DrainRecord, record: JsonObject, pod: JsonObject | None, action: PodAction | RecordPhase
     ) -> _Stop:
-        """Take a step that starts no eviction."""
+        """Carry out an `action` for a Pod that needs no eviction: record its phase, or remove its finalizer.
+
+        Return None if that was done. For any other action, return a wait for the Pod to be deleted or leave the device.
+        """
         if isinstance(action, RecordPhase):
             return await self._record(drain, record, action.phase)
         if pod is not None and action is PodAction.UNPROTECT:
@@ -277,7 +294,10 @@ class DrainSession:
         return await self._write({"pods": [changed if item["uid"] == record["uid"] else item for item in drain.pods]})
 
     async def _write(self, change: JsonObject | None) -> _Stop:
-        """Patch the drain of the upgrade version that was read. None removes a settled drain, for a new attempt."""
+        """Merge `change` into the upgrade's `status.managerDrain`, unless the upgrade changed since it was read.
+
+        None removes the drain, so that a new one can begin. The result is always None.
+        """
         upgrade = self._upgrade
         drain = None if change is None else {**change, "updatedAt": to_rfc3339(self._deps.clock.wall())}
         path, read = UPGRADE.path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, upgrade.resource_version)

@@ -1,4 +1,7 @@
-"""Uncached reads and conditional writes of a device's Node and the workloads on it. Nothing here deletes a Pod."""
+"""Uncached reads and conditional writes of a device's Node and the Pods on it, for a drain.
+
+Pods are evicted, never deleted directly.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -24,17 +27,17 @@ RBAC_HINT: Final = "list the Pod's namespace in the chart value managedTopology.
 
 @dataclass(frozen=True, slots=True)
 class NodeWorkloads:
-    """Access to one target's Node and its Pods."""
+    """Reads and cordons the Node of one rollout target, and checks, protects and evicts the Pods on it."""
 
     client: KubeClient
     target: FrozenTarget
 
     async def read_node(self) -> JsonObject | None:
-        """Read the Node, or return None if the frozen one no longer exists."""
+        """Read the target's Node, or return None if it was deleted or recreated since the plan was frozen."""
         return await self._find(NODE.path(name=self.target.node_name), self.target.node_uid)
 
     async def read_pod(self, record: JsonObject) -> JsonObject | None:
-        """Read a recorded Pod, or return None if it no longer exists."""
+        """Read the Pod that an entry of the drain's status names, or return None if it was deleted or recreated."""
         return await self._find(_build_pod_path(record), get_str(record, "uid"))
 
     async def list_pods(self) -> list[JsonObject]:
@@ -43,7 +46,7 @@ class NodeWorkloads:
         return sorted(pods, key=lambda pod: format_name(get_object(pod, "metadata")))
 
     async def select_all(self, limits: WorkloadDrain) -> list[JsonObject] | str:
-        """Return the records of all Pods on the Node, or the first reason why it cannot be drained."""
+        """Return an entry for the drain's status per active Pod on the Node, or the first reason not to drain it."""
         pods, records = await self.list_pods(), []
         if len(pods) > limits.max_pods:
             return (
@@ -57,7 +60,7 @@ class NodeWorkloads:
         return records
 
     async def select(self, pod: JsonObject, limits: WorkloadDrain) -> JsonObject | str:
-        """Return a Pod's record, or why it cannot be evicted now."""
+        """Return a Pod's entry for the drain's status, or a message that says why it cannot be evicted now."""
         namespace, name = get_str(pod, "metadata", "namespace"), f"Pod {format_name(get_object(pod, 'metadata'))}"
         if namespace not in limits.allowed_namespaces:
             return f"{name} is outside workloads.drain.namespaces"
@@ -86,18 +89,18 @@ class NodeWorkloads:
         return ""
 
     async def cordon(self, node: JsonObject, token: str) -> None:
-        """Cordon the Node and claim the cordon in the same write. An existing cordon stays its owner's."""
+        """Cordon the Node and annotate it with the drain's `token` in one write. A cordoned Node is left unchanged."""
         if not get_bool(node, "spec", "unschedulable"):
             await self._patch_cordon(node, token)
 
     async def uncordon(self, token: str) -> None:
-        """Remove the cordon only if this session set it."""
+        """Remove the Node's cordon if the drain with this `token` set it."""
         node = await self.read_node()
         if node is not None and get_str(node, "metadata", "annotations", CORDON_OWNER) == token:
             await self._patch_cordon(node, None)
 
     async def set_protection(self, pod: JsonObject, token: str | None) -> None:
-        """Add the session's annotation and finalizer to the Pod, or remove them if `token` is None."""
+        """Add the drain's finalizer to the Pod, and an annotation with its `token`. If that is None, remove both."""
         metadata = get_object(pod, "metadata")
         finalizers: list[JsonValue] = [name for name in get_list(metadata, "finalizers") if name != FINALIZER]
         change: JsonObject = {

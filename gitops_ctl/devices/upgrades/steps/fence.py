@@ -1,8 +1,8 @@
-"""Fences a target, so that no new work can start on it.
+"""Fences a rollout's target: revokes its upgrade, so that the worker cannot claim new work on the device.
 
 The upgrade is revoked first: a claim and a revocation are writes to the same object, so only one wins. A target without
-an upgrade gets a revoked tombstone, which keeps a late admission from using the name. If nothing was claimed, the
-device is then released. Claimed work keeps its lock and record until its outcome is proven.
+an upgrade gets a revoked one (a tombstone), which keeps a late admission from using the name. If nothing was claimed,
+the device is then released. Claimed work keeps its lock and reservation until its outcome is proven.
 """
 
 import enum
@@ -32,7 +32,7 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 
 class RevocationCause(enum.StrEnum):
-    """The cause of a revocation."""
+    """Why the manager revokes the admission of an upgrade."""
 
     EPOCH = "PolicyEpochTransition"
     POLICY = "AdministratorPolicyChanged"
@@ -45,7 +45,7 @@ class RevocationCause(enum.StrEnum):
 
     @property
     def reason(self) -> str:
-        """The `revocationReason` to write. The CRD has none for an ended approval, so the policy's is used."""
+        """The `revocationReason` to write. The CRD has none for `APPROVAL`, so that uses the value of `POLICY`."""
         return RevocationCause.POLICY.value if self is RevocationCause.APPROVAL else self.value
 
 
@@ -55,7 +55,7 @@ KEEPS_CLAIMED = frozenset({RevocationCause.EPOCH, RevocationCause.POLICY, Revoca
 
 @dataclass(frozen=True, slots=True)
 class FenceResult:
-    """A fenced target.
+    """The result of revoking a target's upgrade, so that no new work starts on its device.
 
     Attributes:
         upgrade: its state after the fence; None if the namespace is being deleted and none could be created.
@@ -69,10 +69,11 @@ class FenceResult:
 async def fence_all(
     deps: StepDependencies, plans: Iterable[UpgradePlan], revocation: RevocationCause, *, control: RolloutControl
 ) -> Mapping[str, str]:
-    """Fence several targets. A failure of one does not stop the others.
+    """Revoke the upgrades of several targets, as `fence` does. A failure of one does not stop the others.
 
     Returns:
-        By device UID, why a target is not fully fenced, or "" for one that no longer needs an upgrade.
+        By device UID, why a target is not fully fenced, or "" if its upgrade could not be created because the namespace
+            is being deleted. Other targets have no entry.
 
     Raises:
         TransientError, Conflict: the first such error, after all targets were tried.
@@ -99,11 +100,14 @@ async def fence_all(
 async def fence(
     deps: StepDependencies, plan: UpgradePlan, revocation: RevocationCause, *, control: RolloutControl
 ) -> FenceResult | Blocker:
-    """Fence one target. Idempotent.
+    """Revoke a target's upgrade so that no new work starts, and release its device unless work was claimed.
+
+    A missing upgrade is created as revoked. A cause in `KEEPS_CLAIMED` does not revoke one with an unresolved claim.
+    Idempotent.
 
     Args:
         plan: the upgrade of the current stage.
-        control: written to the upgrade if its revision is higher.
+        control: the pause or cancel state, written to the upgrade if its revision is higher.
     """
     try:
         upgrade = await _revoke(deps, plan, revocation, control)
@@ -121,7 +125,10 @@ async def fence(
 async def _fence_unclaimed(
     deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: RevocationCause
 ) -> FenceResult | Blocker:
-    """Undo the drain, if there is one, then release the device."""
+    """Undo any drain and release the device, for a revoked upgrade under which the worker claimed no work.
+
+    If the rollout was cancelled, also set the admission to Settled.
+    """
     if waiting := await recover_drain(deps, plan.rollout, plan.target, upgrade):
         return Blocker(RolloutBlockReason.DRAIN, waiting)
     blocker = await release_target(deps, plan, is_attested=upgrade.recovery is not None)
@@ -132,7 +139,10 @@ async def _fence_unclaimed(
 
 
 async def release_target(deps: StepDependencies, plan: UpgradePlan, *, is_attested: bool) -> Blocker | None:
-    """Release all acquisitions of the target. Return None on success."""
+    """Release the device lock and the ledger reservation of a target that claimed no work. Return None on success.
+
+    With `is_attested`, two people attested the outcome, so a worker's lost journal does not block the release.
+    """
     rollout, claim = plan.rollout, build_lock_claim(plan.rollout, plan.target)
     for acquisition in await _list_acquisitions(deps, plan):
         blocker = await release_unclaimed(deps, deps.ledger(rollout), claim, acquisition, is_attested=is_attested)
@@ -142,7 +152,10 @@ async def release_target(deps: StepDependencies, plan: UpgradePlan, *, is_attest
 
 
 async def settle_admission(deps: StepDependencies, namespace: str, name: str) -> Upgrade | Blocker:
-    """Move a Granted or Revoked admission to Settled. This is the last write, after the device's release."""
+    """Move an upgrade's Granted or Revoked admission to Settled. This is the last write, after the device's release.
+
+    An upgrade that is already Settled is returned unchanged. Any other state returns a blocker.
+    """
     path = UPGRADE.path(namespace, name)
 
     async def attempt() -> Upgrade | Blocker:
@@ -170,7 +183,10 @@ async def settle_admission(deps: StepDependencies, namespace: str, name: str) ->
 async def _revoke(
     deps: StepDependencies, plan: UpgradePlan, revocation: RevocationCause, control: RolloutControl
 ) -> Upgrade | Blocker:
-    """Write the revocation and the control together, creating a tombstone if there is no upgrade."""
+    """Revoke the target's upgrade and update its control in one write, creating the upgrade if there is none.
+
+    Parts that need no change are not written. Return a blocker if the stored upgrade does not match the plan.
+    """
 
     async def attempt() -> Upgrade | Blocker:
         obj = await deps.client.find(plan.path) or await deps.create_upgrade(plan, plan.to_manifest())
@@ -205,7 +221,10 @@ async def _build_revocation(
 
 
 def _base_admission(plan: UpgradePlan, upgrade: Upgrade, locked: Acquisition | None, now: datetime) -> JsonObject:
-    """Return the stored admission, or build one for a tombstone, including the device's lock if it has one."""
+    """Return the admission on which a revocation builds: the upgrade's own, or a new Pending one if it has none.
+
+    A missing lock ID is taken from `locked`. Empty strings are dropped.
+    """
     stored = dict(get_object(upgrade.status, "managerAdmission"))
     if not stored:
         rollout = plan.rollout
@@ -223,7 +242,10 @@ async def _patch_status(deps: StepDependencies, path: str, obj: JsonObject, stat
 async def _fence_claimed(
     deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, control: RolloutControl
 ) -> FenceResult | Blocker:
-    """Fence a target with a claim: keep its lock and record, and store a higher control revision in the ledger."""
+    """Finish fencing a target whose worker has claimed work. Its device lock and reservation are kept.
+
+    If the upgrade is Revoked and `control` has a higher revision than the reservation, revoke that in the ledger too.
+    """
     acquisition = get_admitted_acquisition(upgrade)
     if acquisition is None or upgrade.admission_state != "Revoked":
         return FenceResult(upgrade, released=False)
@@ -239,7 +261,7 @@ async def _fence_claimed(
 
 
 async def _list_acquisitions(deps: StepDependencies, plan: UpgradePlan) -> tuple[Acquisition, ...]:
-    """Return the target's acquisitions from the device lock and the ledger.
+    """Return the distinct acquisitions that the target still holds, according to its device's lock and the ledger.
 
     The lock is cleared last, so if both are absent, the release is complete.
     """

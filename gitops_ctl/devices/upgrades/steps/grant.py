@@ -1,6 +1,6 @@
-"""Grants a pending upgrade: first in the ledger, then on the upgrade.
+"""Grants a Pending upgrade, which lets the worker start it: first in the reservation ledger, then on the upgrade.
 
-The worker must have acknowledged exactly what is granted: Pending in this epoch, under this control, with the proven
+The worker must have acknowledged exactly what is granted: the policy epoch, the control revision and its own
 configuration. All admission checks are repeated inside the ledger's compare-and-swap and again before the upgrade is
 written. A crash between the two writes is harmless: a Granted record alone permits nothing, and the next reconcile
 writes the upgrade.
@@ -50,14 +50,18 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 @dataclass(frozen=True, slots=True)
 class GrantResult:
-    """A grant that allows the worker to claim. `authorization` is None without a network gate."""
+    """A grant, which lets the worker start an upgrade. `authorization` is None if the plan checks no network health."""
 
     acquisition: Acquisition
     authorization: NetworkAuthorization | None
 
 
 def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout) -> Acquisition | Blocker:
-    """Return the acquisition if the worker has acknowledged what would be granted, else a blocker."""
+    """Return the upgrade's acquisition (lock and reservation) if its worker is ready for a grant, else a blocker.
+
+    The admission must be this plan's and Pending or Granted, and the upgrade neither paused nor cancelled. The worker
+    must have seen the current policy epoch and control revision, and must run its confirmed configuration.
+    """
     admission, worker = upgrade.admission, upgrade.worker_control
     acquisition = get_admitted_acquisition(upgrade)
     if admission is None or acquisition is None or admission.state not in {"Pending", "Granted"}:
@@ -98,7 +102,10 @@ def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout)
 
 
 def authorize_network(device: Device, rollout: FrozenRollout, now: datetime) -> NetworkAuthorization | Blocker | None:
-    """Return the network authorization for a grant, or None if the plan has no network gate."""
+    """Return the time-limited authorization that a grant takes from the device's accepted network health sample.
+
+    Return None if the plan has no network gate, or a blocker if the sample is missing, fails the gate or has expired.
+    """
     if not rollout.plan.has_network_gate or rollout.plan.network is None:
         return None
     accepted = device.health.accepted if device.health is not None else None
@@ -127,10 +134,12 @@ async def grant(
     upgrade_name: str,
     activation: Activation | None = None,
 ) -> GrantResult | Blocker:
-    """Grant one upgrade, ledger first. Idempotent.
+    """Let the worker start a Pending upgrade: mark it Granted in the reservation ledger, then in its status.
+
+    The admission checks are repeated before each write, and a failed one returns its blocker. Idempotent.
 
     Raises:
-        Refused: the ledger is not the bound one.
+        Refused: the ledger is not the one that the plan was frozen with.
     """
     context = _GrantContext(deps, rollout, target, upgrade_name, activation)
 
@@ -158,7 +167,7 @@ async def check_grantable_if_drained(
     upgrade_name: str,
     activation: Activation | None,
 ) -> Blocker | None:
-    """Return what would block the grant even if the Node were empty."""
+    """Return what would block the upgrade's grant even if no Pod were left on the device's Node, or None."""
     context = _GrantContext(deps, rollout, target, upgrade_name, activation, ignores_pods=True)
     checked = await context.check()
     if isinstance(checked, Blocker):
@@ -234,7 +243,10 @@ class _GrantContext:
         return await check_unavailable_budget(self.deps, ledger, valid.policy, valid.fleet, checked.upgrade)
 
     async def write(self) -> GrantResult | Blocker:
-        """Repeat the checks, then patch the version of the upgrade that they saw."""
+        """Set the upgrade's admission to Granted if the checks still pass and the ledger has the grant.
+
+        The patch is conditional on the version that was checked. An upgrade that is already Granted is not written.
+        """
         checked = await self.check()
         if isinstance(checked, Blocker):
             return checked
@@ -267,7 +279,10 @@ class _GrantContext:
 async def renew_network_authorization(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> bool:
-    """Update a grant to the latest accepted sample if that expires later. Return True if it was written."""
+    """Renew a Granted upgrade's network authorization from the device's latest accepted network health sample.
+
+    The sample must pass the plan's gate and expire later. Return True if the upgrade was written.
+    """
     path = UPGRADE.path(rollout.namespace, upgrade_name)
 
     async def attempt() -> bool:

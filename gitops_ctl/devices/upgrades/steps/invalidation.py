@@ -26,10 +26,10 @@ _FIELDS: Final = ("planHash", "receipts", "reason")
 def check_receipt(
     rollout: FrozenRollout, reference: JsonObject, upgrade: Upgrade | None, upgrades: Mapping[str, Upgrade]
 ) -> str:
-    """Return why a receipt cannot be invalidated, or "".
+    """Return why the receipt of an image prepared on a device cannot be invalidated, or "".
 
     Args:
-        reference: the block's entry with the device, upgrade and receipt.
+        reference: the entry of `spec.preparationInvalidation.receipts` with the device, upgrade and receipt hash.
         upgrade: the upgrade that prepared the device.
         upgrades: all upgrades of the rollout, by name.
     """
@@ -52,7 +52,10 @@ def check_receipt(
 
 
 def build_request(rollout: FrozenRollout, upgrade: Upgrade, *, now: str) -> dict[str, JsonValue]:
-    """Build an upgrade's `managerInvalidation`."""
+    """Build `status.managerInvalidation`, which asks an upgrade's worker to invalidate the prepared image's receipt.
+
+    Requester, time and reason come from the rollout's `spec.preparationInvalidation`. The time defaults to `now`.
+    """
     block = get_object(rollout.obj, "spec", BLOCK)
     return {
         "receiptHash": get_str(upgrade.receipt or {}, "receiptHash"),
@@ -68,7 +71,10 @@ def build_request(rollout: FrozenRollout, upgrade: Upgrade, *, now: str) -> dict
 async def invalidate(
     deps: StepDependencies, rollout: FrozenRollout, authorization: GitBlock, upgrades: Mapping[str, Upgrade]
 ) -> str:
-    """Request the invalidation of the receipts in the block, and return a status message.
+    """Ask the workers to invalidate the receipts in `spec.preparationInvalidation`, and return a status message.
+
+    The request must be for this plan, and in Git by someone with the verb `recover`. The message is "" if there is no
+    request, the plan is not PrepareOnly, or the state of Git is unknown.
 
     Args:
         authorization: `/spec/preparationInvalidation` in Git.

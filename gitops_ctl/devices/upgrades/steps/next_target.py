@@ -69,7 +69,10 @@ async def admit_next(
 def merge_waiting(
     rollout: FrozenRollout, results: Mapping[str, TargetStepResult], *, message: str = "", reason: str = ""
 ) -> list[TargetProgress]:
-    """Return the progress of all targets. Those without a result are marked as waiting."""
+    """Return each target's progress from `results`, or Waiting if it has none.
+
+    Every Waiting target gets `reason` and `message`.
+    """
     targets = (
         results[target.device_uid].progress
         if target.device_uid in results
@@ -93,7 +96,7 @@ def _build_progress(
 
 
 def _list_waiting(rollout: FrozenRollout, results: Mapping[str, TargetStepResult]) -> Sequence[FrozenTarget]:
-    """Return the targets that await admission. The second wave counts only once all canaries succeeded."""
+    """Return the targets that await admission. Until all canaries have succeeded, only canaries are included."""
     both = list(zip(rollout.targets, merge_waiting(rollout, results), strict=True))
     done = all(item.phase is TargetPhase.SUCCEEDED for target, item in both if target.wave == 0)
     return [target for target, item in both if item.phase is TargetPhase.WAITING and (target.wave == 0 or done)]

@@ -66,12 +66,12 @@ class PlanningDependencies:
 
 @dataclass(frozen=True, slots=True)
 class PlanningResult:
-    """Result of planning.
+    """The result of an attempt to freeze a rollout's plan.
 
     Attributes:
         status: the status fields to write, if any.
         digest: the input digest of a failed attempt, else "".
-        problem: set on failure.
+        problem: set on failure, unless the attempt was skipped because its inputs were unchanged.
         frozen: set on success.
     """
 
@@ -84,10 +84,12 @@ class PlanningResult:
 async def plan_rollout(
     deps: PlanningDependencies, rollout: JsonObject, *, failed_digest: str = ""
 ) -> PlanningResult | None:
-    """Plan a rollout, or return None until the fleet has synced.
+    """Freeze a rollout's plan from current inputs, and return it or its problem with the status to write.
+
+    Return None until the informers have synced.
 
     Args:
-        failed_digest: the digest of the last failure. Planning is skipped while it is unchanged.
+        failed_digest: the input digest of the last failure. Planning is skipped while it is unchanged.
 
     Raises:
         TransientError, BlockedError: an input cannot be read.
@@ -138,7 +140,7 @@ async def _read_inputs(
 def _select_for_reread(
     rollout: JsonObject, devices: Sequence[Device], bound: BoundPolicy, namespace: str
 ) -> tuple[Device, ...]:
-    """Return the selected devices, or none if the selection is already invalid."""
+    """Return the devices that the rollout's plan selects, or none if the plan is malformed or the selection invalid."""
     try:
         plan = parse_plan(get_object(rollout, "spec", "plan"))
     except MalformedError:
@@ -151,7 +153,10 @@ def _select_for_reread(
 async def _reread(
     client: KubeClient, device: Device, limit: asyncio.Semaphore
 ) -> tuple[Device, Device | None, DeviceNode | None]:
-    """Return the cached device, then the live device and Node, which are None if deleted."""
+    """Read a cached device and its Node from the API server. Return (`device`, live device, live Node).
+
+    A live object is None if it does not exist.
+    """
     async with limit:
         obj = await client.find(DEVICE.path(device.namespace, device.name))
         node = await client.find(NODE.path(name=device.node_name))
@@ -159,7 +164,7 @@ async def _reread(
 
 
 def _build_frozen_status(rollout: JsonObject, result: FrozenPlan, deps: PlanningDependencies) -> JsonObject:
-    """Build one status with the frozen plan, the first epoch, the targets and the conditions."""
+    """Build the AwaitingApproval status of a rollout whose plan was just frozen, with the plan and policy epoch 1."""
     now = deps.clock.wall()
     targets = [initial_progress(target) for target in result.targets]
     progress = RolloutProgress(

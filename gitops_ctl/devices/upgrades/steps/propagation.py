@@ -1,4 +1,4 @@
-"""Keeps a rollout's upgrades current: its control, its halt, and the annotations that name the worker Pods.
+"""Copies a rollout's pause, cancel and halt to its upgrades, and renews their annotations that name the worker Pods.
 
 An upgrade never receives an older control revision. An annotation is renewed only once its new value is proven, and
 never on a settled upgrade.
@@ -30,10 +30,11 @@ async def propagate_control(
     halted: bool | None,
     is_held: bool = False,
 ) -> bool:
-    """Write the control and the halt annotation. Return True if any upgrade had an older control.
+    """Write a rollout's pause or cancel state (`control`) and its halt annotation to its upgrades.
 
-    A halt is set first and cleared last, so that a resume cannot free an upgrade that is about to be halted. If
-    `halted` is None, the annotations are not changed. `is_held` halts only the upgrades that have begun no reload.
+    Return True if any upgrade had an older control or none. A halt is set first and cleared last, so that a resume
+    cannot free an upgrade that is about to be halted. If `halted` is None, the annotations are not changed. `is_held`
+    halts only the upgrades that have begun no reload.
 
     Raises:
         TransientError, Conflict: some upgrades were written; the next reconcile writes the rest.
@@ -51,7 +52,10 @@ async def propagate_control(
 
 
 async def _push_control(deps: StepDependencies, upgrades: Iterable[Upgrade], control: RolloutControl) -> bool:
-    """Patch every admitted upgrade that has an older revision. Return True if any upgrade was behind."""
+    """Write `control` to each upgrade that has an admission and an older control revision or none.
+
+    Return True if any upgrade was behind, even one without an admission.
+    """
     late = [
         upgrade
         for upgrade in upgrades
@@ -76,10 +80,11 @@ async def _patch_control(deps: StepDependencies, upgrade: Upgrade, control: Roll
 
 
 async def _push_halt(deps: StepDependencies, upgrades: Iterable[Upgrade], *, halted: bool) -> None:
-    """Block the next claim of granted upgrades, or unblock them all.
+    """Set the halt annotation on the Granted, unfinished upgrades, or remove it from all if `halted` is False.
 
-    This uses an annotation, because a control changes only with its revision, and users assign those. The patch changes
-    the resourceVersion, so a claim that was evaluated before it fails.
+    It stops the worker from claiming its next step. It is an annotation, because a control changes only with its
+    revision, and users assign those. The patch changes the resourceVersion, so a claim that was evaluated before it
+    fails.
     """
     late = [
         upgrade for upgrade in upgrades if upgrade.is_halted != halted and (upgrade.is_halted or _may_claim(upgrade))
@@ -94,7 +99,11 @@ def _may_claim(upgrade: Upgrade) -> bool:
 
 
 def find_stale_annotations(upgrade: Upgrade, device: Device, node: DeviceNode) -> dict[str, str]:
-    """Return the proven Pod and configuration annotations that differ from the upgrade's."""
+    """Return the new values of an upgrade's outdated annotations that name its worker Pods and their configuration.
+
+    Those of a Pod that the device's status has not confirmed are left out. The result is empty if the upgrade is
+    released, or belongs to another device or Node.
+    """
     if upgrade.is_released:
         return {}
     if upgrade.binding.device_uid != device.uid or upgrade.binding.node_uid != node.uid:
@@ -115,7 +124,7 @@ def find_stale_annotations(upgrade: Upgrade, device: Device, node: DeviceNode) -
 
 
 async def renew_binding(deps: StepDependencies, upgrade: Upgrade) -> bool:
-    """Renew an upgrade's Pod annotations. Return True if it was written."""
+    """Update the annotations that name an upgrade's worker Pods, if they are outdated. Return True if it wrote them."""
     binding, path = upgrade.binding, UPGRADE.path(upgrade.namespace, upgrade.name)
 
     async def attempt() -> bool:

@@ -30,7 +30,11 @@ from gitops_ctl.kube.resources import UPGRADE
 async def check_unavailable_budget(
     deps: StepDependencies, ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, upgrade: Upgrade
 ) -> Blocker | None:
-    """Return the budget that the reserved device would exceed by becoming unavailable now, if any."""
+    """Return a blocker if the upgrade's reserved device must not become unavailable now, else None.
+
+    It must not if that exceeds a budget, or while a device that must not be down with it has a configuration change.
+    Devices in service with a later reservation ID do not count against the budget.
+    """
     if deps.is_held_by_writes(NamespacedName(upgrade.namespace, upgrade.device_name)):
         message = f"waiting for the configuration change of a device that must not be down together with {upgrade.device_name}"
         return Blocker(RolloutBlockReason.UNAVAILABLE_BUDGET, message, scope="cabling")
@@ -46,7 +50,10 @@ async def check_unavailable_budget(
 
 
 async def _is_waiting_in_service(deps: StepDependencies, record: Reservation) -> bool:
-    """Return True if a reserved device is in service and must pass this check itself before it reloads."""
+    """Return True if a reservation's device is healthy, and its upgrade is unfinished and has claimed no reload.
+
+    Such a device must still pass the budget check itself. One whose worker lost its journal does not count.
+    """
     upgrade = await deps.read_upgrade(record.child_namespace, record.child_name)
     if upgrade is None or upgrade.is_terminal or upgrade.has_activation_claim:
         return False
@@ -56,9 +63,10 @@ async def _is_waiting_in_service(deps: StepDependencies, record: Reservation) ->
 
 
 async def hold_reload(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgrade) -> str:
-    """Annotate a granted upgrade while its reload would exceed a budget. Return the message, or "".
+    """Set the annotation that holds back a granted upgrade's reload while it would exceed a budget, or remove it.
 
-    The patch changes the resourceVersion, so a claim that was evaluated before it fails.
+    Return the annotation's message, or "". Does nothing for PrepareOnly, or once the reload is claimed. The patch
+    changes the resourceVersion, so a claim that was evaluated before it fails.
     """
     if upgrade.has_activation_claim or upgrade.strategy == PREPARE_ONLY:
         return ""

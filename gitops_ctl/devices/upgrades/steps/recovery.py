@@ -43,12 +43,13 @@ class HeldReason(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class RecoveryRequest:
-    """A `spec.recovery` block and its authors.
+    """A rollout's `spec.recovery`, in which people attest the outcome of one upgrade, and its authors.
 
     Attributes:
+        leaf_uid: the UID of the upgrade.
         claims: the stage and time of each claim, as written in the document.
-        persons: the distinct people named by the provenance.
-        commit: the commit that introduced the block.
+        persons: the distinct people who authorized it in Git.
+        commit: the commit that introduced it.
     """
 
     leaf_uid: str
@@ -61,7 +62,7 @@ class RecoveryRequest:
 
 @dataclass(frozen=True, slots=True)
 class RecoveryHold:
-    """A recovery that was held. Nothing was changed."""
+    """Why a rollout's `spec.recovery` was not accepted. Nothing was changed."""
 
     reason: HeldReason
     message: str
@@ -85,7 +86,10 @@ def parse_recovery(rollout: JsonObject, *, people: Collection[str], commit: str)
 def validate_recovery(
     recovery: RecoveryRequest, *, known: Collection[str], upgrade: Upgrade | None, record: Reservation | None
 ) -> RecoveryHold | None:
-    """Return the first failed check, or None.
+    """Return the first reason not to accept a recovery, or None.
+
+    It needs two people and an unsettled upgrade of this rollout, and must list exactly that upgrade's claims. The
+    reservation must not be part of a drain.
 
     Args:
         known: UIDs of the upgrades of the rollout's targets.
@@ -123,7 +127,10 @@ async def accept_recovery(
     known: Collection[str],
     upgrade_name: str,
 ) -> Upgrade | RecoveryHold:
-    """Record the recovery on its upgrade and return that, unless validation holds it. Idempotent."""
+    """Validate a recovery, record it in its upgrade's status, and revoke the upgrade's admission. Idempotent.
+
+    Return the upgrade, or why the recovery is not accepted. `known` holds the UIDs of the rollout's upgrades.
+    """
     path = UPGRADE.path(rollout.namespace, upgrade_name)
 
     async def attempt() -> Upgrade | RecoveryHold:
@@ -181,7 +188,10 @@ def _build_status(deps: StepDependencies, upgrade: Upgrade, recovery: RecoveryRe
 async def retire(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> Upgrade | Blocker:
-    """Execute an accepted DeviceRetired recovery: mark the device first, then release it."""
+    """Carry out an accepted DeviceRetired recovery: mark the device as retired, then release its lock and reservation.
+
+    Return the settled upgrade, or a blocker.
+    """
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None or upgrade.recovery is None or upgrade.recovery.outcome != RETIRED:
         return Blocker(RolloutBlockReason.NOT_PROVEN, f"the device of upgrade {upgrade_name} was not declared retired")
@@ -190,7 +200,10 @@ async def retire(
 
 
 async def _mark_retired(deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
-    """Set `status.retired` once, unless the frozen device no longer exists."""
+    """Set the device's `status.retired` from the upgrade's recovery, unless it is set or the device is gone.
+
+    A device that was recreated since the plan was frozen counts as gone.
+    """
     path = DEVICE.path(rollout.namespace, target.device_name)
     recovery = upgrade.recovery
     assert recovery is not None
@@ -224,7 +237,9 @@ async def execute_recovery(
     upgrades: Mapping[str, tuple[FrozenTarget, str]],
     before: JsonObject | None,
 ) -> JsonObject:
-    """Advance a recovery as far as possible, and return its entry for `status.recoveries`.
+    """Validate a recovery, record it on its upgrade, and release the device if it was declared retired.
+
+    Return the recovery's entry for `status.recoveries`, whose state is Held, Accepted or Settled.
 
     Args:
         upgrades: the target and name of each upgrade, by UID.
@@ -268,7 +283,9 @@ async def _finish(deps: StepDependencies, rollout: FrozenRollout, target: Frozen
 async def reconcile_recovery(
     deps: StepDependencies, rollout: FrozenRollout, block: GitBlock, upgrades: Mapping[str, Upgrade]
 ) -> list[JsonValue] | None:
-    """Process `spec.recovery`. Return the new `status.recoveries`, or None to leave it unchanged.
+    """Carry out a rollout's `spec.recovery`, in which two people attest an upgrade's outcome.
+
+    Return the new `status.recoveries`, or None to leave it unchanged.
 
     Args:
         block: `/spec/recovery` in Git.

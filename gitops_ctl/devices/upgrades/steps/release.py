@@ -1,8 +1,9 @@
-"""Releases a device, always in the same order.
+"""Releases a rollout's lock and reservation of a device, always in the same order.
 
-The lock is set to Releasing, the ledger record is replaced by its fence, the ledger is confirmed to have no record for
-the device, and the lock is cleared. Each step is idempotent, so the sequence can restart after a crash at any point.
-Removing the record needs a proof about its upgrade, read inside the ledger's compare-and-swap.
+The lock is set to Releasing, the reservation is replaced by a release marker in the ledger, the ledger is confirmed to
+have no reservation for the device, and the lock is cleared. Each step is idempotent, so the sequence can restart after
+a crash at any point. Removing the reservation needs a proof about its upgrade, read inside the ledger's
+compare-and-swap.
 """
 
 from collections.abc import Awaitable, Callable
@@ -33,9 +34,10 @@ RemoveRecord = Callable[[Ledger, Reservation | None], Awaitable[Ledger | Blocker
 
 
 def prove_unclaimed(upgrade: Upgrade | None, *, uid: str) -> UnclaimedProof | Blocker:
-    """Prove that an upgrade has no claim and cannot get one: it was never admitted, or was revoked.
+    """Return proof that the worker has claimed no work under the upgrade `uid` and no longer can, or a blocker.
 
-    A Pending or Granted admission proves nothing, because a grant may be in flight.
+    The upgrade must exist, have no claims, and have an admission that is missing, Revoked or Settled. A Pending or
+    Granted admission proves nothing, because a grant may be in flight.
     """
     if upgrade is None or upgrade.uid != uid:
         return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {uid} no longer exists, so its claims are unknown")
@@ -61,12 +63,13 @@ async def check_journal(deps: StepDependencies, device_namespace: str, device_na
 async def release_unclaimed(
     deps: StepDependencies, store: LedgerStore, claim: LockClaim, acquisition: Acquisition, *, is_attested: bool = False
 ) -> Blocker | None:
-    """Release an acquisition that did not change its device. Return None on success.
+    """Release the lock and reservation (`acquisition`) of a device that was not changed. Return None on success.
 
-    The proof is also checked before the lock is touched, so an acquisition that cannot be released keeps its device.
+    Return a blocker unless it is proven that the worker claimed no work. That is also checked before the lock is
+    touched, so a blocked release keeps the device locked.
 
     Args:
-        is_attested: two people attested the outcome, so a lost journal does not matter.
+        is_attested: two people attested the outcome, so a worker's lost journal does not matter.
 
     Raises:
         TransientError, Conflict: the release is incomplete; repeat it.
@@ -100,7 +103,10 @@ async def release_unclaimed(
 async def release_device(
     deps: StepDependencies, store: LedgerStore, claim: LockClaim, acquisition: Acquisition, *, remove: RemoveRecord
 ) -> Blocker | None:
-    """Run the release sequence, using `remove` for the ledger step."""
+    """Release a device: set its lock to Releasing, drop its reservation with `remove`, then clear the lock.
+
+    Return None on success, else a blocker. A reservation of a later acquisition is left alone.
+    """
 
     async def on(ledger: Ledger) -> Ledger | Blocker:
         record = ledger.get(acquisition.reservation_id)

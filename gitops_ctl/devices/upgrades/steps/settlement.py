@@ -1,4 +1,4 @@
-"""Settles a finished upgrade: check its outcome and health, soak, then release the device.
+"""Settles a finished upgrade: checks its outcome, watches the device's health (the soak), then releases the device.
 
 The evaluation is pure and runs twice: in the reconcile, and again on fresh inputs inside the ledger's compare-and-swap.
 Time alone settles nothing. A soak counts only while every check is healthy, and restarts after one that is not.
@@ -44,7 +44,7 @@ RETIRED = "DeviceRetired"
 
 @dataclass(frozen=True, slots=True)
 class Unsettled:
-    """Not settled yet. `reason` is shown for the target, and `message` says what is missing."""
+    """Why an upgrade's device cannot be released yet. `reason` is shown for the target; `message` gives details."""
 
     reason: str
     message: str
@@ -52,7 +52,7 @@ class Unsettled:
 
 @dataclass(frozen=True, slots=True)
 class SoakInProgress:
-    """Healthy, and observed until `until`."""
+    """The device is healthy after its upgrade, and must stay so from `since` until `until` before it is released."""
 
     since: datetime
     until: datetime
@@ -67,7 +67,7 @@ class SoakComplete:
 
 @dataclass(frozen=True, slots=True)
 class SettlementInputs:
-    """The state of a target after its upgrade ended."""
+    """The current device, Node and fleet policy by which a finished upgrade is judged. None means unavailable."""
 
     device: Device | None
     node: DeviceNode | None
@@ -83,7 +83,10 @@ def evaluate_settlement(
     target: FrozenTarget,
     soaking_since: datetime | None,
 ) -> Unsettled | SoakInProgress | SoakComplete:
-    """Evaluate how close an upgrade is to being settled.
+    """Decide whether an upgrade's device may be released.
+
+    Return `Unsettled` while the outcome or the device's health is unproven, `SoakInProgress` while the healthy device
+    is still being watched, and then `SoakComplete`.
 
     Args:
         soaking_since: since when the target has been Soaking without interruption, if it is.
@@ -109,7 +112,7 @@ def evaluate_settlement(
 
 
 def soak_s(rollout: FrozenRollout, target: FrozenTarget) -> int:
-    """Return the target's soak time in seconds."""
+    """Return the seconds for which a target's health is watched after its upgrade. Canaries have their own value."""
     plan = rollout.plan
     return plan.effective_canary_soak_s if target.wave == 0 else plan.effective_wave_soak_s
 
@@ -128,7 +131,10 @@ def _describe_unresolved(upgrade: Upgrade) -> str:
 def _check_health(
     inputs: SettlementInputs, completed: datetime, rollout: FrozenRollout, target: FrozenTarget
 ) -> Iterator[str]:
-    """Yield what is unproven about the device since its upgrade ended. Its own maintenance is ignored."""
+    """Yield a message for each reason why a device is not proven healthy since its upgrade ended at `completed`.
+
+    The device must also still have the identity and topology labels of `target`, and pass any network gate.
+    """
     device, policy = inputs.device, inputs.policy
     if device is None or policy is None:
         yield "the device or the fleet policy cannot be read"
@@ -177,7 +183,7 @@ def _check_network(device: Device, now: datetime, completed: datetime, rollout: 
 
 
 def prove_attested(upgrade: Upgrade) -> AttestedProof | Blocker:
-    """Prove that two people declared the upgrade's device retired, for exactly its current claims."""
+    """Return proof that two people declared the upgrade's device retired, for exactly its claims, or else a blocker."""
     recovery = upgrade.recovery
     if recovery is None or recovery.outcome != RETIRED or len(set(recovery.persons)) < 2:
         return Blocker(
@@ -199,7 +205,10 @@ async def settle_target(
     upgrade_name: str,
     soaking_since: datetime | None,
 ) -> Upgrade | Unsettled | SoakInProgress | Blocker:
-    """Settle one target as far as possible. Return the settled upgrade, or what is still missing."""
+    """Undo a finished upgrade's drain, and release its device once that has stayed healthy for the soak time.
+
+    Return the settled upgrade, or what is still missing. `soaking_since` is when the soak began, or None if it has not.
+    """
 
     async def evaluate() -> tuple[Upgrade, Unsettled | SoakInProgress | SoakComplete] | Blocker:
         upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
@@ -235,7 +244,11 @@ async def settle_target(
 async def settle_retired(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> Upgrade | Blocker:
-    """Release a retired device's lock, record and admission. The caller must set `status.retired` first."""
+    """Undo any drain of a retired device, release its lock and reservation, and set its upgrade's admission to Settled.
+
+    Return the upgrade or a blocker. Two people must have declared the device retired, and the caller must set
+    `status.retired` first.
+    """
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None:
         return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")

@@ -81,7 +81,10 @@ class TargetSteps:
     may_start: bool = True
 
     async def step(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
-        """Advance a target by one step."""
+        """Advance one device's upgrade according to its state, and return the target's progress.
+
+        An upgrade is drained and granted while Pending, kept up to date while Granted, and settled once it has ended.
+        """
         plan = UpgradePlan(self.rollout, target, self.account, self.stage.activation(target))
         difference = self.check_conflict(plan, upgrade)
         if difference is not None:
@@ -106,7 +109,10 @@ class TargetSteps:
         return await self._grant(target, upgrade) if self.may_start else self._keep_waiting(target, upgrade)
 
     async def _drain(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult | None:
-        """Advance the drain. Return None if the plan has none, or if the Node is empty."""
+        """Advance the drain of the device's Node, and return the target's progress while it is unfinished.
+
+        Return None if the plan has no drain, or the drain no longer holds up the grant.
+        """
         limits = self.rollout.plan.drain
         if limits is None:
             return None
@@ -167,7 +173,7 @@ class TargetSteps:
         return plan.check_stored(obj)
 
     async def _grant(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
-        """Admit the upgrade if needed, and grant it once the worker has acknowledged it."""
+        """Admit an upgrade that has no admission. Otherwise grant it, once the worker has acknowledged it."""
         if upgrade.admission is None:
             result = await admit(self.deps, self.rollout, target, activation=self.stage.activation(target))
             if isinstance(result, Blocker):
@@ -201,7 +207,10 @@ class TargetSteps:
         return TargetStepResult(self._settled_progress(target, result))
 
     async def settle_cancelled(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
-        """Advance a claimed upgrade of a cancelled rollout. It soaks like any other."""
+        """Advance an upgrade of a cancelled rollout: wait for it to end, then watch the device's health and release it.
+
+        The target is reported as Cancelling until its soak begins.
+        """
         await renew_binding(self.deps, upgrade)
         if not upgrade.is_terminal:
             if not upgrade.claims and (lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)):
@@ -216,7 +225,10 @@ class TargetSteps:
         return result
 
     def _keep_waiting(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
-        """Keep the stored progress of an ungranted upgrade while nothing may start."""
+        """Return the progress of an ungranted upgrade while the rollout may start nothing.
+
+        That is its stored progress if that is Admitted or Blocked, else Admitted.
+        """
         before = self.before.get(target.device_uid)
         if before is not None and before.leaf_uid in {"", upgrade.uid} and before.phase in _NOT_BEGUN:
             return TargetStepResult(replace(before, leaf_name=upgrade.name, leaf_uid=upgrade.uid))

@@ -29,7 +29,10 @@ _DEVICE_LABELS: Final = {names.PROVIDER: names.PROVIDER_APPHOSTING, names.PLATFO
 
 
 def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate the Pod template of a workload that is meant for a device."""
+    """Report what a device cannot run in a workload's Pod template. A DaemonSet is always refused.
+
+    Workloads that are not meant for a device, or are marked as run by other software, are skipped.
+    """
     path = WORKLOADS[document.id.group_kind]
     pod = get_object(document.tree, *path)
     if not _is_for_device(get_object(pod, "spec")) or is_run_externally(document):

@@ -1,4 +1,4 @@
-"""Warns about drains that the fleet policy does not allow, and about labelled workloads that would block one."""
+"""Warns about rollouts whose drain the fleet policy forbids, and drain-safe workloads that would block a drain."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
@@ -25,7 +25,10 @@ KINDS: Final = (
 
 
 def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Check the Pod template of a labelled workload. The workload itself is valid, so these are warnings."""
+    """Warn if a workload whose Pods are labelled as safe to drain would block a Node's drain.
+
+    Also warn about a topology spread constraint that may keep an evicted Pod's replacement Pending.
+    """
     template = get_object(document.tree, "spec", "template")
     if get_str(template, "metadata", "labels", DRAIN_SAFE) != "true":
         return
@@ -48,7 +51,8 @@ def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
 def _check_drains_allowed(documents: Sequence[Document], _namespace: str) -> Iterator[Diagnostic]:
     """Warn about each rollout whose drain exceeds what the fleet policy allows.
 
-    It is only a warning, because holding a rollout that is already running would keep a cancel from reaching it.
+    Nothing is checked unless `documents` has exactly one policy, and that is valid. It is only a warning, because
+    holding a rollout that is already running would keep a cancel from reaching it.
     """
     draining = [
         item

@@ -1,7 +1,8 @@
-"""Hold rules for rollouts and devices, and the live override for a rollout's control.
+"""Rules that hold back a rollout or device document which conflicts with its live object.
 
 Each rule reports, before the apply and with the actual values, an update that the API server or admission would reject.
-The rules compare with the live object, so they do not apply to a checkout.
+The rules need the live object, so they do not apply to a checkout. `keep_live_control` keeps a pause or cancel that was
+set in the cluster.
 """
 
 from collections.abc import Iterator
@@ -23,9 +24,10 @@ _FROZEN_ANNOTATIONS: Final = (names.ADOPT_NODE_UID, names.APPROVE_RECLASSIFICATI
 
 
 def keep_live_control(obj: JsonObject, live: JsonObject) -> JsonObject:
-    """Keep a newer live control in the document, so that an emergency stop lasts until Git catches up.
+    """Return a rollout's document with the live `spec.control` instead of its own, if that has a higher revision.
 
-    The requester and time are omitted. The stored ones are kept because the revision is the same.
+    So an emergency pause or cancel lasts until Git catches up. The requester and time are omitted. The stored ones are
+    kept because the revision is the same.
     """
     control = get_object(live, "spec", "control")
     if get_int(control, "revision") <= get_int(obj, "spec", "control", "revision"):
@@ -35,7 +37,7 @@ def keep_live_control(obj: JsonObject, live: JsonObject) -> JsonObject:
 
 
 def hold_stale_control(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold a document that changes the control without raising the revision above the live one.
+    """Return a diagnostic if a rollout's document changes `spec.control` without exceeding the live revision.
 
     A lower revision that was applied earlier is not a change: the live control was made stricter since, and stays until
     Git catches up.
@@ -56,14 +58,14 @@ def hold_stale_control(question: HoldInputs) -> ObjectDiagnostic | None:
 
 
 def _is_new_commit(question: HoldInputs) -> bool:
-    """Return True if the control comes from a different commit than the last applied one."""
+    """Return True if the commit that introduced `spec.control` is known, and is not the one that was last applied."""
     author = question.authors.get_introducer(_CONTROL) if question.authors is not None else None
     applied = get_str(question.old or {}, "metadata", "annotations", ANNOTATION_INTRODUCED_COMMIT)
     return author is not None and f"control={author.commit}" not in applied.split(",")
 
 
 def _control_key(control: JsonObject) -> tuple[int, bool, bool, str]:
-    """Return the fields of a control, ignoring who requested it."""
+    """Return the revision, pause, cancel and reason of a rollout's `spec.control`, for comparison."""
     return (
         get_int(control, "revision"),
         get_bool(control, "pause"),
@@ -73,7 +75,7 @@ def _control_key(control: JsonObject) -> tuple[int, bool, bool, str]:
 
 
 def hold_hash_mismatch(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold a document with a block whose plan hash is not the published one."""
+    """Return a diagnostic if a rollout's approval, activation or invalidation names another plan than the live one."""
     if _get_live(question.old) is None:
         return None
     published = get_str(question.old or {}, "status", "frozenPlan", "hash")
@@ -90,7 +92,11 @@ def hold_hash_mismatch(question: HoldInputs) -> ObjectDiagnostic | None:
 
 
 def hold_wrong_state(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold a document that changes a block which the rollout's current state does not allow."""
+    """Return a diagnostic if a rollout's document makes a change that the live rollout's state does not allow.
+
+    Adding `preparationInvalidation` needs a cancelled rollout. A changed `recovery` must name an upgrade of the rollout
+    that has none yet, and must not alter one that was accepted.
+    """
     old = _get_live(question.old)
     if old is None:
         return None
@@ -130,7 +136,11 @@ def _is_added(block: str, new: JsonObject, old: JsonObject) -> bool:
 
 
 def hold_locked_device(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold changes to a locked device's spec, protected labels and identity annotations."""
+    """Return a diagnostic if a document changes a device that a rollout has locked.
+
+    That covers its spec, its protected labels, and the annotations that approve a Node's adoption or a
+    reclassification.
+    """
     lock = _get_live(question.old, "status", "topologyLock")
     if not lock or question.old is None:
         return None
@@ -146,7 +156,10 @@ def hold_locked_device(question: HoldInputs) -> ObjectDiagnostic | None:
 
 
 def _find_frozen_changes(new: JsonObject, old: JsonObject) -> Iterator[str]:
-    """Yield the pointers of changed frozen fields. Admission preserves fields that the document omits."""
+    """Yield JSON pointers to the spec fields, labels and annotations that `new` changes but a device lock forbids.
+
+    Fields that `new` omits do not count, because admission preserves them.
+    """
     live, desired = get_object(old, "spec"), get_object(new, "spec")
     yield from (f"/spec/{name}" for name, value in desired.items() if not _covers(live.get(name), value))
     for part, is_frozen in (("labels", _is_protected), ("annotations", _is_approval)):
@@ -176,7 +189,7 @@ def _is_approval(name: str) -> bool:
 
 
 def _get_live(obj: JsonObject | None, *steps: str) -> JsonObject | None:
-    """Return part of the live object, or None if the old version comes from a checkout."""
+    """Return the part of `obj` at the path `steps`, or None if `obj` is None or not from a cluster (it has no UID)."""
     if obj is None or not get_str(obj, "metadata", "uid"):
         return None
     return get_object(obj, *steps) if steps else obj

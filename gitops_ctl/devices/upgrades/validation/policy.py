@@ -19,7 +19,10 @@ CONFIG_MAP: Final = GroupKind("", "ConfigMap")
 
 
 def validate_policy(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate a policy or ledger. Other ConfigMaps are ignored, even if they have the same key."""
+    """Report an invalid fleet policy ConfigMap, and a ledger ConfigMap whose data is in Git.
+
+    ConfigMaps that are not marked as either are ignored, even if they have the same keys.
+    """
     data = get_object(document.tree, "data")
     if names.LEDGER_KEY in data and _is_marked(document.tree, names.MANAGED_LEDGER, names.COMPONENT_LEDGER):
         message = "only the manager writes the ledger; applying it from Git would restore old reservations"

@@ -50,7 +50,7 @@ _RESOURCES: Final = ("cpu", "memory", "ephemeral-storage")
 
 
 def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate an IOSXESoftwareRollout document."""
+    """Yield errors and warnings about the version, canaries, image sources and settings of a rollout's plan."""
     # Import the planner only when there is a rollout to check.
     from gitops_ctl.devices.upgrades.plan.sources import find_digest_problem  # noqa: PLC0415
     from gitops_ctl.devices.upgrades.plan.spec import parse_plan  # noqa: PLC0415
@@ -74,7 +74,7 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def check_supported(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Yield a diagnostic for each unsupported feature of a plan."""
+    """Report an unsupported target release in a rollout's plan, and each Catalyst Center image source."""
     from gitops_ctl.devices.drivers.rules import RELEASES, list_problems  # noqa: PLC0415
 
     version = get_str(plan, "targetVersion")
@@ -128,7 +128,7 @@ def _check_source_priorities(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
 
 
 def validate_device(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate a CiscoDevice document."""
+    """Yield errors and warnings about a CiscoDevice's identity, labels, limits, certificate and connection settings."""
     obj = document.tree
     identity = get_str(obj, "spec", "physicalIdentity")
     if identity and _try_canonical(identity) is None:
@@ -152,7 +152,7 @@ def validate_device(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def is_run_externally(document: Document) -> bool:
-    """Return True if the document says that another kubelet runs it."""
+    """Return True if a device or workload is annotated as run by another kubelet, such as cisco-virtual-kubelet."""
     return get_str(document.tree, "metadata", "annotations", KUBELET) == EXTERNAL
 
 
@@ -221,7 +221,10 @@ def _check_worker(worker: JsonObject) -> Iterator[ObjectDiagnostic]:
 
 
 def parse_quantity(value: object) -> Fraction | None:
-    """Parse a Kubernetes quantity exactly, or return None if it is invalid."""
+    """Parse a Kubernetes quantity such as `500m` or `2Gi` exactly.
+
+    Return None if it is invalid, a float, or written with an exponent or the suffix `n` or `u`.
+    """
     if isinstance(value, bool) or not isinstance(value, (int, str)):
         return None
     match = _QUANTITY.fullmatch(str(value))

@@ -1,1 +1,1 @@
-"""Recomputes published hashes and names the field that differs."""
+"""Recomputes the hashes that rollouts and related objects publish, and names the field that differs."""

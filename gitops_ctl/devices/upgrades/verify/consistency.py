@@ -20,7 +20,10 @@ _FROZEN: Final = "status.frozenPlan"
 
 
 def verify_consistency(objects: Iterable[JsonObject]) -> tuple[HashCheck, ...]:
-    """Cross-check the objects. Those that belong to none of the rollouts are ignored."""
+    """Compare each rollout's frozen plan with the policy, Nodes, devices and upgrades among `objects`.
+
+    Return one result for each compared value. Comparisons with an object that is not given are skipped.
+    """
     all_objects = tuple(objects)
     rollouts = [
         obj
@@ -182,7 +185,10 @@ def _compare_upgrade(rollout: JsonObject, target: JsonObject, upgrade: JsonObjec
 
 
 def _compare_evidence(upgrade: JsonObject, device: JsonObject) -> Iterator[HashCheck]:
-    """Check the sample behind a grant, if it is still the accepted one."""
+    """Compare the network health sample hash in an upgrade's grant with the hash of the device's accepted sample.
+
+    Yield nothing if either is missing, or the device has accepted another sample since.
+    """
     admission = get_object(upgrade, "status", "managerAdmission")
     sample = get_object(device, "status", "healthObservation", "acceptedNetwork")
     sequence = get_int(admission, "networkEvidenceSampleSequence")
@@ -194,7 +200,7 @@ def _compare_evidence(upgrade: JsonObject, device: JsonObject) -> Iterator[HashC
 
 
 def _compare_activation(rollout: JsonObject, upgrade: JsonObject, activation: JsonObject) -> Iterator[HashCheck]:
-    """Check the binding of an activation upgrade."""
+    """Check that the annotations of `activation` match the preparing `upgrade`, its receipt, and any approval."""
     subject, annotations = format_subject(activation), get_str_map(activation, "metadata", "annotations")
     expected = {
         names.PREPARED_UPGRADE_UID: get_str(upgrade, "metadata", "uid"),

@@ -1,4 +1,4 @@
-"""Recomputes every hash and identifier that an object publishes.
+"""Recomputes the hashes and derived identifiers in a rollout, upgrade, device, Node, fleet policy or ledger.
 
 It needs no cluster, and also works for objects written by cisco-virtual-kubelet.
 """
@@ -24,7 +24,7 @@ from gitops_ctl.devices.upgrades.verify.mismatch import explain_mismatch
 
 
 class HashVerdict(enum.StrEnum):
-    """Result of one check."""
+    """The result of comparing a published hash or identifier with its recomputed value."""
 
     SAME = "Same"
     DIFFERS = "Differs"
@@ -59,19 +59,25 @@ class HashCheck:
 
 
 def verify_object(obj: JsonObject) -> tuple[HashCheck, ...]:
-    """Check every value that can be recomputed from this object alone."""
+    """Recompute the hashes and identifiers that this object alone determines, and compare them with those it holds.
+
+    The result is empty for a kind that has none.
+    """
     check = _CHECKS.get(get_str(obj, "kind"))
     return tuple(check(obj)) if check is not None else ()
 
 
 def format_subject(obj: JsonObject) -> str:
-    """Return `Kind/namespace/name`."""
+    """Return `Kind/namespace/name` of an object, omitting empty parts."""
     parts = (get_str(obj, "kind"), get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
     return "/".join(part for part in parts if part)
 
 
 def compare_values(subject: str, field: str, published: JsonValue, computed: JsonValue, detail: str = "") -> HashCheck:
-    """Compare two values. `detail` is kept only if they differ."""
+    """Return a Same or Differs result for `field` of the object `subject`, comparing both values as text.
+
+    `detail` is kept only if they differ.
+    """
     stored, actual = _to_str(published), _to_str(computed)
     same = stored == actual
     return HashCheck(
@@ -134,7 +140,10 @@ def _verify_targets(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
 
 
 def _verify_copies(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
-    """Check the copies of the plan hash and of the first epoch's policy."""
+    """Compare the plan hashes in a rollout's approvals, activation and invalidation with that of its frozen plan.
+
+    In the first policy epoch, also compare the effective policy with the frozen one.
+    """
     expected = get_str(obj, "status", "frozenPlan", "hash")
     blocks = (("spec", "approval"), ("status", "approval"), ("spec", "activationApproval"), ("status", "activation"))
     for path in (*blocks, ("spec", "preparationInvalidation")):
@@ -152,13 +161,16 @@ def _verify_copies(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
 
 
 def describe_differences(ours: JsonObject, theirs: JsonObject) -> str:
-    """Describe the top-level fields in which two objects differ."""
+    """Name the top-level fields in which two objects differ, or return "" if there are none."""
     result = [name for name in {**ours, **theirs} if ours.get(name) != theirs.get(name)]
     return f"they differ in {', '.join(result)}" if result else ""
 
 
 def _verify_config_map(obj: JsonObject) -> Iterator[HashCheck]:
-    """Check a fleet policy or ledger. Other ConfigMaps publish nothing."""
+    """Compute the hashes of a fleet policy, or check the reservation IDs of a ledger.
+
+    Data that cannot be parsed yields an Unknown result. Other ConfigMaps yield nothing.
+    """
     for key, check in ((names.POLICY_KEY, _verify_policy), (names.LEDGER_KEY, _verify_ledger)):
         text = get_str(obj, "data", key)
         if not text:

@@ -43,7 +43,7 @@ _PLAN_DEFAULTS: Final[tuple[tuple[FieldPath, JsonValue], ...]] = (
 
 
 def explain_mismatch(rollout: JsonObject, published: str) -> str:
-    """Describe the single field change that gives the published hash, if there is one."""
+    """Describe the single change to a rollout's plan that gives the `published` hash, or say none was found."""
     plan_input = published_hash_input(rollout)
     for path, value, description in _iter_variants(rollout, plan_input):
         if sha256_json(_apply_variant(plan_input, path, value)) == published:
@@ -52,7 +52,7 @@ def explain_mismatch(rollout: JsonObject, published: str) -> str:
 
 
 def build_variant(path: FieldPath, value: JsonValue) -> Variant:
-    """Build the variant in which a field has another value."""
+    """Return (`path`, `value`, description), a candidate change to one field of the plan hash's input."""
     text = json.dumps(value, ensure_ascii=False)
     return path, value, f"= {text if len(text) <= _MAX_SHOWN else text[:_MAX_SHOWN] + '…'}"
 
@@ -71,7 +71,10 @@ def _iter_variants(rollout: JsonObject, plan_input: JsonObject) -> Iterator[Vari
 
 
 def _variants_from_object(rollout: JsonObject) -> Iterator[Variant]:
-    """Yield candidates from other parts of the rollout."""
+    """Yield candidate changes to the plan hash's input, with values that are derived from the rollout itself.
+
+    They cover the generation, each target's upgrade name and wave, and the fields of the effective policy.
+    """
     uid, name = get_str(rollout, "metadata", "uid"), get_str(rollout, "metadata", "name")
     generation = get_int(rollout, "metadata", "generation")
     yield from (build_variant(("generation",), other) for other in {generation, 1} if other)
@@ -92,7 +95,7 @@ def _alternatives(path: FieldPath, value: JsonValue) -> Iterator[Variant]:
 
 
 def _walk(value: JsonValue, path: FieldPath) -> Iterator[tuple[FieldPath, JsonValue]]:
-    """Yield all nested fields, parents first."""
+    """Yield the path and value of each field and list item below `value`, parents first."""
     steps: Iterable[tuple[str | int, JsonValue]] = ()
     if isinstance(value, dict):
         steps = value.items()
@@ -104,7 +107,7 @@ def _walk(value: JsonValue, path: FieldPath) -> Iterator[tuple[FieldPath, JsonVa
 
 
 def _apply_variant(plan_input: JsonObject, path: FieldPath, value: JsonValue) -> JsonObject:
-    """Change one field of the input and restore the plan's hash order."""
+    """Return a copy of the plan hash's input with one field set, or omitted for None, and its keys in hash order."""
     changed = _set_at(plan_input, path, value)
     assert isinstance(changed, dict)
     if path[0] != "plan":
@@ -116,7 +119,7 @@ def _apply_variant(plan_input: JsonObject, path: FieldPath, value: JsonValue) ->
 
 
 def _set_at(obj: JsonValue, path: FieldPath, value: JsonValue) -> JsonValue:
-    """Return a copy with one field set, or omitted for None. A missing path changes nothing."""
+    """Return a copy with the field at `path` set, or omitted for None. A missing parent changes nothing."""
     step, rest = path[0], path[1:]
     if isinstance(obj, dict) and isinstance(step, str):
         inner = value if not rest else _set_at(obj.get(step), rest, value)

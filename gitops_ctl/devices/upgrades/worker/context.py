@@ -1,4 +1,4 @@
-"""The dependencies of a step, bound to one device."""
+"""The clients that a step of an upgrade uses for one device, and a tracker of how long a device's state is stable."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -20,7 +20,7 @@ class StabilityTracker:
         self.states: dict[str, tuple[object, float]] = {}
 
     def measure(self, uid: str, state: object, *, now_s: float) -> float:
-        """Record an observed state, and return the seconds for which it has not changed."""
+        """Record the device state seen for the upgrade `uid`, and return the seconds since it last changed."""
         previous, since_s = self.states.get(uid, (None, now_s))
         if previous != state:
             since_s = now_s

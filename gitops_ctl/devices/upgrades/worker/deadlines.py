@@ -15,22 +15,28 @@ _REBOOT_S = 1800
 
 
 def get_readiness_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the deadline for the device to be ready and the image to be in the spool.
+    """Return the deadline for the device to be ready and the image to be downloaded, or None before the upgrade starts.
 
-    No progress is possible while the gate is closed, as in a pause, so the time restarts whenever the worker publishes
-    a new gate state.
+    It is the install timeout after the start. No progress is possible during a pause, so the time restarts whenever the
+    worker updates `status.workerControl`.
     """
     return _compute_gated_deadline(upgrade, get_time(upgrade.status, "startTime"))
 
 
 def get_readiness_left_s(upgrade: Upgrade, now: datetime) -> float:
-    """Return the seconds until that deadline."""
+    """Return the seconds left for the device to be ready and the image to be downloaded, at least 0.
+
+    Before the upgrade starts, that is the whole install timeout.
+    """
     deadline = get_readiness_deadline(upgrade)
     return get_install_timeout_s(upgrade) if deadline is None else max(0.0, (deadline - now).total_seconds())
 
 
 def get_blocked_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the time until which the next claim may stay blocked, or None if it is not. A pause restarts it."""
+    """Return how long an upgrade's next device request may stay blocked, as a time, or None if it is not blocked.
+
+    That is the install timeout after the block began. A pause restarts it.
+    """
     blocked = get_condition(upgrade.status, CLAIM_BLOCKED) or {}
     is_blocked = get_str(blocked, "status") == "True"
     return _compute_gated_deadline(upgrade, get_time(blocked, "lastTransitionTime") if is_blocked else None)
@@ -44,7 +50,7 @@ def _compute_gated_deadline(upgrade: Upgrade, start: datetime | None) -> datetim
 
 
 def get_install_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the shared deadline for all installs and their outcomes, from the first install claim."""
+    """Return the deadline for all of an upgrade's installs and their outcomes, or None before the first is claimed."""
     return _add_to_status_time(upgrade, "installStartTime", get_install_timeout_s(upgrade))
 
 
@@ -61,17 +67,17 @@ def get_activation_deadline(upgrade: Upgrade) -> datetime | None:
 
 
 def get_rollback_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the deadline of the rollback, which is independent of the others."""
+    """Return the start of the rollback plus the reboot timeout, or None if no rollback has started."""
     return _add_to_status_time(upgrade, "rollbackStartTime", get_reboot_timeout_s(upgrade))
 
 
 def get_last_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the deadline of the furthest claim."""
+    """Return the deadline of the latest stage that has started (rollback, activation or install), or None."""
     return get_rollback_deadline(upgrade) or get_activation_deadline(upgrade) or get_install_deadline(upgrade)
 
 
 def has_passed(deadline: datetime | None, now: datetime) -> bool:
-    """Return True if the deadline has started and passed."""
+    """Return True if `now` has reached the deadline. A deadline of None has not passed."""
     return deadline is not None and now >= deadline
 
 

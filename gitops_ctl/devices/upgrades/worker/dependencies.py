@@ -29,14 +29,14 @@ from gitops_ctl.kube.client import KubeClient
 
 
 class MaintenanceLease(Protocol):
-    """The Lease and session under which a device may be changed."""
+    """The Kubernetes Lease that a worker must hold, and the manager acknowledge, before it changes a device."""
 
     async def request(self, upgrade: Upgrade) -> bool:
         """Hold the Lease for the upgrade, and return True if the manager has acknowledged its session."""
         ...
 
     async def release(self, upgrade: Upgrade) -> None:
-        """Release the Lease, unless it has another holder."""
+        """Release the device's maintenance Lease if this upgrade holds it."""
         ...
 
 

@@ -90,7 +90,10 @@ class UpgradeExecutor:
         )
 
     async def _resolve_source(self, upgrade: Upgrade) -> tuple[DownloadOpener | None, str]:
-        """Return how to download the image, or why its Secret or server does not match the binding."""
+        """Return (a function that starts the image's download, ""), or (None, why its URL or Secret is unusable).
+
+        An upgrade without an image URL returns (None, "").
+        """
         url = get_str(get_object(upgrade.spec, "imageSource"), "url")
         if not url:
             return None, ""

@@ -1,4 +1,4 @@
-"""Observes an upgrade: reads its device and Node, evaluates the claim gate, and publishes the gate's state.
+"""Reads an upgrade's device and Node, decides whether the worker may claim new work (the gate), and publishes that.
 
 The gate is also watched while a long step runs, so that a pause or stop is acknowledged promptly. A transfer continues
 regardless, because the device has already started on it. Work that has not changed the device yet is cancelled.
@@ -29,9 +29,10 @@ T = TypeVar("T")
 
 
 async def observe_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObservation:
-    """Evaluate the gate for an upgrade that was just read, and publish the result.
+    """Read an upgrade's device and Node, decide whether the worker may claim new work, and return all of that.
 
-    This may run during a transfer: it writes only `workerControl`, and only on the version that it evaluated.
+    The decision is written to `status.workerControl`. This may run during a transfer: it writes no other field, and
+    only on the version that it evaluated.
 
     Raises:
         Conflict: the upgrade was modified in between; read it again.
@@ -45,10 +46,12 @@ async def observe_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObservat
 
 
 async def reobserve_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObservation:
-    """Evaluate the gate again directly before a claim, without publishing it.
+    """Read an upgrade, its device and its Node again, and decide whether the worker may still claim new work.
+
+    It is called directly before a claim, and writes nothing.
 
     Raises:
-        Conflict: the upgrade changed since it was observed, or its binding does not match any more.
+        Conflict: the upgrade changed since it was observed, or is no longer bound to this worker, device and Node.
     """
     latest = await ctx.store.get_upgrade(upgrade.namespace, upgrade.name)
     if latest is None or (latest.uid, latest.resource_version) != (upgrade.uid, upgrade.resource_version):
@@ -69,15 +72,19 @@ async def _read_gate(ctx: StepContext, upgrade: Upgrade, device: Device | None, 
 
 
 class StepTimeout(Exception):
-    """The work took too long and was cancelled."""
+    """The work given to `run_while_allowed` took too long and was cancelled."""
 
 
 class GateClosed(Exception):
-    """The gate allows no more claims, or the upgrade was replaced. The next iteration plans again."""
+    """Running work was cancelled because the upgrade may start nothing new, as in a pause, or is gone or replaced."""
 
 
 async def watch_gate(ctx: StepContext, upgrade: Upgrade, *, until_closed: bool = False) -> None:
-    """Evaluate and publish the gate at every poll; with `until_closed`, return once it allows no claim."""
+    """At every poll interval, decide whether the upgrade may claim new work, and publish that in its status.
+
+    A GitopsError is ignored. It runs until cancelled. With `until_closed`, it returns once no claim is allowed, or the
+    upgrade is gone or replaced.
+    """
     while True:
         await ctx.deps.clock.sleep(ctx.deps.poll_s)
         with suppress(GitopsError):
@@ -94,11 +101,11 @@ async def watch_gate(ctx: StepContext, upgrade: Upgrade, *, until_closed: bool =
 async def run_while_allowed(
     ctx: StepContext, upgrade: Upgrade, coroutine: Coroutine[Any, Any, T], *, seconds: float
 ) -> T:
-    """Run work that does not change the device, and return its result. Any error cancels the work.
+    """Await work that does not change the device, and return its result. It is cancelled on either error below.
 
     Raises:
         StepTimeout: it did not finish within `seconds`.
-        GateClosed: the gate allows no more claims.
+        GateClosed: the upgrade may start nothing new, as in a pause, or is gone or replaced.
     """
     deadline_s = ctx.deps.clock.boot_s() + seconds
     task = asyncio.create_task(coroutine)

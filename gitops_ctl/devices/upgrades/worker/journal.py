@@ -1,4 +1,7 @@
-"""Compares an upgrade with the claim journal. It only reads the journal's in-memory index."""
+"""Compares an upgrade's claims with the worker's journal of device requests, to find lost and unsent ones.
+
+It only reads the journal's in-memory index.
+"""
 
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.access.journal.records import INSTALL_COMMIT, JournalClaim, JournalStep, build_claim_key
@@ -10,7 +13,11 @@ from gitops_ctl.devices.worker.network.journal_check import find_history_problem
 
 
 def observe_journal(journal: ClaimJournal, observed: UpgradeObservation) -> JournalObservation:
-    """Return what the planner needs to know from the journal."""
+    """Compare an upgrade's status with the worker's journal of requests to the device.
+
+    The result has the claims and the install commit that the status has lost, and says whether the latest claim's
+    request was provably never sent.
+    """
     upgrade = observed.upgrade
     stage = get_last_stage(upgrade)
     return JournalObservation(
@@ -60,7 +67,11 @@ def _find_lost_commit(journal: ClaimJournal, upgrade: Upgrade) -> JournalClaim |
 
 
 def _list_stages(upgrade: Upgrade) -> tuple[str, ...]:
-    """Return the stages that this upgrade can have. A preparation and its activation share one reservation."""
+    """Return the install and activation stages that this upgrade can claim.
+
+    PrepareOnly has no activation, and an upgrade of a preinstalled image has no install. The two share one reservation,
+    so they must not take each other's journal entries for their own.
+    """
     if upgrade.strategy == PREPARE_ONLY:
         return tuple(stage for stage in MARKER_FIELDS if stage not in ACTIVATIONS)
     return tuple(stage for stage in MARKER_FIELDS if stage in ACTIVATIONS or not upgrade.is_preinstalled)

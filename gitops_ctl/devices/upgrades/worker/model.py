@@ -47,7 +47,7 @@ class JournalObservation:
 
 
 class UpgradeStep(StrEnum):
-    """The kinds of action."""
+    """The actions that the worker's planner can choose for an upgrade."""
 
     WAIT = "Wait"
     """Do nothing until the manager or a user acts."""
@@ -118,7 +118,7 @@ class UpgradeAction:
 
 @dataclass(frozen=True, slots=True)
 class ClaimDenial:
-    """The reason why a claim was not made.
+    """Why the worker did not claim an upgrade's next request to the device, and so did not send it.
 
     Attributes:
         is_final: the claim will never be possible, so the upgrade gives up.
@@ -135,7 +135,7 @@ class ClaimDenial:
 
 @dataclass(frozen=True, slots=True)
 class NeedsCommit:
-    """The version is running and must be committed."""
+    """A step's finding that the device runs the expected version, but that its install is not committed yet."""
 
     message: str
 
@@ -152,7 +152,7 @@ StepFinding: TypeAlias = ClaimDenial | NeedsCommit | NeedsRollback
 
 
 class Requeue(Enum):
-    """The time of the next observation."""
+    """When the reconciler observes an upgrade again: at once, after the poll interval, or when an object changes."""
 
     NOW = auto()
     AFTER_POLL = auto()

@@ -98,7 +98,7 @@ def _plan_next_stage(upgrade: Upgrade, gate: ClaimGate) -> UpgradeAction:
 
 
 def _get_next_stage(upgrade: Upgrade) -> str:
-    """Return the stage after the furthest claimed one; empty if a preparation has claimed them all.
+    """Return the next install or activation stage that the upgrade needs after its last claimed one, or "".
 
     A claim proves the stages before it, even if a restored cluster has lost their outcomes.
     """
@@ -120,7 +120,11 @@ def _plan_claim(upgrade: Upgrade, gate: ClaimGate, stage: str) -> UpgradeAction:
 
 
 def _plan_closed_gate(upgrade: Upgrade, gate: ClaimGate) -> UpgradeAction:
-    """Plan for a gate that allows progress but no new claim: give up if that is permanent, and otherwise wait."""
+    """Choose the action for an upgrade that may not claim its next stage.
+
+    Give up if it has claims and its admission is revoked. If it is not paused or halted and the gate has a message,
+    report that as a denial. Otherwise wait.
+    """
     if upgrade.claims and upgrade.admission is not None and upgrade.admission.state == "Revoked":
         return _give_up(upgrade.admission.revocation_reason)
     # A pause or halt lasts until a user ends it. A binding that fails between two claims may never recover, so that
@@ -143,7 +147,10 @@ def _plan_rollback(upgrade: Upgrade, gate: ClaimGate, message: str, *, now: date
 
 
 def _plan_after_denial(upgrade: Upgrade, denial: ClaimDenial, *, now: datetime) -> UpgradeAction:
-    """Wait for a denied claim until its deadline, then give up with the reason of the denial."""
+    """Choose the action after an upgrade's claim was denied: give up, restart, or report the denial and wait.
+
+    It gives up if the denial is final, or is timed and has lasted for the install timeout.
+    """
     if denial.is_final:
         return _give_up(denial.reason, denial.message)
     if denial.restarts:

@@ -136,7 +136,10 @@ class UpgradeReconciler:
 
 
 async def is_first_in_queue(store: UpgradeStore, observed: UpgradeObservation) -> bool:
-    """Return True if the upgrade may run. The queue only holds back one that is about to claim."""
+    """Return True if the upgrade may run now, rather than wait for another upgrade of the same device.
+
+    Only an upgrade that is about to make its first claim can be made to wait.
+    """
     upgrade = observed.upgrade
     if upgrade.is_terminal or upgrade.claims or not observed.gate.may_claim:
         return True
@@ -158,10 +161,10 @@ def find_queue_head(upgrades: tuple[Upgrade, ...], upgrade: Upgrade) -> str:
 
 
 def _is_waiting(upgrade: Upgrade) -> bool:
-    """Return False for upgrades that remain in the cluster but will never run.
+    """Return True if an upgrade has a place in its device's queue, and False if it is over or will never run.
 
-    These are the tombstones of a failed or fenced rollout, and an upgrade whose admission was interrupted: it needs the
-    device's lock to be admitted, and the upgrade behind it holds that lock.
+    Those that never run are the revoked placeholders of a stopped rollout, and an upgrade whose admission was
+    interrupted: it needs the device's lock to be admitted, and the upgrade behind it holds that lock.
     """
     if upgrade.admission is None and not upgrade.claims:
         return False

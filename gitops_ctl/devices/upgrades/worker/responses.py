@@ -20,7 +20,10 @@ from gitops_ctl.devices.upgrades.worker.steps.evaluate import COMMIT_ACCEPTED
 
 
 def record_install(upgrade: Upgrade, stage: str, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
-    """Record the response to OS.Install."""
+    """Build the status patch for the device's response to gNOI OS.Install.
+
+    A rejection, or an image of another version, ends the upgrade. An unknown outcome sets TransferInterrupted.
+    """
     match outcome:
         case CallAccepted(version, sent) if matches_target(version, upgrade.target_version):
             validated = Condition("Validated", "True", "Validated", f"the device added {version}")
@@ -39,7 +42,10 @@ def record_install(upgrade: Upgrade, stage: str, outcome: CallOutcome, *, now: d
 
 
 def record_add(upgrade: Upgrade, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
-    """Record the response to the add of a file. Unless the device rejects it, an observation settles it."""
+    """Build the status patch for the response to a request to install an image file that is on the device.
+
+    A rejection fails the upgrade. Otherwise the phase is Validating, until an observation shows the outcome.
+    """
     if isinstance(outcome, CallRejected):
         return mark_ended(upgrade, "Failed", now=now, reason="InstallRefused", message=outcome.message)
     message = outcome.message if isinstance(outcome, CallUnknown) else f"the device is adding {upgrade.local_path}"
@@ -47,7 +53,10 @@ def record_add(upgrade: Upgrade, outcome: CallOutcome, *, now: datetime) -> Stat
 
 
 def record_activation(upgrade: Upgrade, stage: str, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
-    """Record the response to OS.Activate."""
+    """Build the status patch for the device's response to gNOI OS.Activate.
+
+    A rejection fails the upgrade. Otherwise the phase is AwaitingReachability, or RollingBack for a rollback.
+    """
     patch: StatusPatch = {"phase": "RollingBack" if stage == "RollbackActivation" else "AwaitingReachability"}
     match outcome:
         case CallAccepted():
@@ -62,7 +71,10 @@ def record_activation(upgrade: Upgrade, stage: str, outcome: CallOutcome, *, now
 
 
 def record_commit(upgrade: Upgrade, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
-    """Record a rejected or lost response to the install commit. It is informational; an observation settles it."""
+    """Build the status patch that notes a rejected or unanswered install commit. It is empty for an accepted one.
+
+    The note is informational: an observation of the device decides the outcome.
+    """
     match outcome:
         case CallAccepted():
             return {}

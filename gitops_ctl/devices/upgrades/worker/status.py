@@ -1,7 +1,6 @@
 """Builds patches for the worker's fields of an upgrade's status. No I/O.
 
-Each function returns only the fields that change, and never a field of the manager. Markers and claims are only ever
-added.
+A patch never contains a field of the manager. Claims and their at-most-once markers are only ever added.
 """
 
 import uuid
@@ -59,7 +58,7 @@ StatusPatch = dict[str, JsonValue]
 
 
 def set_conditions(upgrade: Upgrade, *conditions: Condition, now: datetime) -> StatusPatch:
-    """Set these conditions, keeping those of other types."""
+    """Return a status patch that sets these conditions on the upgrade, and keeps those of other types."""
     kinds = {condition.type for condition in conditions}
     kept = [item for item in get_objects(upgrade.status, "conditions") if get_str(item, "type") not in kinds]
     merged = merge_conditions(upgrade.status, desired=conditions, generation=upgrade.generation, now=now)
@@ -68,7 +67,11 @@ def set_conditions(upgrade: Upgrade, *conditions: Condition, now: datetime) -> S
 
 
 def set_worker_control(upgrade: Upgrade, gate: ClaimGate, *, revision: str, now: datetime) -> StatusPatch:
-    """Set `workerControl` from the gate; empty if it is unchanged or the manager has not decided yet."""
+    """Return the patch for `status.workerControl`, in which the worker acknowledges the manager's decision.
+
+    `revision` is the configuration revision that the worker has loaded. The patch is empty if nothing changed, the
+    manager has not decided yet, the gate is not to be published, or `revision` is empty.
+    """
     if not gate.publishes or upgrade.admission is None or upgrade.manager_control is None or not revision:
         return {}
     control: dict[str, JsonValue] = {
@@ -93,7 +96,7 @@ def set_worker_control(upgrade: Upgrade, gate: ClaimGate, *, revision: str, now:
 
 
 def mark_started(upgrade: Upgrade, *, now: datetime) -> StatusPatch:
-    """Mark the upgrade as started."""
+    """Return the status patch that starts an upgrade: the phase Resolving, and the start time."""
     return {
         "phase": "Resolving",
         "executionModel": names.EXECUTION_MODEL,
@@ -103,7 +106,10 @@ def mark_started(upgrade: Upgrade, *, now: datetime) -> StatusPatch:
 
 
 def report_waiting(upgrade: Upgrade, reason: str, message: str, *, now: datetime) -> StatusPatch:
-    """Report why the upgrade is waiting; empty if the status already says so."""
+    """Return a status patch that shows why the upgrade waits, in its message and its Ready condition.
+
+    It is empty if the status already says so.
+    """
     shortened = truncate(message, limit=MESSAGE_LIMIT)
     stored = get_condition(upgrade.status, "Ready") or {}
     if (
@@ -115,7 +121,10 @@ def report_waiting(upgrade: Upgrade, reason: str, message: str, *, now: datetime
 
 
 def report_denial(upgrade: Upgrade, reason: str, message: str, *, is_timed: bool, now: datetime) -> StatusPatch:
-    """Report a denied claim, and start the deadline of the wait, or stop it if the wait is not timed."""
+    """Return a status patch that shows why the upgrade's next claim is denied, or {} if it already does.
+
+    With `is_timed`, it sets the ClaimBlocked condition, which starts the deadline of the wait. Otherwise it clears it.
+    """
     if not report_waiting(upgrade, reason, message, now=now) and is_true(upgrade.status, CLAIM_BLOCKED) == is_timed:
         return {}
     shortened = truncate(message, limit=MESSAGE_LIMIT)
@@ -131,7 +140,7 @@ def _unblock(upgrade: Upgrade, reason: str) -> list[Condition]:
 
 
 def build_journal_claim(upgrade: Upgrade, stage: str, *, claimed_at: str) -> JournalClaim:
-    """Return the journal's record of a claim."""
+    """Build the entry for the worker's journal which says that the upgrade claimed `stage` at `claimed_at`."""
     admission = upgrade.admission
     return JournalClaim(
         key=build_claim_key(upgrade, stage),
@@ -144,7 +153,7 @@ def build_journal_claim(upgrade: Upgrade, stage: str, *, claimed_at: str) -> Jou
 
 
 def mark_claimed(upgrade: Upgrade, claim: JournalClaim, *, now: datetime) -> StatusPatch:
-    """Add a claim with its marker, phase and start times, and end any wait."""
+    """Return a status patch that adds a claim, enters the phase of its stage, and clears any reason for waiting."""
     stage = claim.key.stage
     ready = Condition("Ready", "False", "Progressing", f"{stage} is claimed")
     progressing = set_conditions(upgrade, ready, *_unblock(upgrade, "Progressing"), now=now)
@@ -152,7 +161,11 @@ def mark_claimed(upgrade: Upgrade, claim: JournalClaim, *, now: datetime) -> Sta
 
 
 def add_claims(upgrade: Upgrade, claims: Iterable[JournalClaim]) -> StatusPatch:
-    """Add claims with their markers and start times. The list is sorted by stage name."""
+    """Return a status patch that adds claims to `managedMutationClaims`, sorted by stage name.
+
+    It also sets each stage's at-most-once marker and its unset start times. An install from a URL resets the transfer
+    progress.
+    """
     entries: dict[str, JsonObject] = {
         get_str(item, "stage"): {name: item[name] for name in _CLAIM_FIELDS if name in item}
         for item in get_objects(upgrade.status, "managedMutationClaims")
@@ -178,7 +191,7 @@ def add_claims(upgrade: Upgrade, claims: Iterable[JournalClaim]) -> StatusPatch:
 
 
 def set_progress(sent: int, total: int) -> StatusPatch:
-    """Set the progress of a transfer, in bytes."""
+    """Return a status patch with the bytes sent, the total bytes and the percentage of an image transfer."""
     percent = min(100, sent * 100 // total) if total else 0
     return {"transferProgress": {"bytesTransferred": sent, "totalBytes": total, "percent": percent}}
 
@@ -195,12 +208,15 @@ def was_present_before(upgrade: Upgrade) -> bool:
 
 
 def get_add_id(upgrade: Upgrade) -> str:
-    """Return the ID under which the device lists the add of a file. It is derived, so a restore cannot lose it."""
+    """Return the UUID under which the device's install history lists this upgrade's install of a local file.
+
+    It is derived from the reservation ID, so a restore of the cluster cannot lose it.
+    """
     return str(uuid.uuid5(uuid.NAMESPACE_OID, build_claim_key(upgrade, "PrimaryInstall").reservation_id))
 
 
 def mark_committed(upgrade: Upgrade, *, now: datetime) -> StatusPatch:
-    """Record that the running version was observed as committed, regardless of who committed it."""
+    """Return a status patch which says that the running version was seen as committed, whoever committed it."""
     requested = get_str(upgrade.status, "installCommit", "requestedAt")
     control: StatusPatch = {"state": "Committed", "observedAt": to_rfc3339(now)}
     return {"installCommit": control | ({"requestedAt": requested} if requested else {})}
@@ -209,10 +225,10 @@ def mark_committed(upgrade: Upgrade, *, now: datetime) -> StatusPatch:
 def mark_ended(
     upgrade: Upgrade, phase: str, *, now: datetime, reason: str = "", message: str = "", settled: bool = False
 ) -> StatusPatch:
-    """Move the upgrade to a terminal phase.
+    """Return the status patch that moves the upgrade to a terminal phase.
 
     Args:
-        settled: the outcome of its mutations is proven. Without a claim there is nothing to prove.
+        settled: the outcome of its requests to the device is proven. Without a claim there is nothing to prove.
     """
     patch: StatusPatch = {
         "phase": phase,
@@ -230,5 +246,5 @@ def mark_ended(
 
 
 def build_settled_condition(message: str, *, reason: str = "OutcomeVerified") -> Condition:
-    """Return the condition that says that the outcome of the mutations is proven."""
+    """Build the condition which says that the outcome of an upgrade's changes to the device is proven."""
     return Condition(names.MUTATION_SETTLED, "True", reason, message)

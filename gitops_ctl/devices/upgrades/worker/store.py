@@ -26,7 +26,7 @@ _RETRY: Final = ConflictRetry.immediately(attempts=4)
 
 
 class UpgradeStore:
-    """Reads and writes upgrades and their related objects through one client."""
+    """Reads upgrades and their related objects from the API server, and patches the status of upgrades."""
 
     def __init__(self, client: KubeClient) -> None:
         self._client = client
@@ -41,7 +41,7 @@ class UpgradeStore:
         return None if obj is None else decode_device(obj)
 
     async def fetch_hold(self, upgrade: Upgrade, device: Device) -> WriteHold | None:
-        """Return what holds the writes to a device, in its own Sync or in that of the rollout."""
+        """Return what suspends writes to the device, from the Sync that owns it or the upgrade's rollout, or None."""
         # The worker may list rollouts, but not get one.
         path, selector = ROLLOUT.path(upgrade.namespace), f"metadata.name={upgrade.binding.campaign_name}"
         rollouts = await self._client.collect(path, keep=get_owning_sync, field_selector=selector, metadata_only=True)
@@ -84,7 +84,10 @@ class UpgradeStore:
         return decode_upgrade(await self._patch(upgrade, upgrade.resource_version, patch))
 
     async def patch_status_unchecked(self, upgrade: Upgrade, patch: JsonObject) -> None:
-        """Patch any version of the upgrade. Only for worker fields that no other field depends on."""
+        """Patch the status even if the upgrade changed since it was read.
+
+        Use it only for worker fields that no other field depends on.
+        """
         await self._patch(upgrade, None, patch)
 
     async def patch_status_with_retry(self, upgrade: Upgrade, build_patch: PatchBuilder) -> Upgrade:

@@ -1,7 +1,8 @@
 """Installs the first gNOI certificate of a device, and reports on it in `status.certificate`.
 
-The claim is a compare-and-swap on the version of the CiscoDevice that has the consent. After it, the install is sent
-once, and only a new connection proves its outcome. NETCONF is only read, so it stays as the way in.
+The install is first recorded with a compare-and-swap on the version of the CiscoDevice that has the consent annotation.
+After that, it is sent once, and only a new connection proves its outcome. NETCONF is only read, so the device stays
+reachable through it.
 """
 
 import uuid
@@ -55,7 +56,7 @@ _OTHER_IDENTITY: Final = (
 
 @dataclass(frozen=True, slots=True)
 class _ObservedSession:
-    """An observation, with the open session and the signer if an install is possible."""
+    """The observed certificate state of a device, with an open gNOI session and a signer if an install is possible."""
 
     observed: CertificateObservation
     session: CertificateSession | None = None
@@ -68,7 +69,7 @@ def has_certificate_work(device: Device) -> bool:
 
 
 class CertificateProvisioner:
-    """Provisions one device."""
+    """Installs the first gNOI certificate of one device after consent, and keeps its `status.certificate` current."""
 
     def __init__(
         self,
@@ -84,7 +85,10 @@ class CertificateProvisioner:
         self._due_s = 0.0
 
     async def run_once(self) -> float | None:
-        """Observe the device if that is due, and return the seconds until it is again.
+        """If due, check the device's gNOI certificate, update `status.certificate`, and install one if permitted.
+
+        Return the seconds until the next run, or None if the device asks for no certificate, is gone or retired, or has
+        no credentials loaded. A status that is no longer needed is removed.
 
         Raises:
             GitopsError: the status was not written, or may have been.
@@ -116,7 +120,13 @@ class CertificateProvisioner:
         return intervals.worker_poll_s if phase == CertificatePhase.INSTALLING else intervals.secrets_s
 
     async def _advance(self, credentials: DeviceCredentials, visit: _ObservedSession) -> str:
-        """Write the next status, install the certificate if that status claims it, and return its phase."""
+        """Plan and write `status.certificate`, then install the certificate if the plan says so.
+
+        Return the planned phase. A rejected install is written to the status as a failure.
+
+        Raises:
+            Unavailable: the CiscoDevice changed since the device was observed.
+        """
         device = decode_device(await self._deps.client.get(self._deps.get_device_path(self._context.key)))
         if (device.uid, device.generation) != credentials.device_version or device.deleting or device.retired:
             raise Unavailable("the CiscoDevice changed while it was observed", subject=device.name)
@@ -172,7 +182,8 @@ class CertificateProvisioner:
     async def _connect(self, credentials: DeviceCredentials, stack: AsyncExitStack) -> tuple[CertificateSession, bool]:
         """Open a gNOI session, and return it with whether it relies on the pinned bootstrap certificate.
 
-        The Secret's CA is tried first. No other code uses the pin, so no upgrade relies on it.
+        The Secret's CA is tried first, and `bootstrap.crt` only if that CA did not sign the device's certificate. No
+        other code trusts `bootstrap.crt`, so no upgrade relies on it.
         """
         material, target = credentials.provisioning, credentials.target
         assert material is not None

@@ -35,12 +35,12 @@ class CertificatePhase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class CertificateObservation:
-    """What the device showed.
+    """The state of a device's gNOI certificate, as the worker observed it.
 
     Attributes:
         problem: why the state of the device is unknown, or cannot be changed.
         is_provisioned: OS.Verify succeeded over a connection that the CA of the Secret vouches for.
-        listed: the certificate that has the ID, in PEM; None if there is none.
+        listed: the device's certificate with the requested ID, in PEM; None if there is none.
         obstacle: why no certificate can be installed now.
     """
 
@@ -52,7 +52,7 @@ class CertificateObservation:
 
 @dataclass(frozen=True, slots=True)
 class CertificatePlan:
-    """The next `status.certificate`. If `installs` is set, writing it claims the install, which then follows."""
+    """The next `status.certificate` of a device. With `installs`, the caller installs after it has written that."""
 
     status: JsonObject
     installs: bool = False
@@ -60,7 +60,10 @@ class CertificatePlan:
 
 @dataclass(frozen=True, slots=True)
 class CertificateIntent:
-    """What the CiscoDevice and its Secret ask for. `consent` is the annotation, or empty."""
+    """The gNOI certificate that a CiscoDevice and its Secret ask for.
+
+    `consent` is the annotation that permits the install, or "". It must equal the digest of `material`.
+    """
 
     certificate_id: str
     consent: str
@@ -70,7 +73,11 @@ class CertificateIntent:
 def plan_certificate(
     intent: CertificateIntent, stored: JsonObject, observed: CertificateObservation, *, now: datetime
 ) -> CertificatePlan:
-    """Return the next status. `stored` is the current one."""
+    """Decide a device's next `status.certificate`, and whether to install a gNOI certificate now.
+
+    `stored` is the current status. An install needs an unprovisioned device, no obstacle, and a consent that matches
+    the material and was not used before.
+    """
     request, material = get_object(stored, "request"), intent.material
     base: dict[str, JsonValue] = {"materialDigest": material.digest} if material is not None else {}
     claimed_at = get_time(request, "requestedAt")

@@ -41,7 +41,7 @@ class DeviceTasks:
         self._last_inputs = ""
 
     async def run(self) -> None:
-        """Run all tasks. Their starts are spread out, except for the report."""
+        """Run the device's periodic tasks until cancelled. All but the status report start after a random delay."""
         random = self._deps.client.draw
         spread_s = self._deps.intervals.spread_s
         async with asyncio.TaskGroup() as group:
@@ -51,7 +51,11 @@ class DeviceTasks:
             group.create_task(self._certificate.run(delay_s=delay_s), name=f"certificate {self.context.key}")
 
     def on_device_change(self) -> None:
-        """Handle a change of the CiscoDevice, including the worker's own writes."""
+        """Wake the periodic tasks after a change of the CiscoDevice, including the worker's own writes.
+
+        The report and the preflight are woken only if the device's UID, generation or desired worker revision changed,
+        or the loaded credentials are outdated. The certificate task is woken only if it has work.
+        """
         device = self.context.device
         credentials = self.context.credentials
         report, sample, preflight, lease = self._tasks
@@ -69,7 +73,10 @@ class DeviceTasks:
         self._trigger_certificate()
 
     def on_rollout_change(self) -> None:
-        """Handle a change of a rollout or an upgrade."""
+        """Wake the sample, preflight and Lease tasks after a rollout or an upgrade changed.
+
+        The report is woken too if the device's journal is lost.
+        """
         report, *others = self._tasks
         for task in others:
             task.trigger()
@@ -78,7 +85,7 @@ class DeviceTasks:
             report.trigger()
 
     def on_journal_change(self) -> None:
-        """Handle a new journal record for the device."""
+        """Wake the task that writes `status.workerReport`, after the journal got a new record for the device."""
         self._tasks[0].trigger()
 
     def _on_reload(self) -> None:

@@ -29,7 +29,7 @@ _RETRY_AFTER_S: Final = 60.0
 
 @dataclass(frozen=True, slots=True)
 class ImageCheckResult:
-    """Both checks, and the image size in bytes if it is known."""
+    """The results of the preflight checks `Source` and `Spool`, and the image size in bytes if it is known."""
 
     checks: tuple[PreflightCheck, ...]
     size: int | None
@@ -37,7 +37,7 @@ class ImageCheckResult:
 
 @dataclass(slots=True)
 class _Source:
-    """One image source for the length of one check."""
+    """Opens downloads from one image server during a preflight check, and remembers whether it has done so."""
 
     sources: ImageSources
     endpoint: ImageEndpoint
@@ -49,7 +49,11 @@ class _Source:
         return self.sources.download(self.endpoint, self.login)
 
     async def require_available(self, size: int) -> None:
-        """Open the source without reading it, even for a spooled image: it is needed if the spool is lost."""
+        """Check that the server still offers the image, without reading it. Skipped if a download was opened.
+
+        A spooled image needs its source too, in case the spool is lost. Raises Refused if the server reports another
+        size.
+        """
         if self.was_opened:
             return
         async with self.open() as download:
@@ -60,7 +64,7 @@ class _Source:
 
 
 class ImageChecker:
-    """Runs the image checks and caches their results by source and digest."""
+    """Checks that a rollout's image can be downloaded to the worker's spool. Caches results by source and digest."""
 
     def __init__(self, deps: NetworkWorkerDependencies) -> None:
         self._deps = deps
@@ -68,7 +72,10 @@ class ImageChecker:
         self._locks: dict[tuple[str, str, str], asyncio.Lock] = {}
 
     async def check(self, request: PreflightRequest) -> ImageCheckResult:
-        """Return the result for a request. Check again if the cached one is old or the file is gone."""
+        """Get the request's image into the spool, and return the results of the checks `Source` and `Spool`.
+
+        A cached result is returned unless it is old, or its image has left the spool.
+        """
         key = (request.url, request.sha256, request.secret_uid)
         async with self._locks.setdefault(key, asyncio.Lock()):
             checked_s, cached = self._results.get(key, (0.0, None))
@@ -80,7 +87,7 @@ class ImageChecker:
             return result
 
     def retain(self, kept: frozenset[tuple[str, str, str]]) -> None:
-        """Drop all results except those for these sources: URL, SHA-256 and Secret UID."""
+        """Drop the cached results of idle sources that are not in `kept`, a set of (URL, SHA-256, Secret UID)."""
         for key in [key for key, lock in self._locks.items() if key not in kept and not lock.locked()]:
             self._locks.pop(key)
             self._results.pop(key, None)

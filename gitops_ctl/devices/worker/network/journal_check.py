@@ -20,7 +20,7 @@ UNKNOWN_JOURNAL_ID: Final = "00000000-0000-0000-0000-000000000000"
 
 
 def get_reported_journal(device: Device) -> ReportedJournal | None:
-    """Return the journal in the device's worker report, or None."""
+    """Return the ID and sequence number of the worker's journal as the device's status reports them, or None."""
     journal = device.worker_report.journal if device.worker_report is not None else None
     return ReportedJournal(journal.id, journal.sequence) if journal is not None and journal.id else None
 
@@ -44,11 +44,11 @@ def _list_claimed_stages(upgrade: Upgrade) -> Iterable[str]:
 
 
 def may_be_activating(install: InstallState, *, version: str) -> bool:
-    """Return True if an idle-looking device may have accepted the activation of a version.
+    """Return True if a device lists `version` but runs another, so that it may have accepted its activation.
 
-    That is the case if it has the version but runs another. A device shows nothing between its response to OS.Activate
-    and the first effect. A cluster restored from before the device was admitted has neither an upgrade nor a lock for
-    it, so without the journal the image is the only trace of the rollout.
+    A device shows nothing between its response to OS.Activate and the first effect. A cluster restored from before the
+    device was admitted has neither an upgrade nor a lock for it, so without the journal the image is the only trace of
+    the rollout.
     """
     listed_versions = {item.name for item in install.list_matching(version)}
     return bool(listed_versions) and install.running not in listed_versions

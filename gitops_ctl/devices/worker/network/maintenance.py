@@ -1,7 +1,7 @@
-"""The network worker's holds on the mutation Lease: those of upgrades, and those of configuration writes.
+"""Takes and releases a device's mutation Lease in the network worker, for upgrades and configuration writes.
 
-An upgrade states its purpose in the Lease. The manager then taints the Node and acknowledges a maintenance session in the
-device's status. The Lease is released once the outcome is resolved.
+An upgrade states its purpose in the Lease. The manager then taints the Node and acknowledges a maintenance session in
+the device's status. The Lease is released once the outcome is resolved.
 """
 
 from collections.abc import Awaitable, Callable
@@ -31,10 +31,10 @@ class LeaseUnavailable(BlockedError):
 async def request_session(
     deps: NetworkWorkerDependencies, context: DeviceContext, upgrade: Upgrade
 ) -> MaintenanceSession | None:
-    """Request a session for an upgrade, and return it once the manager has acknowledged it.
+    """Take the device's mutation Lease for an upgrade, and return the maintenance session that the manager grants.
 
-    Returns None while the Lease has another holder or the acknowledgement is missing. The call is idempotent. Make it
-    for a granted upgrade before its first claim.
+    Returns None while the Lease is missing or has another holder, or the manager has not acknowledged the session. The
+    call is idempotent. Make it for a granted upgrade before its first claim.
 
     Raises:
         GitopsError: the Lease or the device cannot be read or written.
@@ -75,12 +75,13 @@ async def release_for_upgrade(deps: NetworkWorkerDependencies, context: DeviceCo
 
 
 async def release_if_orphaned(deps: NetworkWorkerDependencies, context: DeviceContext) -> float | None:
-    """Release the Lease if its holder is gone; otherwise the Node would stay guarded.
+    """Release a device's mutation Lease if it has expired or its upgrade was deleted, so that the Node is freed.
 
-    Nothing is read while the manager reports maintenance as ready, or before it has reached the device.
+    Nothing is read for a locked or retired device, in a read-only worker, while the manager reports maintenance as
+    ready, or before the manager has set any condition.
 
     Returns:
-        The seconds until the hold of a configuration write expires, if there is one.
+        The seconds until the hold of a configuration write expires, or None if there is no such hold.
 
     Raises:
         GitopsError: the Lease cannot be read or written.
@@ -123,7 +124,9 @@ async def hold_for_write(
 
 
 async def fetch_write_step(deps: NetworkWorkerDependencies, context: DeviceContext) -> tuple[str, str]:
-    """Return the UID of the Lease, and the step that was last stored on it.
+    """Return the UID of the device's mutation Lease, and the step of a configuration write last stored on it.
+
+    Each is "" if it is missing.
 
     Raises:
         GitopsError: the Lease cannot be read.
@@ -149,7 +152,11 @@ async def _update_write_lease(
     *,
     expected: tuple[str, ...],
 ) -> None:
-    """Update the Lease as it was last seen, if it had an `expected` holder. Read it only if it has changed since."""
+    """Run `update` on the device's mutation Lease, and cache the result in `context`.
+
+    To save a read, the cached Lease is tried first if its holder is in `expected`. Otherwise, or if it is outdated, the
+    Lease is read.
+    """
     lease, context.write_lease = MutationLease(deps.client, context.write_lease), EMPTY
     is_done = False
     if lease.obj and lease.holder in expected:
@@ -165,7 +172,7 @@ async def _update_write_lease(
 
 
 def get_holder_identity(upgrade: Upgrade) -> str:
-    """Return the `holderIdentity` of an upgrade."""
+    """Return the `holderIdentity` under which an upgrade holds a device's mutation Lease."""
     return f"{names.HOLDER_UPGRADE}{upgrade.uid}"
 
 
@@ -176,7 +183,11 @@ async def _fetch_lease(deps: NetworkWorkerDependencies, context: DeviceContext) 
 async def _hold_for_upgrade(
     deps: NetworkWorkerDependencies, lease: MutationLease, upgrade: Upgrade, session: MaintenanceSession | None
 ) -> str:
-    """Hold the Lease with this upgrade's request. Return its token, or an empty string on failure."""
+    """Take or renew the mutation Lease with an upgrade's request for a maintenance session.
+
+    Return the session token, or "" if the Lease is unavailable or the write conflicts. An open `session` keeps its
+    token. Nothing is written while the stored request is the same and was renewed recently.
+    """
     holder = get_holder_identity(upgrade)
     if not await lease.is_available(holder):
         return ""

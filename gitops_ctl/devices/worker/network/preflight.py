@@ -66,7 +66,7 @@ class _LastRun:
 
 @dataclass(frozen=True, slots=True)
 class PreflightObservation:
-    """One observation of the device. A part that could not be read is a reading with a gap."""
+    """What a preflight read from the device over NETCONF and gNOI. A reading that failed lists its gaps."""
 
     netconf_error: GitopsError | None
     install: DeviceReading[InstallState]
@@ -79,7 +79,7 @@ class PreflightObservation:
 
 
 class PreflightRunner:
-    """Runs the preflights of one device."""
+    """Runs one device's read-only checks for each rollout that targets it, and writes them to `status.preflight`."""
 
     def __init__(
         self, deps: NetworkWorkerDependencies, context: DeviceContext, *, images: ImageChecker, cached: CachedRollouts
@@ -200,7 +200,7 @@ class PreflightRunner:
         await self._deps.patch_device_status(device, {"preflight": list(entries)})
 
     def _is_up_to_date(self, stored: JsonObject, entry: JsonObject) -> bool:
-        """Return True if only the time differs, and the stored one is within the interval."""
+        """Return True if two preflight results differ only in time, and `stored` is younger than the interval."""
         observed = get_time(stored, "observedAt")
         if observed is None or {**stored, "observedAt": ""} != {**entry, "observedAt": ""}:
             return False
@@ -210,7 +210,10 @@ class PreflightRunner:
 def build_checks(
     observed: PreflightObservation, image: ImageCheckResult, request: PreflightRequest, *, block: bool
 ) -> tuple[PreflightCheck, ...]:
-    """Return all checks of one preflight, in the order in which the status lists them."""
+    """Evaluate all checks of one preflight, in the order in which the status lists them.
+
+    With `block`, unsaved configuration fails its check instead of causing a warning.
+    """
     driver, running = (
         require_capability(request.driver, UPGRADE),
         observed.install.value.expand_running(observed.running),
@@ -256,7 +259,10 @@ def _check_flash(
 
 
 def merge_entry(stored: Iterable[JsonObject], entry: JsonObject, *, ended: frozenset[str]) -> tuple[JsonObject, ...]:
-    """Add or replace a rollout's entry. If there are too many, drop the oldest of an ended rollout."""
+    """Return a device's `status.preflight` with `entry` added, replacing the entry of the same rollout.
+
+    At most `MAX_ENTRIES` are kept. Those of the rollouts in `ended` are dropped first, then the oldest.
+    """
     others = [item for item in stored if item.get("rolloutUID") != entry["rolloutUID"]]
     others.sort(key=lambda item: (get_str(item, "rolloutUID") in ended, _get_age_rank(item)))
     return (*others[: MAX_ENTRIES - 1], entry)

@@ -1,4 +1,4 @@
-"""Writes `status.workerReport`: the loaded revision and the state of the journal for a device.
+"""Writes a device's `status.workerReport`: the worker's loaded configuration revision and its journal's state.
 
 The report is written when one of its fields changes, never on a timer.
 """
@@ -33,7 +33,7 @@ HISTORY_LOST: Final = "HistoryLost"
 
 
 class WorkerReporter:
-    """Writes the report of one device."""
+    """Reloads one device's credentials, and reports on them and on the worker's journal in `status.workerReport`."""
 
     def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext, *, cached: CachedRollouts) -> None:
         self._deps = deps
@@ -97,7 +97,10 @@ class WorkerReporter:
         return report
 
     async def _build_journal_status(self, device: Device) -> JsonObject:
-        """Build the field `journal`. A lost journal's id stays until the device is unreserved and idle."""
+        """Build `workerReport.journal`: the ID and sequence number of the worker's journal, and whether it is complete.
+
+        If it lacks the device's history, the old ID is reported as HistoryLost until the device is unreserved and idle.
+        """
         journal = self._deps.journal
         if journal.problem:
             await asyncio.to_thread(journal.retry_create)

@@ -24,7 +24,13 @@ _RESERVED_PHASES: Final = ("Admitted", "Running", "Soaking", "Cancelling")
 
 @dataclass(frozen=True, slots=True)
 class SampleRequirements:
-    """The maximum age of a sample in seconds, the interfaces that it must include, and whether routing neighbors too."""
+    """What a device's network health sample must satisfy.
+
+    Attributes:
+        freshness_s: its maximum age in seconds.
+        interfaces: the interfaces that it must include.
+        has_routing: it must include routing neighbors.
+    """
 
     freshness_s: int
     interfaces: frozenset[str]
@@ -80,9 +86,10 @@ class CachedRollouts(NamedTuple):
 def get_sample_requirements(
     device_uid: str, rollouts: Iterable[JsonObject], *, policy_s: int = DEFAULT_OBSERVATION_AGE_S, is_ready: bool = True
 ) -> SampleRequirements:
-    """Return the strictest requirements of the policy and the rollouts that may target the device.
+    """Return what a device's health samples must satisfy for the fleet policy and the rollouts that may target it.
 
-    A Ready device also meets a plan's default limit, because a new rollout checks the samples when it is planned.
+    The strictest values win; `policy_s` is the policy's maximum age. If the device `is_ready`, a plan's default maximum
+    age applies too, because a new rollout checks the samples when it is planned.
     """
     freshness_s, interfaces = freshness_limit(policy_s) if is_ready else policy_s, set[str]()
     has_routing = False
@@ -102,7 +109,7 @@ def get_sample_requirements(
 
 
 def _get_policy_freshness_s(rollout: JsonObject) -> int:
-    """Return the lower of the rollout's effective and frozen policy limits."""
+    """Return the lower `healthFreshnessSeconds` of a rollout's effective and frozen policy, or else the default."""
     status = get_object(rollout, "status")
     known = (get_object(status, "effectivePolicy", "policy"), get_object(status, "frozenPlan", "policy"))
     limits = [get_int(policy, "healthFreshnessSeconds") for policy in known]
@@ -112,7 +119,7 @@ def _get_policy_freshness_s(rollout: JsonObject) -> int:
 def list_preflight_requests(
     device_uid: str, rollouts: Iterable[JsonObject], upgrades: Iterable[JsonObject]
 ) -> tuple[PreflightRequest, ...]:
-    """Return the preflights that the device needs, sorted by rollout UID."""
+    """Return a preflight for each rollout that is yet to start an upgrade on the device, sorted by rollout UID."""
     own = (
         upgrade for upgrade in upgrades if get_str(upgrade, "metadata", "annotations", names.DEVICE_UID) == device_uid
     )
@@ -161,7 +168,10 @@ def _build_request(
 
 
 def is_reserved(device_uid: str, rollouts: Iterable[JsonObject]) -> bool:
-    """Return True if an unsettled rollout reports that it has started on the device."""
+    """Return True if a rollout that has not succeeded or been cancelled lists the device as a target in progress.
+
+    A Blocked target does not count.
+    """
     running = [rollout for rollout in rollouts if get_str(rollout, "status", "phase") not in SETTLED_PHASES]
     targets = [target for rollout in running for target in get_objects(rollout, "status", "targets")]
     own = [target for target in targets if get_str(target, "deviceUID") == device_uid]

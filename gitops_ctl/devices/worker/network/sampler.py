@@ -1,4 +1,4 @@
-"""Collects the network samples of a device over NETCONF, at a third of their maximum age.
+"""Samples a device's interfaces and neighbors over NETCONF, at intervals of a third of a sample's maximum age.
 
 A sample is written only into a `healthObservation` that the manager has created. An unreachable device gets one
 incomplete sample, and is not contacted again until the next one is due.
@@ -35,7 +35,7 @@ OPTIONAL_FIELDS = ("unknownReason",)
 
 
 class NetworkSampler:
-    """Collects the samples of one device."""
+    """Samples one device's interfaces and neighbors, and writes them to `status.healthObservation.network`."""
 
     def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext, *, cached: CachedRollouts) -> None:
         self._deps = deps
@@ -45,7 +45,9 @@ class NetworkSampler:
         self._has_routing = False
 
     async def run_once(self) -> float | None:
-        """Collect and write a sample if one is due, and return the seconds until the next one.
+        """Collect and write a network health sample if one is due, and return the seconds until the next one.
+
+        Return None if the device needs no samples, or its credentials are not loaded.
 
         Raises:
             GitopsError: the sample cannot be written.
@@ -68,7 +70,11 @@ class NetworkSampler:
     def _get_seconds_left(
         self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements
     ) -> float:
-        """Return the time until the next sample is due; 0 if the last is from another Pod or revision."""
+        """Return the seconds until the next sample is due; zero or less means now.
+
+        It is due at once if none is stored, or the last is from another Pod or revision or lacks required routing
+        neighbors.
+        """
         stored = device.health.network if device.health is not None else None
         sample = max((stored or {}, self._latest), key=lambda item: get_int(item, "sampleSequence"))
         ours = (self._deps.identity.pod_uid, credentials.revision)

@@ -1,7 +1,7 @@
-"""A network worker of one namespace. It runs tasks for each CiscoDevice of its share and for each of their upgrades.
+"""A network worker of one namespace. It runs tasks for each CiscoDevice assigned to it, and for their upgrades.
 
 It draws no conclusion from a missing object until all informers have synced. In read-only mode it observes, samples and
-reports, but claims nothing.
+reports, but changes no device.
 """
 
 import asyncio
@@ -80,11 +80,14 @@ class NetworkWorker:
         return self._deps
 
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
-        """Return the state of that CiscoDevice, or None if it does not exist or was released."""
+        """Return the state of a CiscoDevice, or None if it does not exist, is another worker's, or was handed off."""
         return self._get_context(key) if _is_served(self._informers[DEVICE].cache.get(key)) else None
 
     async def run(self) -> None:
-        """Run until `stop` is called."""
+        """Watch devices, rollouts and upgrades, and run their tasks until `stop` is called.
+
+        Running upgrade steps then get `DRAIN_S` seconds to finish before they are cancelled.
+        """
         async with run_informers(*self._informers.values()):
             try:
                 while not self._is_stopping:
@@ -102,20 +105,24 @@ class NetworkWorker:
                 await self._device_tasks.cancel_all()
 
     def stop(self) -> None:
-        """Start no new work, and shut down."""
+        """Tell `run` to start no new work and return. This does not wait for it."""
         self._is_stopping = True
         self._changed.set()
 
     def _trim(self, resource: Resource, obj: JsonObject) -> JsonObject:
-        """Return what the informer keeps of an object: nothing, for another worker's device or upgrade.
+        """Return what the informer caches of an object: {} for another worker's device or upgrade.
 
-        No selector can express a worker's share, so the watch delivers them all.
+        Other objects lose only `managedFields`. No selector can express a worker's share, so the watch delivers them
+        all.
         """
         path = ("spec", "deviceRef", "name") if resource is UPGRADE else ("metadata", "name")
         return strip_managed_fields(obj) if resource is ROLLOUT or self._deps.share.has(get_str(obj, *path)) else EMPTY
 
     async def _sync_tasks(self) -> None:
-        """Start tasks for new objects, and cancel those of deleted ones."""
+        """Start tasks for new devices and upgrades, and cancel those of deleted or handed-off ones.
+
+        Also tell the spool which images are still needed, and drop image check results that are not.
+        """
         devices = {key for key, obj in self._informers[DEVICE].cache.items() if _is_served(obj)}
         for key in set(self._device_tasks.keys) - devices:
             await self._device_tasks.cancel(key)

@@ -27,7 +27,9 @@ class NodeAdmissionCheck:
         self._is_verified = False
 
     async def require(self, node_path: str) -> None:
-        """Raise unless a status write is admitted and the same write with a label is denied.
+        """Check with dry runs that this worker may write the Node's status, but is denied a write with a label.
+
+        After one success, later calls do nothing.
 
         Raises:
             GitopsError: the check failed or could not be run.

@@ -44,7 +44,10 @@ _SAVING: Final = AppWait(AppProblem("StepInProgress", "waiting for the configura
 async def report_state(
     client: KubeClient, workload: AppWorkload, state: AppProblem | AppRunning | AppRemoved
 ) -> AppWorkload:
-    """Write the Pod's status if it differs, and complete the deletion of a Pod whose application is removed.
+    """Write an application's state to its Pod's status if that differs, and return the workload with the new Pod.
+
+    If the application is removed and the Pod is terminating, its deletion is completed. A workload without a Pod is
+    returned unchanged.
 
     Raises:
         Conflict: the Pod changed since it was read.
@@ -63,7 +66,7 @@ async def report_state(
 
 
 async def fetch_inventory(driver: str, session: NetconfSession) -> AppInventory:
-    """Return a complete inventory, or raise Unavailable."""
+    """Read the applications on a device with the driver of that name. Raise Unavailable if the list is incomplete."""
     reading = await require_capability(driver, APPS).read_inventory(session)
     if not reading.is_complete:
         raise Unavailable(f"the applications cannot be listed: {reading.gap_summary}", subject=session.name)
@@ -71,7 +74,10 @@ async def fetch_inventory(driver: str, session: NetconfSession) -> AppInventory:
 
 
 class AppRunner:
-    """Sends the steps of a device's applications in one session. `inventory` is read again after each step."""
+    """Installs, starts and removes a device's applications step by step, in one NETCONF session.
+
+    `inventory` lists the applications on the device, and is read again after each step.
+    """
 
     def __init__(
         self,
@@ -91,7 +97,10 @@ class AppRunner:
         self._lease = lease
 
     async def drive(self, workload: AppWorkload) -> tuple[AppWait | AppRunning | AppRemoved, StepRecord | None]:
-        """Send steps until the application runs, is removed or has to wait. Return that and the latest step."""
+        """Send steps to the device until the application runs, is removed or has to wait, and update its Pod's status.
+
+        Return that state, and the record of the latest step or None.
+        """
         previous = None
         while True:
             action = plan_app(workload, self.inventory, now=self._client.clock.wall())
@@ -134,7 +143,11 @@ class AppRunner:
         return AppWait(AppProblem("DeviceBusy", blocker)) if blocker else None
 
     async def _send(self, workload: AppWorkload, step: AppStep) -> AppWorkload:
-        """Take the Lease, record the step on the Pod, and only then send it."""
+        """Take the device's mutation Lease, record the step on the Pod, and only then send it to the device.
+
+        Return the workload with that record, updated if the device rejected the step or confirmed an upload. A SAVE
+        step is sent without a record.
+        """
         await self._lease.hold_for_step(workload, step)
         if step is AppStep.SAVE:  # its record is the step that made it necessary
             await self._supply.send(step, workload)

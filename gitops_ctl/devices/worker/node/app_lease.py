@@ -18,12 +18,12 @@ class AppLease(MutationLease):
 
     @property
     def app(self) -> str:
-        """The application that holds the Lease, if any."""
+        """The name of the application that holds the Lease, or "" if none does."""
         name = self.holder.removeprefix(HOLDER_APP).partition("/")[0]
         return name if is_app_name(name) else ""
 
     def get_record(self, app: str) -> StepRecord | None:
-        """Return the step that the Lease is held for, if this application holds it."""
+        """Return a record of the sent step for which `app` holds the Lease, or None if it does not hold it."""
         at, step = get_renew_time(self.obj), self.holder.rpartition("/")[2]
         return (
             StepRecord(AppStep(step), AppStepOutcome.SENT, at)
@@ -32,7 +32,10 @@ class AppLease(MutationLease):
         )
 
     def find_blocker(self, app: str) -> str:
-        """Return why this application cannot take the Lease, or "". Only the network worker ends its own holds."""
+        """Return why the application `app` cannot take the Lease, or "".
+
+        Another application's hold blocks until it expires. The network worker's holds block even after that.
+        """
         if not self.obj:
             return "the device has no mutation Lease yet"
         is_free = not self.holder or self.app == app or (self.app and self.is_expired)

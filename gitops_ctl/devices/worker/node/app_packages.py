@@ -1,4 +1,4 @@
-"""Downloads the packages that Pods name by digest. It runs in the background, so a slow server delays no other Pod."""
+"""Downloads the application packages that Pods name by digest, in the background, so that no other Pod waits."""
 
 import asyncio
 from collections.abc import Callable
@@ -24,7 +24,7 @@ _MAX_BACKOFF_S: Final = 900
 
 @dataclass(slots=True)
 class _PackageState:
-    """`size` is known once the digest is verified. `problem` is that of the latest attempt."""
+    """The state of one package's download. `size` is set once its digest is verified; `problem` is the last error."""
 
     task: asyncio.Task[None] | None = None
     size: int | None = None
@@ -34,7 +34,10 @@ class _PackageState:
 
 
 class PackageDownloads:
-    """The packages of all devices of a worker. The spool is created for the first one."""
+    """Downloads application packages in the background for all devices of a worker, and retries with backoff.
+
+    The spool that stores them is created at first use.
+    """
 
     def __init__(self, create_spool: Callable[[], ImageSpool], sources: ImageSources, *, clock: Clock) -> None:
         self._get_spool, self._sources, self._clock = cache(create_spool), sources, clock

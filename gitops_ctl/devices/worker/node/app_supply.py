@@ -66,9 +66,10 @@ class AppSupply:
         self._shell = transport.open_shell(replace(endpoint, port=self._port or 0))
 
     async def complete(self, workload: AppWorkload, step: AppStep) -> AppWorkload | AppProblem:
-        """Return the workload with the inputs that the step needs, or the problem that makes it wait.
+        """Return the workload with the variables and files that `step` needs, or the problem that makes it wait.
 
-        The first step waits for all inputs and the package, so that no half-configured application is left.
+        It also starts the package's download. The first step waits for all inputs and the package, so that no
+        half-configured application is left.
         """
         spec = workload.spec
         if not isinstance(spec, AppSpec):
@@ -88,7 +89,9 @@ class AppSupply:
         return spec if isinstance(spec, AppProblem) else replace(workload, spec=spec)
 
     async def send(self, step: AppStep, workload: AppWorkload) -> CallOutcome:
-        """Send a step once. An upload that is not confirmed counts as rejected, because no state shows its effect.
+        """Send one step of an application to the device, once, and return its outcome.
+
+        An upload of the package or files that fails or times out counts as rejected, because no state shows its effect.
 
         Raises:
             Unavailable: the step had no effect, and may be sent again.

@@ -1,4 +1,4 @@
-"""Computes what the Node of a device that hosts applications offers. No I/O."""
+"""Computes the capacity and allocatable resources of the Node of a device that hosts applications. No I/O."""
 
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -32,9 +32,10 @@ class NodeOffer:
 
 
 def plan_offer(device: Device, node: JsonObject, inventory: AppInventory | None, *, is_watching: bool) -> NodeOffer:
-    """Return the Node's capacity, allocatable resources and app hosting condition.
+    """Return the capacity, allocatable resources and app hosting condition of a device's Node.
 
-    `inventory` is None if it could not be read, which keeps the previous amounts.
+    It offers no Pods until the device lists namespaces for them, the Node is tainted, the worker watches its Pods
+    (`is_watching`), and IOx runs. `inventory` is None if it could not be read, which keeps the previous amounts.
     """
     if not get_list(device.spec, "appHosting", "namespaces"):
         return NodeOffer(

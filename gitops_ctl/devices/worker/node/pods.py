@@ -67,7 +67,7 @@ class PodRunner:
         return self._pods.synced.is_set()
 
     async def run(self) -> None:
-        """Run until cancelled."""
+        """Watch the Node's Pods, and keep the device's applications in line with them, until cancelled."""
         async with run_informers(self._pods):
             await self._pods.synced.wait()
             self._on_change()
@@ -92,7 +92,10 @@ class PodRunner:
             return 0.0
 
     async def _settle_without_device(self, workload: AppWorkload) -> bool:
-        """Report a Pod that has nothing on the device and will not get anything. Return False for any other."""
+        """Update the status of a Pod that needs no contact with the device. Return False for any other, else True.
+
+        Such a Pod has nothing on the device, and is ending or cannot be run.
+        """
         action = AppRemoved() if is_device_clean(workload.pod) else plan_without_device(workload)
         if isinstance(action, GiveUp):
             workload, action = replace(workload, failure=action.problem), AppRemoved()
@@ -142,7 +145,10 @@ class PodRunner:
     def _list_orphans(
         self, inventory: AppInventory, lease: AppLease, known: dict[str, AppWorkload]
     ) -> Iterator[AppWorkload]:
-        """Yield our applications whose Pods were deleted by force, or ended before the install did."""
+        """Yield a workload without a Pod for each of this Node's applications that is not in `known`, to remove it.
+
+        Their Pods were deleted by force, or ended before the install did. The Lease's holder counts too.
+        """
         own = {name for name, app in inventory.apps.items() if is_app_name(name) and app.node == self._node_name}
         for name in sorted((own | inventory.list_late_installs() | {lease.app}) - {"", *known}):
             yield AppWorkload(name=name, record=lease.get_record(name) or self._records.get(name))

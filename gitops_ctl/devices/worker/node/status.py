@@ -57,7 +57,11 @@ def find_writer_problem(node: JsonObject, *, device_uid: str, pod_uid: str) -> s
 def build_node_status(
     node: JsonObject, observed: NodeObservation, *, revision: str, now: datetime, offer: NodeOffer | None = None
 ) -> JsonObject:
-    """Return the manifest to apply to the status of `node`."""
+    """Build the server-side apply manifest of a Node's status from an observation of its device.
+
+    `revision` is the worker's loaded configuration, which goes into an annotation. Without an `offer` of resources, the
+    capacity is zero Pods.
+    """
     old = {get_str(item, "type"): item for item in get_objects(node, "status", "conditions")}
     conditions = [
         _build_condition(old.get(kind, {}), kind, verdict, now=now)
@@ -123,7 +127,7 @@ def _build_condition(old: JsonObject, kind: str, verdict: NodeConditionVerdict, 
 
 
 def _build_node_info(old: JsonObject, observed: NodeObservation) -> JsonObject:
-    """Return `nodeInfo`, keeping the previous value of anything that was not observed."""
+    """Return `nodeInfo` with the device's serial number and version. An unobserved one keeps its old value."""
     serial = observed.platform.value.serial
     current = {"machineID": serial, "systemUUID": serial, "kernelVersion": observed.install.value.running}
     kept: Iterable[tuple[str, JsonValue]] = ((name, current[name] or get_str(old, name)) for name in _NODE_INFO_FIELDS)

@@ -51,7 +51,7 @@ LEASE_DURATION_S: Final = 40
 
 
 class NodeTasks:
-    """The periodic tasks for the Node of one device."""
+    """Keeps the status and the Lease of one device's Node current, and runs its Pods if it hosts applications."""
 
     def __init__(
         self,
@@ -93,7 +93,11 @@ class NodeTasks:
             await self._stop_pods()
 
     def on_device_change(self) -> None:
-        """Handle a changed CiscoDevice: observe it immediately if the manager is waiting for that."""
+        """Update the Node's status and its Pods at once, if a change of the CiscoDevice calls for that.
+
+        It does for a new generation, worker revision, label projection or Node, a deletion, or an ended maintenance
+        session.
+        """
         device = self.context.device
         inputs = _compute_input_key(device) if device is not None else ""
         if inputs != self._last_inputs or self._find_unobserved_session():
@@ -103,7 +107,10 @@ class NodeTasks:
                 self._pods[0].task.trigger()
 
     def _find_unobserved_session(self) -> str:
-        """Return the token of an ended session with no observation since; its rollout is waiting for one."""
+        """Return the token of an ended maintenance session if the device was not observed since, else "".
+
+        The session's rollout is waiting for that observation.
+        """
         session = self.context.device.session if self.context.device is not None else None
         if session is None or session.phase != "Settled" or session.session_token == self._observed_session:
             return ""
@@ -146,7 +153,7 @@ class NodeTasks:
         return min(intervals.worker_poll_s, intervals.heartbeat_s) if is_preparing else intervals.heartbeat_s
 
     async def _sync_pods(self, device: Device) -> PodRunner | None:
-        """Start or stop running the Node's Pods, as the device's spec says."""
+        """Return the runner of the Node's Pods, starting it if needed. Without app hosting, stop it and return None."""
         if not hosts_apps(device.spec):
             await self._stop_pods()
             return None
@@ -172,7 +179,7 @@ class NodeTasks:
         await self._stop_pods()
 
     async def _observe(self) -> tuple[DeviceCredentials, NodeObservation]:
-        """Reload the credentials and observe the device with them.
+        """Reload the credentials and read the device with them. Return both; a failed read is described in the result.
 
         Raises:
             GitopsError: the Secrets cannot be read, and none were loaded before.
@@ -202,7 +209,10 @@ class NodeTasks:
         )
 
     async def _renew_lease(self) -> float | None:
-        """Renew the Node's Lease. The manager creates it."""
+        """Renew the Node's heartbeat Lease, which the manager creates. Return the seconds until the next attempt.
+
+        Return None, and do nothing, while no Node is bound to this worker.
+        """
         if not self._bound_node:
             return None
         spec: JsonObject = {
@@ -220,7 +230,10 @@ class NodeTasks:
 
 
 def _compute_input_key(device: Device) -> str:
-    """Return a key that changes when the manager awaits a new configuration, projection or Node."""
+    """Return a key that changes with the device's identity, generation, deletion, worker revision, labels or Node.
+
+    After such a change, the manager awaits a new status of the Node.
+    """
     desired = device.worker_revision.desired if device.worker_revision is not None else ""
     projected = device.projection
     projection = f"{projected.label_hash} {projected.last_successful}" if projected is not None else ""
@@ -263,7 +276,7 @@ class NodeWorker:
         return [node.context for node in self._nodes.values()]
 
     async def run(self) -> None:
-        """Run until `stop` is called."""
+        """Watch the namespace's CiscoDevices and maintain the Node of each, until `stop` is called."""
         async with run_informers(self._devices):
             try:
                 while not self._is_stopping:
@@ -278,7 +291,7 @@ class NodeWorker:
                 await self._transport.packages.cancel()
 
     def stop(self) -> None:
-        """Shut down. The Nodes' Leases then expire, which shows that the worker is gone."""
+        """Tell `run` to return. The Nodes' Leases then expire, which shows that the worker is gone."""
         self._is_stopping = True
         self._changed.set()
 

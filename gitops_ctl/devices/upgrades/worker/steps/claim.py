@@ -1,4 +1,4 @@
-"""The write-ahead records of a request that changes a device.
+"""Claims a request that changes a device: records it before it is sent, so that it is never sent twice.
 
 The claim and its at-most-once marker are one compare-and-swap on the version of the upgrade that the gate evaluated.
 The journal records an intent before that write and the claim after it. Only the caller may send the request, and only
@@ -18,7 +18,9 @@ from gitops_ctl.devices.upgrades.worker.context import StepContext
 
 
 async def claim_stage(ctx: StepContext, upgrade: Upgrade, stage: str) -> Upgrade:
-    """Claim a stage, or resume a claim whose request was never sent, and return the new version of the upgrade.
+    """Record in the journal and the upgrade's status that the request of `stage` is about to be sent.
+
+    An existing claim whose request was never sent is resumed. Return the new version of the upgrade.
 
     Raises:
         Conflict: the upgrade was modified in between; nothing is claimed.
@@ -41,7 +43,10 @@ async def claim_stage(ctx: StepContext, upgrade: Upgrade, stage: str) -> Upgrade
 
 
 async def claim_commit(ctx: StepContext, upgrade: Upgrade) -> Upgrade:
-    """Claim the install commit. It returns and raises the same as `claim_stage`."""
+    """Record in the journal and the upgrade's status that the install commit is about to be sent.
+
+    Return the new version of the upgrade. It raises the same errors as `claim_stage`.
+    """
     requested_at = get_str(upgrade.status, "installCommit", "requestedAt") or to_rfc3339(ctx.now)
     record = status.build_journal_claim(upgrade, INSTALL_COMMIT, claimed_at=requested_at)
     await asyncio.to_thread(ctx.deps.journal.record_intent, record)
@@ -52,7 +57,7 @@ async def claim_commit(ctx: StepContext, upgrade: Upgrade) -> Upgrade:
 
 
 async def record_stack_members(ctx: StepContext, upgrade: Upgrade, members: tuple[str, ...]) -> Upgrade:
-    """Store the stack's members in the status if they have changed, and return the upgrade.
+    """Store a switch stack's members in the status if there are several and they changed. Return the upgrade.
 
     A member that joined since the start reloads with the others, so it must come back too.
     """

@@ -49,7 +49,7 @@ _PREVIOUS_VERSION_LOST: Final = "the previous version is unknown since the clust
 
 @dataclass(frozen=True, slots=True)
 class KeepWaiting:
-    """Observe again later."""
+    """The verdict that a request's outcome is not proven yet, so the device is observed again later."""
 
     message: str
     is_unreachable: bool = False
@@ -57,7 +57,7 @@ class KeepWaiting:
 
 @dataclass(frozen=True, slots=True)
 class StageProven:
-    """The stage has taken effect."""
+    """The verdict that an observation of the device proves what was awaited, such as a finished install."""
 
     message: str
 
@@ -78,10 +78,10 @@ StageVerdict: TypeAlias = KeepWaiting | StageProven | EndUpgrade | NeedsCommit |
 def evaluate_install(
     upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float
 ) -> KeepWaiting | StageProven | EndUpgrade:
-    """Evaluate an install whose response is unknown.
+    """Decide from an observation whether an image install without a response succeeded, failed or is still open.
 
-    An unlisted target counts as absent once it has been so for `stable_s`. If all bytes were sent, the deadline must
-    have passed too.
+    It failed if the idle device has not listed the target version as installed for `stable_s`. If all bytes were sent,
+    the deadline must have passed too. Any other unproven outcome fails at the deadline.
     """
     is_late = has_passed(get_install_deadline(upgrade), now)
     if device.quiescence_problem:
@@ -104,9 +104,11 @@ def evaluate_install(
 def evaluate_add(
     upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float
 ) -> KeepWaiting | StageProven | EndUpgrade:
-    """Evaluate the add of a file, by the entry that its ID has in the install history.
+    """Decide whether the install of a file on the device succeeded, failed or is still open.
 
-    A busy device drops the request without an error, and a version is listed a little after its add has finished.
+    It uses the request's entry in the install history, and the listed versions. A missing version counts only after
+    `stable_s`: a busy device drops the request without an error, and a version is listed a little after its install has
+    finished.
     """
     is_late, path, target = has_passed(get_install_deadline(upgrade), now), upgrade.local_path, upgrade.target_version
     if problem := device.quiescence_problem or device.history.gap_summary:
@@ -154,7 +156,10 @@ def is_fully_sent(upgrade: Upgrade) -> bool:
 def evaluate_standby(
     upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float
 ) -> KeepWaiting | StageProven | EndUpgrade:
-    """Evaluate the standby's activation. A failure may be stale until it has lasted for `stable_s`."""
+    """Decide whether the standby supervisor runs the target version, has failed to, or needs more time.
+
+    It fails at the deadline, or once a reported failure has lasted for `stable_s`, because that may be stale.
+    """
     is_late = has_passed(get_activation_deadline(upgrade), now)
     if device.verified is None:
         return _wait_or_fail("StandbyActivationUnknown", device.problem, is_late=is_late)
@@ -172,7 +177,11 @@ def evaluate_standby(
 def evaluate_activation(
     upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float, may_commit: bool
 ) -> StageVerdict:
-    """Evaluate the activation of the target version. `may_commit` is True if no commit was sent yet."""
+    """Decide from an observation how an upgrade continues after its activation: wait, commit, roll back or end.
+
+    `stable_s` is how long a device must stay on the previous version before that counts. `may_commit` is True if no
+    install commit was sent yet.
+    """
     is_late = has_passed(get_activation_deadline(upgrade), now)
     if device.verified is None:
         if is_late:
@@ -236,10 +245,11 @@ def _evaluate_target_version(
 def _evaluate_previous_version(
     upgrade: Upgrade, device: DeviceObservation, *, is_late: bool, is_stable: bool
 ) -> StageVerdict:
-    """Evaluate a device that still, or again, runs the previous version.
+    """Decide whether to wait or end the upgrade, for a device that still, or again, runs the previous version.
 
     It counts as rolled back only if it rebooted, missed the deadline or reports a failure, and has also been stable for
-    a while. Its failure message may be from an earlier attempt, and a short reboot can go unobserved.
+    a while. Its failure message may be from an earlier attempt, and a short reboot can go unobserved. With NoReboot, a
+    target that is set for the next boot ends as StagedForNextBoot.
     """
     assert device.verified is not None
     failed, previous = device.verified.fail_message, device.running
@@ -271,7 +281,10 @@ def _is_staged(upgrade: Upgrade, device: DeviceObservation) -> bool:
 
 
 def evaluate_rollback(upgrade: Upgrade, device: DeviceObservation, *, now: datetime, may_commit: bool) -> StageVerdict:
-    """Evaluate the rollback to the previous version. `may_commit` is True if no commit was sent yet."""
+    """Decide from an observation how a rollback to the previous version continues: wait, commit or end.
+
+    `may_commit` is True if no install commit was sent yet.
+    """
     is_late, previous = has_passed(get_rollback_deadline(upgrade), now), get_str(upgrade.status, "previousVersion")
     if device.verified is None:
         if is_late:
@@ -287,7 +300,10 @@ def evaluate_rollback(upgrade: Upgrade, device: DeviceObservation, *, now: datet
 def _evaluate_commit(
     upgrade: Upgrade, device: DeviceObservation, version: str, *, done: EndUpgrade, is_late: bool, may_commit: bool
 ) -> StageVerdict:
-    """Return `done` once the version is observed as committed, and the next verdict until then."""
+    """Return `done` if the device has committed `version` and no stack member is missing.
+
+    If only the commit is missing and `may_commit`, ask for it. Otherwise wait. Once `is_late`, fail instead of either.
+    """
     commit = observe_commit(device.install, version=version)
     if device.install.is_complete and (missing := find_missing_members(upgrade, device.install.value)):
         # Without a commit, the auto-abort timer returns the stack to the version that all members ran.
@@ -352,5 +368,5 @@ def has_rebooted(upgrade: Upgrade) -> bool:
 
 
 def _wait_or_fail(reason: str, problem: str, *, is_late: bool) -> KeepWaiting | EndUpgrade:
-    """Wait for the proof until the deadline. After it, fail unsettled."""
+    """Return the verdict to keep waiting or, if `is_late`, to fail the upgrade with its outcome unproven."""
     return EndUpgrade("Failed", reason, problem) if is_late else KeepWaiting(problem)

@@ -1,4 +1,4 @@
-"""Checks an image file that is already on the device, before it is added. Nothing here changes the device."""
+"""Checks an image file that is already on the device, before it is installed. Nothing here changes the device."""
 
 from dataclasses import dataclass
 
@@ -22,7 +22,12 @@ from gitops_ctl.devices.upgrades.worker.steps.start import fail_preflight, retry
 
 @dataclass(frozen=True, slots=True)
 class _CheckedFile:
-    """The file, the target's full name if the device has it installed, and the first check that failed."""
+    """The result of checking an image file on the device.
+
+    Attributes:
+        installed: the full name of the target version if the device has it installed, else "".
+        failed: the first check that failed, if any.
+    """
 
     file: FlashFile
     installed: str
@@ -30,7 +35,11 @@ class _CheckedFile:
 
 
 async def pin_file(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Check that the file exists, fits and has the plan's digest, and pin what was checked."""
+    """Check that the upgrade's image file is on the device, can be installed there, and has the plan's SHA-256.
+
+    On success, the result records the file's digest, size and modification time. A failed check fails the upgrade.
+    Other errors are retried until the deadline.
+    """
     upgrade = observed.upgrade
     try:
         left_s = get_readiness_left_s(upgrade, ctx.now)
@@ -51,7 +60,10 @@ async def pin_file(ctx: StepContext, observed: UpgradeObservation, _action: Upgr
 
 
 async def check_file_unchanged(ctx: StepContext, upgrade: Upgrade, session: NetconfSession) -> ClaimDenial | None:
-    """Check that the file is still the pinned one. The claim may have waited hours for its window."""
+    """Return None if the image file on the device still has its recorded size and modification time, else a denial.
+
+    The install may have waited hours for its window since the file was checked.
+    """
     reading = await ctx.access.state_reader.read_flash_file(session, upgrade.local_path)
     file, pinned = reading.value, (get_int(upgrade.status, "sourceSize"), get_str(upgrade.status, "sourceModified"))
     if not reading.is_complete:

@@ -1,7 +1,7 @@
-"""Read-only queries of a device.
+"""Read-only queries of a device during an upgrade.
 
-An observation calls OS.Verify and reads the install state over new sessions. A part that fails is missing from the
-result, with the reason, so callers must check what is present.
+`observe_device` calls gNOI OS.Verify and reads the install state over new sessions. A part that fails is missing from
+its result, with the reason, so callers must check what is present.
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -59,7 +59,10 @@ class DeviceObservation:
 
     @property
     def full_running(self) -> str:
-        """`running` with the parts that only install-oper reports. Use it to compare with a target."""
+        """The running version, completed with the parts that only the NETCONF install state has.
+
+        Use it to compare with a target version.
+        """
         return self.install.value.expand_running(self.running)
 
     @property
@@ -106,7 +109,10 @@ async def connect_netconf(deps: UpgradeDependencies, access: UpgradeAccess) -> A
 async def observe_device(
     deps: UpgradeDependencies, access: UpgradeAccess, *, with_history: bool = False
 ) -> DeviceObservation:
-    """Observe the device. Errors become missing parts, and data from another chassis is discarded."""
+    """Read a device's running version over gNOI, and its install state and optionally history over NETCONF.
+
+    A read that fails is described in the result instead of raising. Data from another chassis is discarded.
+    """
     async with access.lock:
         verified, gnoi_error = await _catch_error(lambda: _verify(deps, access))
         result, netconf_error = await _catch_error(lambda: _read_install(deps, access, with_history=with_history))

@@ -1,4 +1,7 @@
-"""The preconditions of a claim. Each check returns a `ClaimDenial`, or None if it passes."""
+"""Checks that must pass before the worker claims and sends a request that changes a device.
+
+A failed check is a `ClaimDenial`, and a passed one is None.
+"""
 
 from dataclasses import replace
 from datetime import datetime
@@ -44,16 +47,22 @@ _WINDOWED_STAGES: Final = frozenset({"StandbyActivation", "PrimaryActivation"})
 
 
 async def check_early(ctx: StepContext, observed: UpgradeObservation, stage: str) -> ClaimDenial | None:
-    """Run the checks that can fail for hours. They come first, so that no image is read during such a wait."""
+    """Return why `stage` may not be claimed yet, or None, using the checks that can fail for hours.
+
+    They cover the deadline, journal, maintenance window and session, budget, network health, the rollout's other
+    upgrades, and workloads. This also requests the maintenance Lease. They come first, so that no image is read during
+    such a wait.
+    """
     return _check_deadline(observed.upgrade, stage, ctx.now) or await _check_environment(ctx, observed, stage)
 
 
 async def check_before_claim(
     ctx: StepContext, observed: UpgradeObservation, stage: str
 ) -> tuple[UpgradeObservation, ClaimDenial | None]:
-    """Read the objects and the device again, and run every check. The claim must use the returned observation.
+    """Read the objects and the device again, and run every check for claiming `stage`.
 
-    It takes the device's lock for its own sessions, so the caller must not hold it.
+    Return the observation that the claim must use, and the denial or None. Changed stack members are written to the
+    status. It takes the device's lock for its own sessions, so the caller must not hold it.
 
     Raises:
         Conflict: the upgrade changed since it was observed.
@@ -76,9 +85,10 @@ async def check_before_claim(
 async def check_unchanged(
     ctx: StepContext, observed: UpgradeObservation, session: SoftwareSession, stage: str
 ) -> ClaimDenial | None:
-    """Check, on the session that will send the request, that the version is the same and that nothing has expired.
+    """Return a denial if the device's running version changed, or the window or network evidence expired, else None.
 
-    A slow device can take minutes to get through `check_before_claim`.
+    It runs on the session that will send the request, because a slow device can take minutes to get through
+    `check_before_claim`.
     """
     upgrade = observed.upgrade
     expected = get_str(upgrade.status, "runningVersion" if stage == "RollbackActivation" else "previousVersion")
@@ -89,19 +99,25 @@ async def check_unchanged(
 
 
 def check_unexpired(ctx: StepContext, observed: UpgradeObservation, stage: str) -> ClaimDenial | None:
-    """Check the maintenance window and the network evidence, as the last thing before a claim."""
+    """Return a denial if `stage` is outside the maintenance window or the network health evidence expired, else None.
+
+    It is the last check before a claim.
+    """
     return _check_window(observed.upgrade, stage, ctx.now) or _check_network_evidence(observed, ctx.now)
 
 
 def check_commit(ctx: StepContext, observed: UpgradeObservation) -> ClaimDenial | None:
-    """Check the install commit. It completes an accepted claim, so it is allowed even if new claims are not."""
+    """Return a denial if the upgrade may not progress at all or the worker's journal is incomplete, else None.
+
+    It guards the install commit. That completes an accepted activation, so it is allowed even if new claims are not.
+    """
     if not observed.gate.may_progress:
         return ClaimDenial("CommitNotAllowed", _describe_gate(observed))
     return check_journal(ctx, observed)
 
 
 def check_journal(ctx: StepContext, observed: UpgradeObservation) -> ClaimDenial | None:
-    """Check that the journal has the device's whole history."""
+    """Return a denial that never times out if the worker's journal may lack requests to the device, else None."""
     problem = find_history_problem(ctx.deps.journal, observed.device, observed.upgrade)
     # Giving up would release a device that may have a forgotten request. Only a recovery or a cancel ends this wait.
     return ClaimDenial("ClaimHistoryLost", problem, is_timed=False) if problem else None
@@ -156,7 +172,7 @@ def _check_window(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | 
 
 
 def _check_budget(upgrade: Upgrade, stage: str) -> ClaimDenial | None:
-    """Deny the first activation while the manager reports an exhausted unavailability budget.
+    """Deny an upgrade's first activation while the manager reports that too many devices are unavailable.
 
     No other stage waits: an install disrupts nothing, and a half-activated device must proceed.
     """
@@ -286,7 +302,8 @@ def _check_supervisors(upgrade: Upgrade, stage: str, device: DeviceObservation) 
 def _find_standby_problem(upgrade: Upgrade, stage: str, standby: StandbySupervisor) -> str:
     """Return why a separately upgraded standby supervisor is not ready, or "".
 
-    It must be ready, because it takes over when the active one reloads.
+    It must be ready, because it takes over when the active one reloads. Before that one's activation, it must also run
+    the target version.
     """
     if not get_bool(upgrade.status, "individualSupervisorInstall"):
         return ""
@@ -298,7 +315,10 @@ def _find_standby_problem(upgrade: Upgrade, stage: str, standby: StandbySupervis
 async def _recheck_preflight(
     ctx: StepContext, upgrade: Upgrade, stage: str, device: DeviceObservation
 ) -> ClaimDenial | None:
-    """Repeat the preflight checks that can go stale, before the first claim and before every activation."""
+    """Check the device's install mode and saved configuration again, before the first claim and every activation.
+
+    An activation also needs the version on every supervisor and stack member. Return a denial, or None.
+    """
     if not _is_first_claim(upgrade, stage) and stage not in ACTIVATIONS:
         return None
     validated = get_str(upgrade.status, "validatedVersion")

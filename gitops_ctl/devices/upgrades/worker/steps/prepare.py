@@ -1,4 +1,7 @@
-"""Steps that end a preparation with a receipt, or invalidate it. Both only read the device and delete nothing."""
+"""Steps that end a PrepareOnly upgrade with a receipt for its installed image, or invalidate that receipt.
+
+Both only read the device and delete nothing.
+"""
 
 from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
@@ -25,7 +28,10 @@ from gitops_ctl.devices.upgrades.worker.steps.observe import DeviceObservation, 
 
 
 async def finish_preparation(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Verify that the image is installed but not running, and end in the phase Prepared."""
+    """End a PrepareOnly upgrade as Prepared, with a receipt, once its image is proven installed but not running.
+
+    Until then it waits, and at the install deadline it fails.
+    """
     upgrade, device = observed.upgrade, await observe_device(ctx.deps, ctx.access)
     if problem := _explain_unproven(device, upgrade.target_version):
         if not has_passed(get_install_deadline(upgrade), ctx.now):
@@ -53,7 +59,10 @@ def _explain_unproven(device: DeviceObservation, target: str) -> str:
 
 
 def _build_receipt(ctx: StepContext, upgrade: Upgrade, device: DeviceObservation) -> JsonObject:
-    """Return the receipt with its hash. Every field is an input of that hash."""
+    """Build the receipt that records which image was installed on which device, under which plan and policy.
+
+    Its `receiptHash` covers the other fields.
+    """
     admission = upgrade.admission
     assert admission is not None
     assert device.verified is not None
@@ -107,7 +116,11 @@ def _describe_supervisors(stored: JsonObject, verified: VerifyResult) -> dict[st
 
 
 async def invalidate_preparation(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Handle a request to invalidate a preparation, by recording what the device shows."""
+    """Move a Prepared upgrade to PreparedInvalidated at the manager's request, with evidence from the device.
+
+    It waits while the request does not match the receipt, or the device is not idle in the state that the receipt
+    expects. Nothing is deleted on the device.
+    """
     upgrade = observed.upgrade
     receipt, request = upgrade.receipt or {}, get_object(upgrade.status, "managerInvalidation")
     if problem := _find_request_problem(upgrade, receipt, request):
@@ -139,7 +152,7 @@ def _build_native_inventory(running: str, install: InstallState) -> JsonObject:
 
 
 def _find_request_problem(upgrade: Upgrade, receipt: JsonObject, request: JsonObject) -> str:
-    """Return why the request is permanently invalid, or an empty string."""
+    """Return why an invalidation request does not match the upgrade's intact receipt, or "" if it does."""
     for field_name in ("receiptHash", "planHash", "campaignUID"):
         if get_str(request, field_name) != get_str(receipt, field_name):
             return f"{field_name} of the request does not match the receipt"

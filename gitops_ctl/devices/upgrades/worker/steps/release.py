@@ -12,7 +12,10 @@ from gitops_ctl.devices.upgrades.worker.status import MARKER_FIELDS
 
 
 async def release_resolved(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Settle the claims of an upgrade whose outcome is proven, and let others change the device again."""
+    """Mark a finished upgrade's claims as settled in the journal, and release the device's maintenance Lease.
+
+    The Lease is released even if the journal cannot be written.
+    """
     upgrade = observed.upgrade
     ctx.stability.forget(upgrade.uid)
     try:
@@ -37,7 +40,11 @@ async def release_abandoned(ctx: StepContext, observed: UpgradeObservation, _act
 
 
 async def release_foreign(ctx: StepContext, observed: UpgradeObservation) -> None:
-    """Clean up after an upgrade that is not bound to this worker, once its outcome is proven or attested."""
+    """Settle the journal claims and release the Lease of an upgrade that is not bound to this worker.
+
+    The claims are settled once its outcome is proven or attested. The Lease is released once the outcome is proven, or
+    the upgrade was stopped before its first claim.
+    """
     upgrade = observed.upgrade
     if upgrade.is_outcome_resolved or upgrade.recovery is not None:
         await _settle_journal(ctx.deps.journal, upgrade)

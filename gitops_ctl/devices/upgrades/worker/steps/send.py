@@ -64,7 +64,10 @@ async def send_stage(ctx: StepContext, observed: UpgradeObservation, action: Upg
 
 
 async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
-    """Claim an activation or rollback and send OS.Activate. This is the call that reloads a switch."""
+    """Check the preconditions, claim an activation or rollback, and send gNOI OS.Activate.
+
+    This is the call that reloads a switch, unless the strategy is NoReboot. The result has a denial or the response.
+    """
     upgrade, is_rollback = observed.upgrade, stage == "RollbackActivation"
     version = get_str(upgrade.status, "previousVersion" if is_rollback else "validatedVersion")
     if not is_rollback and not matches_target(version, upgrade.target_version):
@@ -121,7 +124,10 @@ async def send_install(ctx: StepContext, observed: UpgradeObservation, stage: st
 
 
 async def send_add(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
-    """Claim an install, and have the device add the file that it holds. It does not reload the switch."""
+    """Check the preconditions, claim the install, and tell the device to install the image file in its own storage.
+
+    It does not reload the switch. The result has a denial or the device's response.
+    """
     observed, denial = await check_before_claim(ctx, observed, stage)
     if denial:
         return StepResult(finding=denial, observed=observed)
@@ -176,7 +182,11 @@ async def send_install_commit(ctx: StepContext, observed: UpgradeObservation, _a
 
 
 def _deny_or_raise(error: GitopsError, observed: UpgradeObservation, *, is_claiming: bool) -> StepResult:
-    """Turn an error into a denial, unless the claim may have been written: then the next iteration must find out."""
+    """Return `error` as a denial of the claim, or raise it so that the next iteration reads the upgrade again.
+
+    It is raised if it is a Conflict, or if the claim may have been written (`is_claiming`) and it is not a journal
+    error.
+    """
     if isinstance(error, Conflict) or (is_claiming and not isinstance(error, JournalUnavailable)):
         raise error
     return StepResult(finding=ClaimDenial(error.reason, error.message), observed=observed)
@@ -188,7 +198,10 @@ def _get_install_time_left_s(ctx: StepContext, upgrade: Upgrade) -> float:
 
 
 async def _open_image(ctx: StepContext, upgrade: Upgrade, stack: AsyncExitStack, *, timeout_s: float) -> SpooledImage:
-    """Open the pinned image and verify it again, or download it again if it has left the spool."""
+    """Open the upgrade's image in the worker's spool and verify it, downloading it again if it is gone.
+
+    `stack` closes it. Raises the errors of `run_while_allowed`.
+    """
     spec, limiter = get_image_spec(upgrade), ctx.create_limiter(upgrade)
     image = ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=limiter)
     return await run_while_allowed(ctx, upgrade, stack.enter_async_context(image), seconds=timeout_s)
@@ -197,7 +210,10 @@ async def _open_image(ctx: StepContext, upgrade: Upgrade, stack: AsyncExitStack,
 async def _stream_image(
     ctx: StepContext, upgrade: Upgrade, session: SoftwareSession, image: SpooledImage, *, standby: bool
 ) -> CallOutcome:
-    """Run the install while reporting its progress. An error on the worker's side is an unknown outcome too."""
+    """Send the image with gNOI OS.Install, while publishing its progress and acknowledging a pause in the status.
+
+    A GitopsError is returned as an unknown outcome.
+    """
     clock = ctx.deps.clock
     parameters = InstallParameters(upgrade.target_version, image.size, get_image_spec(upgrade).sha256, standby=standby)
     left_s = _get_install_time_left_s(ctx, upgrade)
@@ -234,8 +250,8 @@ def _postpone_commit(ctx: StepContext, upgrade: Upgrade, denial: ClaimDenial) ->
 class ProgressReporter:
     """Writes the progress of one running transfer to the upgrade's status.
 
-    `on_progress` receives every chunk, and `run` writes until cancelled. The last byte is reported immediately, because
-    it is the first half of the proof for an install whose response is lost.
+    `on_progress` receives every chunk, and `run` writes until cancelled. The last byte is reported immediately: if the
+    install's response is lost, its success can only be proven when all bytes are known to have been sent.
     """
 
     def __init__(self, store: UpgradeStore, upgrade: Upgrade, *, total: int, clock: Clock) -> None:
@@ -245,14 +261,14 @@ class ProgressReporter:
         self._reported_s = clock.boot_s()
 
     def on_progress(self, progress: InstallProgress) -> None:
-        """Handle a progress update from the stream."""
+        """Note the bytes sent so far, and wake `run` if a write is due or the last byte was sent."""
         self._sent = max(self._sent, progress.sent_bytes)
         is_due = self._clock.boot_s() - self._reported_s >= PROGRESS_INTERVAL_S
         if self._sent and (is_due or self._sent == self._total):
             self._changed.set()
 
     async def run(self) -> None:
-        """Write each update. The next write makes up for a failed one."""
+        """Write the progress to the upgrade's status whenever it is due, until cancelled. A failed write is skipped."""
         while True:
             await self._changed.wait()
             self._changed.clear()

@@ -44,7 +44,10 @@ CORROBORATED: Final = "NativeInstallCorroborated"
 
 
 async def settle_install(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
-    """Determine the outcome of an add, or of an install whose response is unknown."""
+    """Observe the device to learn whether an install succeeded, and return the status change that follows.
+
+    It is used for the install of a file on the device, and for a transfer whose response is unknown.
+    """
     upgrade, is_standby = observed.upgrade, action.stage == "StandbyInstall"
     device = _restrict_to_stage(upgrade, await _observe(ctx, upgrade), action.stage)
     evaluate, phase = (evaluate_add, "Validating") if upgrade.local_path else (evaluate_install, "TransferInterrupted")
@@ -78,7 +81,10 @@ async def settle_standby(ctx: StepContext, observed: UpgradeObservation, _action
 
 
 async def settle_activation(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Determine the outcome of the activation. The finding may call for a commit or a rollback."""
+    """Observe the device to learn whether it runs the target version, and return the status change that follows.
+
+    The result may ask for an install commit or a rollback.
+    """
     upgrade = observed.upgrade
     device = await _observe(ctx, upgrade)
     may_commit = _may_commit(ctx, observed)
@@ -87,7 +93,10 @@ async def settle_activation(ctx: StepContext, observed: UpgradeObservation, _act
 
 
 async def settle_rollback(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Determine the outcome of the rollback. The finding may call for a commit."""
+    """Observe the device to learn whether it runs the previous version again, and return the status change.
+
+    The result may ask for an install commit.
+    """
     upgrade = observed.upgrade
     device = await _observe(ctx, upgrade)
     verdict = evaluate_rollback(upgrade, device, now=ctx.now, may_commit=_may_commit(ctx, observed))
@@ -95,7 +104,10 @@ async def settle_rollback(ctx: StepContext, observed: UpgradeObservation, _actio
 
 
 async def settle_ended(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Settle an ended upgrade as soon as an observation proves its outcome."""
+    """Observe the device of an upgrade that ended with an unproven outcome, and mark it settled once that is proven.
+
+    Until then, poll again.
+    """
     upgrade = observed.upgrade
     device = _restrict_to_stage(upgrade, await _observe(ctx, upgrade), get_last_stage(upgrade))
     has_history = not find_history_problem(ctx.deps.journal, observed.device, upgrade)
@@ -107,10 +119,10 @@ async def settle_ended(ctx: StepContext, observed: UpgradeObservation, _action: 
 
 
 async def give_up(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
-    """Fail an upgrade that may make no further claim, as soon as its device is idle.
+    """Fail an upgrade that may make no further claim: at once if it has no claims, else when its device is idle.
 
     If the device is not idle by the deadline, for example because its supervisors run different versions, the upgrade
-    fails unsettled.
+    fails with its outcome unproven.
     """
     upgrade, reason = observed.upgrade, action.reason
     if not upgrade.claims:
@@ -126,7 +138,7 @@ async def give_up(ctx: StepContext, observed: UpgradeObservation, action: Upgrad
 
 
 async def accept_recovery(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Settle an upgrade for which two people have attested that nothing is running any more."""
+    """Mark an upgrade's outcome as settled because two people verified it by hand. An unfinished one ends as Failed."""
     upgrade, reason, message = observed.upgrade, "OutcomeVerifiedByHand", "two people verified the outcome"
     settled = status.build_settled_condition(message, reason=reason)
     if upgrade.is_terminal:
@@ -145,7 +157,10 @@ async def _observe(ctx: StepContext, upgrade: Upgrade) -> DeviceObservation:
 
 
 def _restrict_to_stage(upgrade: Upgrade, device: DeviceObservation, stage: str) -> DeviceObservation:
-    """Drop versions that only some supervisors have, unless the stage installs on the active one alone."""
+    """Return the observation without the installed versions that only some supervisors have.
+
+    It is returned unchanged if `stage` may have installed on the active supervisor alone.
+    """
     is_for_all = stage == "StandbyInstall" or upgrade.local_path
     if not is_for_all and (device.verified is None or device.verified.individual_installs):
         return device
@@ -192,7 +207,10 @@ def _drop_unchanged(upgrade: Upgrade, patch: StatusPatch) -> StatusPatch:
 
 
 def _set_reachable(upgrade: Upgrade, *, is_unreachable: bool, now: datetime) -> StatusPatch:
-    """Return the patch for the reachability condition, from which later observations learn of a reboot."""
+    """Return the status patch for the DeviceReachable condition, or {} if reachability has not changed.
+
+    Later observations learn of a reboot from it.
+    """
     was_unreachable = get_str(get_condition(upgrade.status, REACHABLE) or {}, "status") == "False"
     if is_unreachable == was_unreachable:
         return {}

@@ -52,12 +52,16 @@ async def start_upgrade(ctx: StepContext, observed: UpgradeObservation, _action:
 
 
 async def restart_upgrade(_ctx: StepContext, _observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Clear the previous version, so that the device is checked again."""
+    """Clear `status.previousVersion`, so that the upgrade's next step checks the device again."""
     return StepResult({"previousVersion": None})
 
 
 async def check_device(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Record the running version, and check that the device can be upgraded."""
+    """Run the preflight checks on the device, and record its running version and supervisors in the status.
+
+    A failed check ends the upgrade, and a connection error is retried until the deadline. If the device already runs
+    the target, the upgrade succeeds at once, except for a preparation, which fails.
+    """
     upgrade = observed.upgrade
     if problem := _find_unsupported(upgrade):
         return fail_preflight(ctx, upgrade, *problem)
@@ -72,7 +76,10 @@ async def check_device(ctx: StepContext, observed: UpgradeObservation, _action: 
 
 
 async def pin_image(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Get the plan's image into the spool, and pin its digest and size before anything is changed."""
+    """Download the upgrade's image to the worker's spool, and record its digest and size in the status.
+
+    The upgrade fails if the image is refused, does not fit into the device's flash, or is not there by the deadline.
+    """
     upgrade = observed.upgrade
     spec, limit_s = get_image_spec(upgrade), get_install_timeout_s(upgrade)
     left_s = get_readiness_left_s(upgrade, ctx.now)
@@ -99,7 +106,7 @@ async def pin_image(ctx: StepContext, observed: UpgradeObservation, _action: Upg
 
 
 def get_image_spec(upgrade: Upgrade) -> ImageSpec:
-    """Return the upgrade's image, with its size once that is pinned."""
+    """Return the SHA-256 of the upgrade's image, and its size if the status has recorded that."""
     size = upgrade.status.get("sourceSize")
     return ImageSpec(get_str(upgrade.spec, "imageSource", "sha256"), size if isinstance(size, int) and size else None)
 
@@ -163,7 +170,7 @@ def _describe_device(upgrade: Upgrade, device: DeviceObservation) -> StatusPatch
 
 
 async def _fetch_image(ctx: StepContext, upgrade: Upgrade, spec: ImageSpec) -> tuple[int, tuple[PreflightCheck, ...]]:
-    """Get the image into the spool, and return its size and the device's checks for that size."""
+    """Download the image to the spool if needed. Return its size, and the device's preflight checks for that size."""
     async with ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=ctx.create_limiter(upgrade)) as image:
         _, checks = await run_device_checks(ctx.deps, ctx.access, target=upgrade.target_version, image_bytes=image.size)
         return image.size, checks
@@ -176,25 +183,28 @@ def _succeed_without_change(ctx: StepContext, upgrade: Upgrade, running: str) ->
 
 
 def fail_preflight(ctx: StepContext, upgrade: Upgrade, reason: str, message: str) -> StepResult:
-    """End an upgrade that has changed nothing."""
+    """Return the result that ends an upgrade as PreflightFailed, before it has changed the device."""
     return StepResult(status.mark_ended(upgrade, "PreflightFailed", now=ctx.now, reason=reason, message=message))
 
 
 def retry_until_deadline(ctx: StepContext, upgrade: Upgrade, error: GitopsError) -> StepResult:
-    """Report an error and try again, until the deadline for the device to be ready."""
+    """Return a result that shows `error` and polls again, or ends as PreflightFailed after the readiness deadline."""
     if has_passed(get_readiness_deadline(upgrade), ctx.now):
         return fail_preflight(ctx, upgrade, error.reason, error.message)
     return StepResult(status.report_waiting(upgrade, error.reason, error.message, now=ctx.now), Requeue.AFTER_POLL)
 
 
 async def find_preparation(store: UpgradeStore, upgrade: Upgrade) -> Upgrade | None:
-    """Return the upgrade that prepared the device, by the UID in the binding."""
+    """Return the PrepareOnly upgrade of the same rollout whose image `upgrade` activates, or None."""
     uid = upgrade.binding.prepared_upgrade_uid
     return next((sibling for sibling in await store.list_siblings(upgrade) if uid and sibling.uid == uid), None)
 
 
 def find_preparation_problem(upgrade: Upgrade, prepared: Upgrade | None, device: DeviceObservation) -> str:
-    """Return why the receipt is invalid or does not match the device, or an empty string."""
+    """Return why `upgrade` cannot activate the image that `prepared` installed, or "".
+
+    The receipt of `prepared` must be valid, be the one that `upgrade` names, and match the device's current state.
+    """
     if prepared is None or prepared.receipt is None or prepared.phase != "Prepared":
         return "the upgrade that prepared the device is gone or has no receipt"
     receipt = prepared.receipt

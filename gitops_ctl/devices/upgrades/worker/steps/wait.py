@@ -18,7 +18,10 @@ async def report_waiting(ctx: StepContext, observed: UpgradeObservation, action:
 
 
 async def explain_gate(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
-    """Find why a closed gate denies the next claim. A lost journal comes first: that wait must not time out."""
+    """Return a result with the reason why the upgrade may not make its next claim.
+
+    A lost journal takes precedence over the gate's message, because that wait must not time out.
+    """
     return StepResult(finding=check_journal(ctx, observed) or ClaimDenial("ClaimNotAllowed", observed.gate.message))
 
 
