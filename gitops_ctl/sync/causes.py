@@ -30,7 +30,10 @@ def _drop_own_name(subject: str, cause: str) -> str:
 
 
 def describe_causes(items: Sequence[tuple[str, str]]) -> str:
-    """Return the first `(object, cause)` pairs as one redacted text. A place in parentheses may follow an object."""
+    """Format `(object, cause)` pairs as one message of limited length, with secrets redacted from the causes.
+
+    An object's name may be followed by its location in parentheses.
+    """
     shown = unify_causes(items[:LIST_LIMIT])
     shown = [(subject, truncate(redact_text(cause), limit=MAX_CAUSE)) for subject, cause in shown]
     return format_causes([*shown, *items[LIST_LIMIT:]])

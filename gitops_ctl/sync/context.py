@@ -98,7 +98,7 @@ class ReconcileContext:
 
     @property
     def window_left_s(self) -> float:
-        """The time until the window may open or close."""
+        """The seconds until the Sync's write window (`spec.windows`) may open or close; infinite if it never does."""
         changes_at = self.window.changes_at
         return (changes_at - self.deps.clock.wall()).total_seconds() if changes_at is not None else math.inf
 
@@ -120,7 +120,7 @@ class ReconcileContext:
         return Remover(self.cluster, get_service_account_user(self.request.sync), self.deps.require_leader)
 
     async def get_last_applied(self, item: ObjectId) -> DesiredManifest | None:
-        """Return the last applied version of an object, from this process or else from an earlier commit."""
+        """Return the last applied manifest of an object, from memory or else from an earlier commit, or None."""
         entry = self.sync_state.entries.get(item)
         known = self.sync_state.last_applied.get(item)
         return known or (await self.last_applied.find(item, digest=entry.declared) if entry is not None else None)

@@ -203,14 +203,14 @@ class SyncController(ManagedController):
 
 
 def _get_readiness(obj: JsonObject) -> tuple[object, ...]:
-    """Return the status fields that dependent Syncs wait for."""
+    """Return what dependent Syncs wait for: a Sync's Ready status, last applied revision and observed generation."""
     status = view_as(Sync, obj).status
     ready = find_condition(status.conditions, "Ready")
     return ready.status if ready else "", status.last_applied_revision, status.observed_generation
 
 
 class HoldChangeNotifier:
-    """Wakes the controllers that write to devices when a Sync begins or ends to hold their writes.
+    """Wakes the controllers that write to devices when a Sync starts or stops blocking their writes, as with a pause.
 
     Those controllers watch no Syncs, but subscribe to sources, so `notify` is called with the Sync's GitSource.
     """
@@ -230,7 +230,7 @@ class HoldChangeNotifier:
         self._notify(source)
 
     async def run(self) -> None:
-        """Notify whenever a pause ends by itself, until cancelled."""
+        """Call `notify` with a Sync's GitSource whenever one of its timed pauses expires, until cancelled."""
         while True:
             self._has_new_end.clear()
             now = self._clock.wall()

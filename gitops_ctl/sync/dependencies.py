@@ -25,7 +25,7 @@ from gitops_ctl.sync.state import SyncState
 
 @dataclass(frozen=True, slots=True)
 class WrittenStatus:
-    """The status that this process last wrote. Until `until_s`, it takes precedence over a possibly stale cache."""
+    """The status that this process last wrote to a Sync. Until `until_s`, it overrides a possibly stale cache."""
 
     uid: str
     version: str
@@ -92,9 +92,9 @@ class SyncDependencies:
                 self.on_sync_observed(key, obj)
 
     def on_sync_observed(self, key: NamespacedName, obj: JsonObject) -> None:
-        """Enqueue a Sync whose cached status differs from the one that this process wrote.
+        """Enqueue a Sync for a full reconcile if its status was changed after this process last wrote it.
 
-        Only a process that lost the Lease during a write can leave such a status.
+        This happens when another process lost the Lease during a write.
         """
         if key in self._observed_during_write:
             self._observed_during_write[key] = obj
@@ -111,7 +111,7 @@ class SyncDependencies:
             self.enqueue(key)
 
     def on_object_change(self, owner: OwnerId, item: ObjectId) -> None:
-        """Mark a changed object as dirty and enqueue its Sync."""
+        """Mark a changed object as dirty and enqueue the Sync that owns it, if this process has state for that Sync."""
         if owner.cluster != self.cluster_uid:
             return
         sync_state = self.states.get(owner.key)
@@ -137,7 +137,7 @@ class SyncDependencies:
             self.enqueue(key)
 
     def on_watch_lost(self, sync_key: NamespacedName) -> None:
-        """Make a Sync read its objects by name immediately, because one of its watches was lost."""
+        """Enqueue a Sync that lost one of its watches, and make it read its objects directly from the API server."""
         sync_state = self.states.get(sync_key)
         if sync_state is not None:
             sync_state.require_read()

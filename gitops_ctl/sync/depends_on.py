@@ -33,7 +33,7 @@ def list_unready(
 
 
 def is_ready(obj: JsonObject, *, revision: str) -> bool:
-    """Return True if a Sync is Ready at this revision and its current generation."""
+    """Return True if a Sync is Ready at this revision and its current generation. An empty revision gives False."""
     sync = view_as(Sync, obj)
     status = sync.status
     ready = find_condition(status.conditions, "Ready")

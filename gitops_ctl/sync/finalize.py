@@ -115,7 +115,10 @@ async def _release_or_delete(
 
 
 def _is_source_unread(deps: SyncDependencies, sync: Sync) -> bool:
-    """Return True if this process has not read the source yet, which may protect an object or move it elsewhere."""
+    """Return True if this process has not read the Sync's GitSource yet, and so knows no revision and no error.
+
+    Deleting objects must then wait, because the revision may protect an object or move it to another Sync.
+    """
     source = NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
     return deps.index.revisions.get(source) is None and not deps.index.revisions.get_absence_reason(source)
 
@@ -123,7 +126,11 @@ def _is_source_unread(deps: SyncDependencies, sync: Sync) -> bool:
 async def _finalize_suspended(
     deps: SyncDependencies, sync_state: SyncState, *, obj: JsonObject
 ) -> tuple[SyncOutcome | None, float | None]:
-    """Keep a suspended Sync and its objects, unless that would block the deletion of its namespace."""
+    """Postpone the deletion of a suspended Sync: return a stalled outcome and the seconds until the next check.
+
+    If its namespace is being deleted, emit a warning that its objects are left in place instead, and return `(None,
+    None)` so that the finalizer is removed.
+    """
     if await _is_namespace_terminating(sync_state):
         _emit_objects_left(
             deps, obj, sync_state.entries, reason="spec.suspend is true and the namespace is being deleted"
@@ -142,7 +149,7 @@ def _emit_objects_left(deps: SyncDependencies, obj: JsonObject, left: Iterable[O
 
 
 def _emit_objects_kept(deps: SyncDependencies, obj: JsonObject, kept: Mapping[ObjectId, str]) -> None:
-    """Emit Events for the kept objects. The status is deleted with the Sync, so they are the only record."""
+    """Emit Events that say which objects a deleted Sync keeps, and why. Its status disappears with it."""
     if doubted := [item for item, reason in kept.items() if reason == IN_DOUBT]:
         _emit_objects_left(deps, obj, doubted, reason="a document that cannot be read or applied may declare them")
     if others := [(str(item), reason) for item, reason in sorted(kept.items()) if reason != IN_DOUBT]:
@@ -150,7 +157,10 @@ def _emit_objects_kept(deps: SyncDependencies, obj: JsonObject, kept: Mapping[Ob
 
 
 def _is_permanently_blocked(prune_result: PruneResult) -> bool:
-    """Return True if all remaining objects are forbidden to the ServiceAccount or lack a data loss consent."""
+    """Return True if a prune is stuck on missing permissions or a missing consent to data loss.
+
+    False if a deletion failed for another reason, or an object is still terminating.
+    """
     is_refused = bool(prune_result.failed) or prune_result.lacks_data_consent
     return is_refused and prune_result.forbidden == set(prune_result.failed) and not prune_result.terminating
 

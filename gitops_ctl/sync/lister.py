@@ -1,4 +1,4 @@
-"""Read and find Syncs in an informer cache. Every search uses an index, so its cost does not grow with the cluster."""
+"""Read Syncs from an informer cache, and find them by source, path or dependency through indexes."""
 
 from collections.abc import Iterable, Iterator
 from typing import Final, Self

@@ -1,7 +1,7 @@
 """The immutable values that the steps of a Sync reconcile exchange. No I/O.
 
 `DesiredManifest` is what Git declares, `InventoryEntry` is what the inventory records, and `LiveView` is what the
-cluster shows. Every decision about an object is made by comparing these three.
+cluster shows. Whether to apply or prune an object is decided by comparing these three.
 """
 
 import enum
@@ -21,12 +21,12 @@ from gitops_ctl.trust.provenance import FieldOrigin
 
 
 def short_digest(data: bytes) -> str:
-    """Return half of a SHA-256: enough to tell versions of an object apart, and small enough for the inventory."""
+    """Return `sha256:` and the first 32 hex digits of the data's SHA-256, which keeps the inventory small."""
     return f"sha256:{hashlib.sha256(data).hexdigest()[:32]}"
 
 
 class SyncReason(enum.StrEnum):
-    """The reasons in the conditions and Events of a Sync. A hold or a failure has that of its error code."""
+    """The reasons in the conditions and Events of a Sync, apart from those that are derived from an error code."""
 
     SUCCEEDED = "Succeeded"
     PROGRESSING = "Progressing"
@@ -43,7 +43,7 @@ class SyncReason(enum.StrEnum):
 
 
 class ApplyStage(enum.IntEnum):
-    """The eight apply stages. They determine only order and waiting."""
+    """The stages in which a Sync applies objects, in order, from CRDs to webhooks."""
 
     CRDS = 0
     NAMESPACES = 1
@@ -67,7 +67,7 @@ class ApplyMode(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class OwnerId:
-    """The owner of a managed object. It is unique across clusters, repositories and Syncs."""
+    """Identifies the Sync that owns a managed object, by cluster UID, namespace, GitSource name and Sync name."""
 
     cluster: str
     namespace: str
@@ -104,7 +104,7 @@ class OwnerId:
 
 @dataclass(frozen=True, slots=True)
 class ConsentAnnotation:
-    """The value of a consent annotation and the commit that introduced it."""
+    """The value of an annotation that permits a risky change, and the commit that introduced it."""
 
     value: str
     commit: str
@@ -112,7 +112,10 @@ class ConsentAnnotation:
 
 @dataclass(frozen=True, slots=True)
 class FieldAuthorization:
-    """Who introduced each authorizing field of an object, and why some are void, by JSON pointer."""
+    """The Git provenance of the fields of an object that authorize an action, by JSON pointer.
+
+    `introduced` says who introduced each such field, and `void` why one does not count as an authorization.
+    """
 
     introduced: Mapping[str, FieldOrigin] = field(default_factory=dict)
     void: Mapping[str, str] = field(default_factory=dict)
@@ -205,16 +208,17 @@ class HeldObject:
 
     @property
     def effective_reason(self) -> str:
-        """The CamelCase reason. Domains may set one that has no error code."""
+        """The CamelCase reason why the object is not applied: `reason` if it is set, else that of the error code."""
         return self.reason or self.code.reason
 
 
 @dataclass(frozen=True, slots=True)
 class RenderGuard:
-    """Says what the authors of a render's inputs may do.
+    """Limits the changes that Helm or Kustomize output may make, by the permissions of the authors of its files.
 
     Attributes:
-        find_denial: returns why a kind may not get a verb, or an empty string. The flag means a plain document.
+        find_denial: returns why a verb is denied for a kind, or an empty string. Its third argument is True for a
+            document that was not rendered.
         plain_names: the kind and name of each document under `spec.path`; None if the Sync renders a chart.
         holds_all: one held object holds all (`onDocumentError: HoldUnit`).
         unauthorized: by kind and name, why an object that decides about a write to a device may not change.
@@ -266,7 +270,7 @@ class DesiredState:
 
     @cached_property
     def declared_ids(self) -> frozenset[ObjectId]:
-        """Every object ID that the Sync declares, including held and hidden ones."""
+        """Every object ID that the Sync declares, including hooks, held objects and objects in ignored files."""
         return frozenset(self.objects).union(self.hooks) | {item.id for item in self.held} | self.hidden
 
 

@@ -27,11 +27,11 @@ from gitops_ctl.trust.provenance import AcceptedRevision
 
 
 def is_up_to_date(deps: SyncDependencies, sync: Sync, revision: AcceptedRevision, sync_state: SyncState) -> bool:
-    """Return True if a full reconcile can be skipped.
+    """Return True if a full reconcile of a Sync can be skipped.
 
-    That is the case when the spec and revision are unchanged, no resync is due, and none of the objects reported by
-    informers needs an apply. Most such reports concern fields that other managers own; if all of them do, `dirty` is
-    cleared.
+    That requires that the spec and revision are unchanged, no resync or direct read is due, and none of the objects
+    reported by informers needs an apply. Most such reports concern fields that other managers own; if all of them do,
+    `sync_state.dirty` is cleared. Any report gives False for a Sync with pending work or a remote cluster.
     """
     if (
         sync_state.last_input_key != get_input_key(sync, revision)
@@ -90,7 +90,9 @@ def record_outcome(sync: Sync, revision: AcceptedRevision, sync_state: SyncState
 async def carry_outcome(
     deps: SyncDependencies, sync: Sync, revision: AcceptedRevision, sync_state: SyncState
 ) -> SyncOutcome | None:
-    """Return the last result for a new revision, or None if the pipeline must run.
+    """Reuse a Sync's last outcome for a new revision that does not affect it, and record that in `sync_state`.
+
+    Return that outcome with the new commit, or None if a full reconcile is needed.
 
     Raises:
         GitopsError: discovery failed, or the Git tree cannot be read.

@@ -53,10 +53,11 @@ WAVE_POLL_S = 5.0
 
 
 async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tuple[SyncOutcome, float]:
-    """Run all steps and return the outcome and the delay in seconds until the next reconcile.
+    """Run a full reconcile of a Sync, and return the outcome and the delay in seconds until the next one.
 
-    Informers add to `dirty` while this runs. The set is therefore replaced before anything is read, so that a change
-    that arrives later is left for the next reconcile. If a step fails, the old set is put back.
+    Informers add changed objects to `sync_state.dirty` while this runs. The set is therefore replaced before anything
+    is read, so that a change that arrives later is left for the next reconcile. If a step fails, the old entries are
+    put back.
 
     Raises:
         GitopsError: a step failed. The inventory records everything that was done until then.
@@ -85,7 +86,10 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
 
 
 async def _apply_own_document(context: ReconcileContext, field_name: str) -> SyncOutcome:
-    """Apply only the Sync's own document and its dependencies, if it declares them. The update triggers a reconcile."""
+    """Apply only the Sync's own document and that document's dependencies, and return the outcome to report.
+
+    For a Sync whose field `field_name` differs from its document in Git. The update triggers another reconcile.
+    """
     item, commit, applying = (
         get_sync_id(context.request.sync),
         context.request.revision.commit,
@@ -142,7 +146,10 @@ async def _load(deps: SyncDependencies, request: ReconcileRequest) -> ReconcileC
 
 
 def _split_hooks(sync_state: SyncState, state: DesiredState) -> DesiredState:
-    """Return the desired state with its hooks split off. The result is cached, because the split reads every object."""
+    """Return the desired state with its Helm and Argo CD hooks moved from `objects` to `hooks`.
+
+    The result is cached in `sync_state`, because the split reads every object.
+    """
     if sync_state.desired is None or sync_state.unsplit is not state:
         sync_state.unsplit, sync_state.desired = state, split_hooks(state)
     return sync_state.desired
@@ -159,7 +166,10 @@ def _build_last_applied(deps: SyncDependencies, request: ReconcileRequest, disco
 
 
 async def _read_by_name(context: ReconcileContext) -> None:
-    """Read Secrets, unwatched kinds and the Inventory directly, once per interval or on a manual request."""
+    """Read the objects of unwatched kinds, such as Secrets, directly, and restore deleted Inventory shards.
+
+    This happens once per interval, after `require_read`, or on a manual request.
+    """
     sync_state = context.sync_state
     if sync_state.last_read_s is None:
         sync_state.last_read_s = context.now_s
@@ -193,7 +203,7 @@ def _has_foreign_objects(context: ReconcileContext) -> bool:
 
 
 async def _plan(context: ReconcileContext) -> SyncPlan:
-    """Plan, then drop the applies that are backing off after a rejection or after too many repairs."""
+    """Plan a Sync's applies, without those that are backing off after a rejection or repeated drift repairs."""
     inputs = SyncPlanInputs(
         context.state,
         context.sync_state.entries,
@@ -224,9 +234,10 @@ async def _plan(context: ReconcileContext) -> SyncPlan:
 
 
 def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> SyncPlan:
-    """Drop the applies while the window is closed. The Sync's own document is exempt, so a commit can open it.
+    """Drop the planned applies while `spec.windows` forbids writes, and count them in `context.outside_window`.
 
-    So is a device's configuration with a consent. Whether that is for this spec is checked when the write is granted.
+    The Sync's own document is exempt, so that a commit can open the window. So is a device's configuration with a
+    consent to write outside the window. Whether that consent is for this spec is checked when the write is granted.
     """
     if not context.window.closed:
         return planned
@@ -244,7 +255,7 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> Sy
 
 
 def _postpone_repair(context: ReconcileContext, action: ApplyAction) -> bool:
-    """Postpone a repair that is backing off after too many others, and return True if it was postponed."""
+    """Postpone a drift repair if the object is in backoff after repeated repairs. Return True if it was postponed."""
     wait_s = (
         get_repair_delay(context.sync_state.backoffs.get(action.id), now_s=context.now_s)
         if action.reason in REPAIRS
@@ -257,7 +268,10 @@ def _postpone_repair(context: ReconcileContext, action: ApplyAction) -> bool:
 
 
 async def _apply(context: ReconcileContext, applying: ApplyContext, planned: SyncPlan) -> HealthResult | None:
-    """Make the planned applies and run the hooks. Return the health if the hooks decide it, or None to evaluate it."""
+    """Make the planned applies and run the Helm and Argo CD hooks.
+
+    Return the Sync's health if the hooks determine it, or None if the caller must evaluate it.
+    """
     request = context.request
     if len(planned.applies) > PROGRESS_THRESHOLD:
         text = f"applying {request.revision.commit}"
@@ -315,7 +329,7 @@ async def _prune(context: ReconcileContext, applying: ApplyContext) -> PruneResu
 
 
 async def _collect_drift(context: ReconcileContext, planned: SyncPlan, applying: ApplyContext) -> list[DriftReport]:
-    """Describe the drift that remains: report-only, postponed in a fight, or held."""
+    """Describe the drift that was not repaired, because correction is off, the object is held, or it is in backoff."""
     if not context.corrects_drift:
         pending = list(planned.drift)
     else:
@@ -397,7 +411,7 @@ def _update_state(
 def _emit_events(
     context: ApplyContext, *, prune_result: PruneResult, obj: JsonObject, revision: AcceptedRevision, emit: Emit
 ) -> None:
-    """Emit at most one Event each for forced fields, recreated objects and pruning, naming the commits."""
+    """Emit at most one Event each for fields taken back from other managers, recreated objects and pruning."""
     commit = f"{revision.commit} (signed by {revision.signer})" if revision.signer else revision.commit
     hooks = context.state.hooks
     taken = sorted((item.id, item.took_from) for item in context.applied if item.took_from and item.id not in hooks)

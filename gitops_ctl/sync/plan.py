@@ -1,8 +1,8 @@
 """Decide what to do with each declared object, as a pure function of Git, the inventory and the cluster.
 
 An object whose declared and live digests both match the inventory needs no action, so it costs no API call, even after
-a restart. An object that cannot be observed is left alone and never treated as missing. Objects that were removed from
-Git are handled in `sync.prune`.
+a restart. An object that cannot be observed is never treated as missing or drifted. Objects that were removed from Git
+are handled in `sync.prune`.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -55,7 +55,7 @@ class SyncPlanInputs:
 
 @dataclass(frozen=True, slots=True)
 class SyncPlan:
-    """The unordered applies, all detected drift whether repaired or not, and the held objects."""
+    """The applies to make, in no order, the detected drift whether repaired or not, and the objects that are held."""
 
     applies: tuple[ApplyAction, ...]
     drift: tuple[ObjectDrift, ...]
@@ -97,7 +97,11 @@ def _hold_broken_files(inputs: SyncPlanInputs) -> Iterator[HeldObject]:
 
 
 def plan_object(desired: DesiredManifest, inputs: SyncPlanInputs) -> ApplyAction | ObjectDrift | HeldObject | None:
-    """Return the action for one object, or None if it needs none."""
+    """Decide what to do with one declared object. Return None if nothing is needed.
+
+    Otherwise return an apply, drift that is only reported because `correct_drift` is off, or a hold because the object
+    has another owner or is terminating.
+    """
     if desired.mode is ApplyMode.IGNORE:
         return None
     observed = inputs.observe(desired)
@@ -137,7 +141,7 @@ def lacks_order(entry: InventoryEntry, observed: LiveView) -> bool:
 
 
 def _hold_if_terminating(desired: DesiredManifest, observed: LiveObservation) -> HeldObject | None:
-    """Hold a terminating object instead of writing to it. It is recreated once it is gone."""
+    """Return a hold for an object that is being deleted, or else None. It is recreated once it is gone."""
     if observed is None or isinstance(observed, Unobserved) or not observed.terminating:
         return None
     text = "is being deleted; it will be recreated when its finalizers have finished"
@@ -145,7 +149,7 @@ def _hold_if_terminating(desired: DesiredManifest, observed: LiveObservation) ->
 
 
 def _hold_if_foreign(desired: DesiredManifest, observed: LiveObservation, inputs: SyncPlanInputs) -> HeldObject | None:
-    """Hold an object for as long as another owner still declares it."""
+    """Return a hold if the live object's owner annotation names another Sync that still claims it, or else None."""
     if (
         observed is None
         or isinstance(observed, Unobserved)

@@ -73,7 +73,10 @@ class SyncReconciler:
             return None
 
     async def _report_pending(self, key: NamespacedName, pending: RenderPending) -> None:
-        """Write to the status that the render of a new commit or spec is in progress. A retry keeps the last status."""
+        """Report in a Sync's status that its Helm or Kustomize render is in progress.
+
+        Nothing is written if the status already names this commit and generation, or the Sync is being deleted.
+        """
         obj, sync = self._deps.syncs.get_raw(key), self._deps.syncs.get(key)
         if obj is None or sync is None or sync.metadata.deletion_timestamp:
             return
@@ -119,9 +122,9 @@ class SyncReconciler:
         return requeue_after_s
 
     async def _find_awaited_update(self, sync: Sync) -> SyncOutcome | None:
-        """Return the outcome to report if another Sync is about to update this one, or None.
+        """Return a Progressing outcome if the Sync differs from its document in Git and awaits that update, or None.
 
-        A render with outdated settings fails, which is no error in that case.
+        A render with outdated settings may fail, which is no error in that case.
         """
         discovery = await self._deps.clusters.local.mapper.get_discovery()
         field_name = find_outdated_field(sync, await self._deps.index.find_awaited_document(sync, discovery=discovery))
@@ -195,7 +198,10 @@ class SyncReconciler:
         return outcome, requeue_after_s
 
     def _resolve_revision(self, sync: Sync) -> AcceptedRevision | SyncOutcome | None:
-        """Return the revision to apply, the outcome to report without one, or None if the source is not read yet."""
+        """Return the revision to apply, or an outcome that says why the GitSource has no usable one.
+
+        None means that the source has not been read yet and the Sync's existing status should be kept.
+        """
         source = NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
         revision = self._deps.index.revisions.get(source)
         if revision is None:
@@ -211,7 +217,7 @@ class SyncReconciler:
         return revision
 
     def _check_depends_on(self, sync: Sync, obj: JsonObject) -> SyncOutcome | None:
-        """Return the outcome to report while this Sync waits for others, or None."""
+        """Return the outcome to report if a Sync in `spec.dependsOn` is not Ready or forms a cycle, or else None."""
         if not sync.spec.depends_on:
             return None
         namespace = sync.metadata.namespace
@@ -233,14 +239,17 @@ class SyncReconciler:
         return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, waits)) if waits else None
 
     async def _set_finalizers(self, sync: Sync, finalizers: list[str]) -> None:
-        """Replace the finalizers of a Sync, unless it has changed since it was read."""
+        """Replace the finalizers of a Sync. Raise Conflict if the Sync has changed since it was read."""
         metadata = sync.metadata
         self._deps.require_leader()
         patch: JsonObject = {"metadata": {"resourceVersion": metadata.resource_version, "finalizers": finalizers}}
         await self._deps.client.patch_merge(SYNC.path(metadata.namespace, metadata.name), patch, manager=FIELD_MANAGER)
 
     async def _reconcile_deletion(self, sync: Sync, obj: JsonObject, sync_state: SyncState) -> float | None:
-        """Release or delete the objects of a deleted Sync, and then remove its finalizer."""
+        """Release or delete the objects of a deleted Sync, and remove its finalizer when that is complete.
+
+        Return the seconds until the next attempt, or None if nothing is left to do.
+        """
         if FINALIZER not in sync.metadata.finalizers:
             return None
         try:
@@ -309,7 +318,7 @@ def _get_ready(status: SyncStatus) -> ConditionEntry:
 
 
 def _is_noteworthy(outcome: SyncOutcome, before: SyncStatus, after: SyncStatus) -> bool:
-    """Return True if the Ready reason changed, or if a new revision changed an object."""
+    """Return True if a status change gets an Event: the Ready reason changed, or a new revision changed an object."""
     is_new = before.last_applied_revision != after.last_applied_revision
     return _get_ready(before).reason != _get_ready(after).reason or (is_new and not outcome.is_unchanged)
 

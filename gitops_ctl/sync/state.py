@@ -24,7 +24,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision
 
 @dataclass(slots=True)
 class RetrySchedule:
-    """The next retry time and the attempt count of a held object."""
+    """When to retry an object whose apply was rejected, and the number of attempts so far."""
 
     due_s: float
     attempts: int = 1
@@ -125,7 +125,7 @@ class SyncState:
         self.last_read_s = -math.inf
 
     def hold(self, held: HeldObject, *, attempt: AttemptKey, retry: bool, now_s: float, interval_s: float) -> None:
-        """Record a rejection. It is retried with backoff if it may be transient, or else at the interval."""
+        """Record that an apply was rejected, and schedule a retry: with backoff if `retry`, else after `interval_s`."""
         item = held.id
         attempts = self.retries[item].attempts + 1 if item in self.retries else 1
         wait_s = compute_backoff_s(attempts, first_s=RETRY_S, cap_s=RETRY_CAP_S) if retry else interval_s
@@ -138,12 +138,12 @@ class SyncState:
             retry.due_s = now_s
 
     def release(self, item: ObjectId) -> None:
-        """Forget the hold of an object that was applied or removed from Git."""
+        """Forget the recorded rejection and the retry schedule of an object that was applied or removed from Git."""
         self.held.pop(item, None)
         self.retries.pop(item, None)
 
     def get_active_hold(self, item: ObjectId, *, attempt: AttemptKey, now_s: float) -> HeldObject | None:
-        """Return the hold if the same attempt was rejected before and its retry is not due yet."""
+        """Return the recorded rejection if it is for the same attempt and its retry is not due yet, or else None."""
         hold = self.held.get(item)
         retry = self.retries.get(item)
         if hold is None or retry is None or hold[1] != attempt or now_s >= retry.due_s:

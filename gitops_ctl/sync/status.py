@@ -252,7 +252,10 @@ def _encode_drift(item: DriftReport, since: Mapping[tuple[str, str], str], now: 
 
 
 def _build_ready(outcome: SyncOutcome, *, sync: str) -> Condition:
-    """Build the Ready condition from the first failure, if any. Unfinished deletions are always mentioned."""
+    """Build a Sync's Ready condition: False with the first failure, Unknown while work remains, or else True.
+
+    The message also lists unfinished deletions. `sync` names the Sync in the commands that it suggests.
+    """
     at = f" at {outcome.revision}" if outcome.revision else ""
     unfinished = {**outcome.deferred, **outcome.draining, **outcome.terminating}
     failure = next(((code, text) for code, text in _list_failures(outcome) if text), None)
@@ -305,7 +308,7 @@ def _suggest_remedy(outcome: SyncOutcome, code: ErrorCode, *, sync: str) -> str:
 
 
 def _join(text: str, suffix: str) -> str:
-    """Truncate both parts so that a long text cannot push its suffix out of the condition."""
+    """Concatenate a message and a suffix within `MESSAGE_LIMIT`, reserving up to half of it for the suffix."""
     suffix = truncate(suffix, limit=max(MESSAGE_LIMIT // 2, MESSAGE_LIMIT - len(text)))
     return truncate(text, limit=MESSAGE_LIMIT - len(suffix)) + suffix
 

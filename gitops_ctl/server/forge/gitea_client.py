@@ -73,7 +73,7 @@ class GiteaClient:
 
 
 async def wait_until_ready(url: str, *, ca: bytes, clock: Clock, poll_s: float) -> None:
-    """Poll until the server responds, without a time limit."""
+    """Poll the Gitea server at `url` until its version endpoint returns status 200, without a time limit."""
     async with ForgeHttpClient(clock=clock) as http:
         while True:
             try:

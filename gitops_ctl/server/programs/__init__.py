@@ -1,1 +1,1 @@
-"""Download or build the programs of the local system."""
+"""Download or build the third-party programs that a local system runs, such as Kubernetes, etcd and Gitea."""

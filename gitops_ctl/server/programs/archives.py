@@ -22,7 +22,9 @@ _POLL_S: Final = 0.2
 async def install_archive(
     file: PinnedFile, directory: Path, *, name: str, unpack: Callable[[Path, Path], None], progress: ProgressDisplay
 ) -> Path:
-    """Return `directory`. If it is missing, `unpack(archive, staging)` fills a directory that then takes its place.
+    """Download `file` and unpack it into `directory`, unless that already exists. Return `directory`.
+
+    `unpack(archive, staging)` fills a staging directory, which is then renamed to `directory`.
 
     Raises:
         Unavailable: the download failed.

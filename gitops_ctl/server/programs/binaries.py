@@ -29,7 +29,7 @@ CONTROL_PLANE_PACKAGES = (KUBERNETES_SERVER, KUBERNETES_CLIENT, ETCD_PACKAGE)
 
 @dataclass(frozen=True, slots=True)
 class Binaries:
-    """Absolute paths of the programs.
+    """Absolute paths of etcd and the Kubernetes programs.
 
     Attributes:
         has_old_etcd: etcd is 3.4, which takes different flags.
@@ -58,9 +58,10 @@ def find_asset_binaries(environment: Mapping[str, str] = os.environ) -> Binaries
 
 
 async def find_binaries(*, progress: ProgressDisplay, directory: SystemDirectory | None = None) -> Binaries:
-    """Return the programs from `KUBEBUILDER_ASSETS`, else downloaded ones, else built ones.
+    """Return etcd and the Kubernetes programs from `KUBEBUILDER_ASSETS`, else downloaded ones, else built ones.
 
-    Existing data in `directory` decides between the last two, because neither etcd can read the other's data.
+    If `directory` already holds etcd data, that decides between downloading and building, because the downloaded and
+    the built etcd cannot read each other's data.
 
     Raises:
         GitopsError: see `install_package` and `ProgramBuilder.ensure_programs`.
@@ -77,7 +78,7 @@ async def find_binaries(*, progress: ProgressDisplay, directory: SystemDirectory
 
 
 async def build_binaries(*, progress: ProgressDisplay) -> Binaries:
-    """Return the newest supported Kubernetes, building it from Go modules unless it is cached.
+    """Return the paths of etcd and the Kubernetes programs, building them from Go modules unless they are cached.
 
     Raises:
         GitopsError: see `ProgramBuilder.ensure_programs`.
@@ -88,9 +89,10 @@ async def build_binaries(*, progress: ProgressDisplay) -> Binaries:
 async def download_programs(
     packages: Sequence[CondaPackage], *, progress: ProgressDisplay, may_build: bool = True
 ) -> Mapping[str, Path]:
-    """Download packages and return program paths by name.
+    """Download conda packages unless they are cached, and return program paths by name.
 
-    The result is empty if the caller should build them instead: the platform is unsupported, or the transfer failed.
+    The result is empty if the caller should build the programs instead: the platform is unsupported, or the transfer
+    failed while `may_build` is set and Go is installed.
 
     Raises:
         GitopsError: see `install_package`. A checksum mismatch never falls back to a build.

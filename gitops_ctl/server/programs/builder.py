@@ -32,7 +32,7 @@ _POLL_S = 0.5
 
 
 class ProgramBuilder:
-    """Provides the programs of recipes, building those that are not cached."""
+    """Builds Go programs into a per-user cache and returns their paths. Cached programs are not built again."""
 
     def __init__(self, *, progress: ProgressDisplay, cache: Path | None = None, clock: Clock | None = None) -> None:
         self._cache = cache or get_programs_cache()
@@ -41,7 +41,7 @@ class ProgramBuilder:
         self._progress_file = self._cache / "progress"
 
     async def ensure_programs(self, recipes: tuple[Recipe, ...]) -> Mapping[str, Path]:
-        """Return the paths of all programs of the recipes by name.
+        """Build the recipes' Go programs unless they are cached, and return all their paths by program name.
 
         Raises:
             GitopsError: Go, disk space or memory is missing (TOOL_MISSING, DISK_SHORT, MEMORY_SHORT), or a build
@@ -57,7 +57,10 @@ class ProgramBuilder:
         return _map_paths(directories)
 
     def find_built(self, recipes: tuple[Recipe, ...]) -> Mapping[str, Path]:
-        """Return the programs if all are cached, whichever Go version built them; otherwise return nothing."""
+        """Return the paths of the recipes' programs by name, or an empty mapping unless all are cached.
+
+        It does not matter which Go version built them.
+        """
         paths: dict[str, Path] = {}
         for recipe in recipes:
             complete = [
@@ -97,7 +100,7 @@ class ProgramBuilder:
             shutil.rmtree(temporary, ignore_errors=True)
 
     async def _build_with_lock(self, go: GoTool, directories: Mapping[Recipe, Path]) -> None:
-        """Build under the lock. While another process holds it, show that process's progress."""
+        """Build the missing programs under the cache's lock. While another process holds it, show its progress."""
         self._cache.mkdir(parents=True, exist_ok=True)
         with (self._cache / "lock").open("ab") as stream:
             while not _try_lock(stream):
@@ -124,7 +127,10 @@ class ProgramBuilder:
 
 
 def _require_compiler(recipes: Iterable[Recipe]) -> None:
-    """Check for a C compiler up front, because Go's error does not say how to install one."""
+    """Raise BlockedError if a recipe needs a C compiler and none is installed.
+
+    This is checked before the build, because Go's error does not say how to install one.
+    """
     compiler = os.environ.get("CC") or "gcc"
     needing = [recipe.name for recipe in recipes if recipe.needs_c]
     if needing and shutil.which(compiler.split()[0]) is None:

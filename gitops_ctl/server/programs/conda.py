@@ -150,7 +150,10 @@ async def install_package(package: CondaPackage, *, progress: ProgressDisplay) -
 
 
 def _unpack(package: CondaPackage, archive: Path, staging: Path) -> None:
-    """Extract the selected regular files. Links and devices are never created, so nothing can escape."""
+    """Extract the regular files that `package.members` selects into `staging`. Raise TerminalError if one is missing.
+
+    Links and devices are never created, so nothing can be written outside `staging`.
+    """
     with _open_tar(archive) as tar:
         for member in tar:
             path = PurePosixPath(member.name)
@@ -167,7 +170,7 @@ def _unpack(package: CondaPackage, archive: Path, staging: Path) -> None:
 
 @contextmanager
 def _open_tar(archive: Path) -> Iterator[tarfile.TarFile]:
-    """Open the payload. A `.conda` file is a zip archive that contains it as `pkg-NAME.tar.zst`."""
+    """Open the tar archive with a conda package's files. A `.conda` file is a zip that holds `pkg-NAME.tar.zst`."""
     if archive.suffix != ".conda":
         with tarfile.open(archive, "r:bz2") as tar:
             yield tar

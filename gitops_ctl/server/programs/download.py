@@ -26,7 +26,7 @@ _TIMEOUT_S: Final = 30.0
 
 @dataclass(frozen=True, slots=True)
 class PinnedFile:
-    """A remote file with its expected content."""
+    """The URL of a file, with its expected SHA-256 and size in bytes."""
 
     url: str
     sha256: str

@@ -31,7 +31,7 @@ _NETWORK_ERRORS = ("dial tcp", "no such host", "i/o timeout", "connection refuse
 
 @dataclass(frozen=True, slots=True)
 class GoTool:
-    """A working Go toolchain."""
+    """A Go toolchain: the path of `go`, its version, and its cache directories."""
 
     program: Path
     version: str
@@ -47,7 +47,9 @@ def find_go() -> Path | None:
 
 
 async def ensure_go(*, progress: ProgressDisplay) -> Path:
-    """Return the installed Go if it is recent enough, or else download it.
+    """Return the path of the installed Go if it is recent enough, or else of a downloaded one.
+
+    On a platform without a pinned download, any installed version is accepted.
 
     Raises:
         GitopsError: there is none for this platform (TOOL_MISSING), or the download failed.
@@ -124,7 +126,10 @@ async def build_program(
 
 
 async def _run(argv: tuple[str, ...], directory: Path, extra: dict[str, str] | None = None) -> AsyncIterator[str]:
-    """Yield the lines of stdout and stderr. A failure is raised after the last line."""
+    """Run a Go command and yield the lines of its stdout and stderr. A failure is raised after the last line.
+
+    `extra` holds additional environment variables.
+    """
     process = await asyncio.create_subprocess_exec(
         *build_child_argv(argv),
         cwd=directory,

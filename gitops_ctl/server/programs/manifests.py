@@ -32,7 +32,9 @@ class ModuleFiles:
 
 
 async def fetch_module_files(module_files: ModuleFiles) -> Mapping[str, Path]:
-    """Return the local YAML files by their path in the module, sorted by path.
+    """Download the selected files of a Go module unless they are cached, and return the local paths of the YAML files.
+
+    The result is keyed and sorted by each file's path in the module.
 
     Raises:
         GitopsError: Go or the module cannot be downloaded.
@@ -43,7 +45,7 @@ async def fetch_module_files(module_files: ModuleFiles) -> Mapping[str, Path]:
 
 
 async def fetch_module_directory(module_files: ModuleFiles) -> Path:
-    """Return the directory with all selected files.
+    """Return the cache directory with the selected files of a Go module, downloading the module on first use.
 
     Raises:
         GitopsError: Go or the module cannot be downloaded.

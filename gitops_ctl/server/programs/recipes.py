@@ -89,7 +89,7 @@ class Recipe:
         return ("-tags", ",".join(self.tags)) if self.tags else ()
 
     def key(self) -> str:
-        """Return a cache key that covers every build input except the Go version."""
+        """Return a cache key from the recipe's name, go.mod, go.sum and build settings. It excludes the Go version."""
         digest = hashlib.sha256()
         for part in ((self.directory / "go.mod").read_bytes(), (self.directory / "go.sum").read_bytes()):
             digest.update(hashlib.sha256(part).digest())

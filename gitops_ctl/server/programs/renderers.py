@@ -19,7 +19,9 @@ RECIPES: Final = {KUSTOMIZE: KUSTOMIZE_RECIPE, HELM: HELM_RECIPE}
 
 
 def locate_renderer(name: str) -> Path:
-    """Return a program, downloading it on first use. Not to be called in an event loop.
+    """Return the path of `kustomize` or `helm`: the installed one, or else one that is downloaded on first use.
+
+    Must not be called in an event loop.
 
     Raises:
         GitopsError: it is not installed and cannot be downloaded.
@@ -37,7 +39,7 @@ def _build_renderer(name: str) -> Path:
 
 
 def main() -> None:
-    """Install both programs next to gitops-ctl."""
+    """Download or build `kustomize` and `helm`, and install them next to gitops-ctl unless they are already there."""
     PROGRAM_DIRECTORY.mkdir(parents=True, exist_ok=True)
     provide = locate_renderer if is_supported_platform() else _build_renderer
     for name in PACKAGES:

@@ -1,1 +1,1 @@
-"""A local system as a systemd service, and the access of its users."""
+"""Run gitops-ctl and its own Kubernetes control plane as a systemd service, and manage people's access to it."""

@@ -1,4 +1,4 @@
-"""Install and remove the systemd service. Each is a list of steps, so that the preview is what is carried out."""
+"""Plan the installation and removal of the systemd service as lists of steps, which are both previewed and run."""
 
 import asyncio
 import filecmp
@@ -47,13 +47,13 @@ class InstallationStep:
 
 
 def render_unit(python: str) -> str:
-    """Return the unit file for an interpreter."""
+    """Return the text of the systemd unit that runs gitops-ctl with the Python interpreter at `python`."""
     template = Path(__file__).with_name(SERVER_UNIT.name).read_text(encoding="utf-8")
     return template.format(python=python, directory=SERVER_DIRECTORY, programs=PROGRAM_DIRECTORY)
 
 
 def plan_install(options: SystemOptions) -> list[InstallationStep]:
-    """Return the steps of an installation. They also upgrade one, or complete one that was interrupted."""
+    """Return the steps that install and start the systemd service. They also upgrade or complete an installation."""
     directory = SystemDirectory(SERVER_DIRECTORY)
     source = f"{ASSETS_VARIABLE}, or a download into {get_programs_cache()}"
     return [
@@ -79,7 +79,10 @@ def plan_install(options: SystemOptions) -> list[InstallationStep]:
 
 
 def plan_uninstall(*, purge: bool) -> list[InstallationStep]:
-    """Return the steps that remove what is there. The user stays, since other files may belong to it."""
+    """Return the steps that stop the systemd service and delete its files. `purge` also deletes its data.
+
+    The service's user account stays, since other files may belong to it.
+    """
     paths = [SERVER_UNIT, _USER_FILE, PROGRAM_DIRECTORY, _CACHE]
     steps = [InstallationStep(f"delete {path}", partial(_delete, path)) for path in paths if path.exists()]
     if SERVER_UNIT.exists():
@@ -100,7 +103,7 @@ def require_root() -> None:
 
 
 def require_installable(options: SystemOptions) -> None:
-    """Refuse, before anything is changed, what would keep the service from starting."""
+    """Raise unless systemd is running, the service could run this gitops-ctl, and it could listen on its address."""
     if not Path("/run/systemd/system").is_dir():
         hint = "let this machine's service manager run `gitops-ctl up --foreground --devices network`"
         raise BlockedError("this machine does not run systemd", code=ErrorCode.TOOL_MISSING, hint=hint)

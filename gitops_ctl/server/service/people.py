@@ -1,6 +1,6 @@
 """Give people access to a local system, list them, and revoke it.
 
-A person is a ServiceAccount, because its tokens end with it, while a client certificate cannot be revoked.
+A person is a ServiceAccount, because deleting one invalidates its tokens, while a client certificate cannot be revoked.
 """
 
 import enum
@@ -44,7 +44,7 @@ _CLUSTER_ROLES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class PersonWithAccess:
-    """Someone who was given access."""
+    """A person who was given access: their name, their role, and when their token expires."""
 
     name: str
     role: str
@@ -52,7 +52,7 @@ class PersonWithAccess:
 
 
 async def install_roles(client: KubeClient) -> None:
-    """Apply the roles, and the policy that limits an operator."""
+    """Apply `roles.yaml` to the cluster: the RBAC roles for people, and the policy that limits the operator role."""
     mapper = RestMapper(client)
     for obj in yaml.load_all(Path(__file__).with_name("roles.yaml").read_bytes(), Loader=yaml.CSafeLoader):
         await install_object(client, mapper, obj)

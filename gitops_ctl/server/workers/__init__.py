@@ -1,1 +1,1 @@
-"""Run the workers as local processes."""
+"""Run the worker Pods that the manager creates as local processes, in place of a kubelet."""

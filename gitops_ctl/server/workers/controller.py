@@ -45,7 +45,7 @@ class _LocalPod:
 
 
 def build_worker_process(pod: WorkerPod, *, root: Path, kubeconfig: Path, logs: Path) -> ProcessSpec:
-    """Return the process of a Pod whose volumes are below `root`."""
+    """Return the spec of the `worker controller` process that stands in for a Pod whose volumes are below `root`."""
     argv = (
         sys.executable,
         "-P",
@@ -88,7 +88,7 @@ class ControllerWorkerRunner(WorkerRunner):
 
     @property
     def _poll_s(self) -> float:
-        """The time between two passes.
+        """The time between two checks of the worker Pods.
 
         It is short while Pods run, because nothing reports a change of their Secrets.
         """

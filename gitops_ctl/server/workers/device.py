@@ -31,7 +31,10 @@ _POLL_S: Final = 0.2
 
 @dataclass(frozen=True, slots=True)
 class WorkerPod:
-    """The Pod of a worker. `options` are the flags that the manager passes to it."""
+    """The fields of a worker's Pod that are needed to run it as a local process.
+
+    `account` is its ServiceAccount, `digest` the digest of its Pod template, and `options` the flags in its arguments.
+    """
 
     name: str
     uid: str
@@ -42,12 +45,12 @@ class WorkerPod:
 
 
 async def find_worker_pod(client: KubeClient, *, namespace: str, plane: str) -> WorkerPod | None:
-    """Return the running Pod of a plane, if there is one."""
+    """Return the running Pod of the device worker whose component label is `plane`, such as `network`, or None."""
     return _find_running(await _list_pods(client, namespace, plane))
 
 
 async def wait_for_worker_pod(client: KubeClient, *, namespace: str, plane: str) -> WorkerPod:
-    """Wait for the running Pod of a plane and return it.
+    """Wait for a running Pod of the device worker whose component label is `plane`, such as `network`, and return it.
 
     Raises:
         TerminalError: LOCAL_SYSTEM, on timeout.
@@ -148,7 +151,7 @@ class WorkerHost:
     options: Mapping[str, Sequence[str]]
 
     def build_process(self, plane: str, pod: WorkerPod, *, kubeconfig: Path) -> ProcessSpec:
-        """Return the process of one plane."""
+        """Create the state directory of the worker for `plane`, such as `network`, and return its process spec."""
         own = self.home / f"worker-{plane}"
         own.mkdir(parents=True, exist_ok=True, mode=0o700)
         argv = (

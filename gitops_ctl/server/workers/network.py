@@ -39,7 +39,7 @@ class NetworkWorkerRunner(WorkerRunner):
         self._renew_at_s = 0.0
 
     async def reconcile(self, pod: WorkerPod | None) -> None:
-        """Make the process and its token match the running Pod.
+        """Start or replace the worker process to match `pod`, and renew its token when due. None stops the process.
 
         Raises:
             GitopsError, OSError: the token or the process could not be created. The next call retries.

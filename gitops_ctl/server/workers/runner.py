@@ -22,7 +22,10 @@ _IDLE_POLL_S: Final = 15.0
 
 
 class WorkerRunner(ABC):
-    """Follows the worker Pods of one namespace between `start` and `stop`. `title` names the worker in the log."""
+    """Base class that keeps a local process running for each worker Pod of one namespace, between `start` and `stop`.
+
+    `title` names the worker in the log.
+    """
 
     title: ClassVar[str]
 
@@ -42,7 +45,7 @@ class WorkerRunner(ABC):
         return {name: item for process in self._list_processes() if process for name, item in process.statuses.items()}
 
     def start(self) -> None:
-        """Follow the Pods in the background."""
+        """Start a background task that starts and stops local processes as the worker Pods change."""
         self._task = asyncio.create_task(self._run(), name=f"follow the Pods of {self.title}")
 
     async def stop(self, *, graceful: bool = True) -> None:
@@ -64,7 +67,7 @@ class WorkerRunner(ABC):
 
     @property
     def _poll_s(self) -> float:
-        """The time between two passes while no Pod changes."""
+        """The time between two checks of the worker Pods while none of them changes."""
         return _IDLE_POLL_S
 
     def _connect(self) -> KubeClient:

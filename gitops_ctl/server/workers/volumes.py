@@ -52,7 +52,7 @@ def _decode(data: JsonObject) -> dict[str, bytes]:
 
 
 def write_volume(directory: Path, files: Mapping[str, bytes]) -> None:
-    """Publish a new version of a volume, unless it already has exactly these files."""
+    """Atomically replace the files in a volume's directory, as a kubelet does, unless it already has exactly these."""
     data = directory / _DATA
     previous = directory / data.readlink() if data.is_symlink() else None
     if previous is not None and _read_files(previous) == files:

@@ -20,7 +20,7 @@ from gitops_ctl.sync.model import DesiredManifest
 
 @dataclass(frozen=True, slots=True)
 class CreateHook:
-    """The create hook of a kind.
+    """How to create objects of one kind safely: a first apply sets protective fields before the document is applied.
 
     Attributes:
         manager: the field manager of the first apply. Its fields never appear in a document.
@@ -65,9 +65,10 @@ def get_create_hook(desired: DesiredManifest) -> CreateHook | None:
 
 
 async def prepare_new_object(hook: CreateHook, desired: DesiredManifest, *, send: Send) -> None:
-    """Send the first apply for an object that was just observed not to exist.
+    """Create a missing object with the hook's initial fields, under the hook's field manager.
 
-    If another client created the object in between, release the fields again and treat it as any existing object.
+    The caller applies the document afterwards. If another client created the object in between, this releases those
+    fields again.
 
     Raises:
         GitopsError: the server rejects the apply.
@@ -83,7 +84,9 @@ async def prepare_new_object(hook: CreateHook, desired: DesiredManifest, *, send
 
 
 async def prepare_existing_object(hook: CreateHook, live: JsonObject, *, send: Send) -> None:
-    """Run the adoption apply for an existing object, if it needs one.
+    """Make the hook's field manager co-own the fields of an existing object that must outlast the document's apply.
+
+    Does nothing if that manager has already applied to the object, or the hook finds no such fields.
 
     Raises:
         GitopsError: the server rejects the apply.
@@ -98,7 +101,10 @@ async def prepare_existing_object(hook: CreateHook, live: JsonObject, *, send: S
 
 
 def _is_content(entry: JsonObject) -> bool:
-    """Return True if a manager set more than status and finalizers, which controllers add to every new object."""
+    """Return True if a `managedFields` entry is not for a subresource and covers more than finalizers.
+
+    Controllers add a status and finalizers to new objects, so those do not show who created one.
+    """
     if get_str(entry, "subresource"):
         return False
     fields = get_object(entry, "fieldsV1")

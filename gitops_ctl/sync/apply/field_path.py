@@ -12,10 +12,10 @@ def declares(obj: JsonValue, path: str) -> bool:
 
 
 def find_values(obj: JsonValue, path: str) -> Iterator[JsonValue]:
-    """Yield the values at `path`.
+    """Yield the values in `obj` at a field path such as `.spec.containers[name="web"].image`.
 
-    Names can contain dots, as label keys do, so each mapping is searched for keys that are a prefix of the remaining
-    path.
+    A numeric index matches every list item. Names can contain dots, as label keys do, so each mapping is searched for
+    keys that are a prefix of the remaining path.
     """
     if not path:
         yield obj
@@ -32,7 +32,10 @@ def find_values(obj: JsonValue, path: str) -> Iterator[JsonValue]:
 
 
 def _split_selectors(path: str) -> list[tuple[str, str]]:
-    """Return every possible split into the first selector and the rest, because a value may contain `]`."""
+    """Return every way to split a path that starts with `[` into that list selector and the rest.
+
+    There may be several, because a value in a selector may contain `]`.
+    """
     return [
         (path[1:end], path[end + 1 :])
         for end, sign in enumerate(path)

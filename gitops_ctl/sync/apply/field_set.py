@@ -15,7 +15,7 @@ def union(first: JsonObject, other: JsonObject) -> dict[str, JsonValue]:
 
 
 def subtract(fields: JsonObject, other: JsonObject) -> JsonObject:
-    """Return the fields that are only in the first set."""
+    """Return the `fieldsV1` tree of the fields that are in `fields` but not in `other`."""
     kept: dict[str, JsonValue] = {}
     for key in fields:
         child = get_object(fields, key)
@@ -65,7 +65,7 @@ def restrict(fields: JsonObject, document: JsonValue) -> JsonObject:
 
 
 def restrict_to_equal(fields: JsonObject, document: JsonValue, live: JsonValue) -> JsonObject:
-    """Return the set without the values that differ between a document and the live object."""
+    """Return the part of a `fieldsV1` tree whose fields have the same value in `document` and in the live object."""
     kept: dict[str, JsonValue] = {}
     for key in fields:
         declared, stored, child = _get_by_key(document, key), _get_by_key(live, key), get_object(fields, key)
@@ -75,7 +75,10 @@ def restrict_to_equal(fields: JsonObject, document: JsonValue, live: JsonValue) 
 
 
 def drop_fields(obj: JsonObject, fields: JsonObject, *, keep: JsonObject) -> JsonObject:
-    """Remove what is in `fields` but not in `keep`, as an apply removes what only its own manager owned."""
+    """Return `obj` without the fields that the `fieldsV1` tree `fields` lists and `keep` does not.
+
+    This predicts how a server-side apply removes what only its own manager owned.
+    """
     return {
         name: _drop_below(value, get_object(fields, key), get_object(keep, key))
         for name, value in obj.items()
@@ -96,7 +99,7 @@ def _drop_below(value: JsonValue, fields: JsonObject, keep: JsonObject) -> JsonV
 
 
 def sort_sets(value: JsonValue, fields: JsonObject) -> JsonValue:
-    """Sort the lists that `fields` identifies as sets, whose order is not significant."""
+    """Return `value` with those lists sorted that the `fieldsV1` tree marks as sets, whose order does not matter."""
     if not fields:
         return value
     if isinstance(value, Mapping):
@@ -110,7 +113,7 @@ def sort_sets(value: JsonValue, fields: JsonObject) -> JsonValue:
 
 
 def _name_items(items: list[JsonValue], fields: JsonObject) -> list[str]:
-    """Return each item's key in `fields`, or an empty string for an item that it does not contain."""
+    """Return each list item's key in the `fieldsV1` tree, or an empty string for an item that the tree lacks."""
     keys = {id(_get_by_key(items, key)): key for key in fields}
     return [keys.get(id(item), "") for item in items]
 
@@ -126,5 +129,8 @@ def _get_by_key(document: JsonValue, key: str) -> JsonValue:
 
 
 def has_keys(item: JsonValue, keys: JsonObject) -> bool:
-    """Return True if a list item has these keys. A document may omit one with a default, such as a port's protocol."""
+    """Return True if a list item is a mapping in which each of `keys` is absent or has the given value.
+
+    A document may omit a key that has a default, such as a port's protocol.
+    """
     return isinstance(item, Mapping) and all(item.get(name, value) == value for name, value in keys.items())

@@ -29,7 +29,7 @@ _POD_FIELDS: Final = ("template", "jobTemplate", "selector", "volumeClaimTemplat
 
 @dataclass(frozen=True, slots=True)
 class Handover:
-    """A change of `managedFields`.
+    """A change of an object's `managedFields` that takes fields over from a tool such as Flux, Argo CD or Helm.
 
     Attributes:
         ours: our fields afterwards. The next apply removes those that Git does not declare.
@@ -51,7 +51,10 @@ class Handover:
 
 
 def has_former_manager(obj: JsonObject, desired: DesiredManifest) -> bool:
-    """Return True if a tool that has to give up its fields owns some of a live object."""
+    """Return True if a live object has a field manager that must give up its fields.
+
+    That is one in `spec.takeOverFrom`, or Flux, Argo CD or Helm on an object that authorizes something.
+    """
     return any(_is_former(entry, desired) for entry in get_objects(obj, "metadata", "managedFields"))
 
 
@@ -64,9 +67,10 @@ def _must_release_fields(manager: str, desired: DesiredManifest) -> bool:
 
 
 def _is_authorizing(desired: DesiredManifest) -> bool:
-    """Return True if an object carries authority, or has a field that needs a verb.
+    """Return True if an object grants authority, or has a field that only an authorized signer may set.
 
-    A setting or an approval that signed Git withdraws must not stay in force because another tool also owns it.
+    Consent annotations do not count. A setting or an approval that signed Git withdraws must not stay in force because
+    another tool also owns it.
     """
     introducers = filter(None, desired.introduced.get(ANNOTATION_INTRODUCED_BY, "").split(","))
     return carries_authority(desired.id) or any(not item.startswith("consent=") for item in introducers)
@@ -75,7 +79,10 @@ def _is_authorizing(desired: DesiredManifest) -> bool:
 def list_sharing_tools(
     state: DesiredState, observe: Callable[[ObjectId, GroupVersionKind], LiveObservation]
 ) -> dict[ObjectId, tuple[str, ...]]:
-    """Return, for each of the Sync's objects, the tools whose fields would stay if they left Git."""
+    """Return, by object, the field managers of Flux, Argo CD or Helm that share it with the Sync and keep their fields.
+
+    A field that such a tool co-owns stays in the cluster when it is removed from Git. Other objects are omitted.
+    """
     return {
         item: tools
         for item, desired in state.objects.items()
@@ -113,7 +120,7 @@ def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonOb
 
 
 def _get_declared_fields(entry: JsonObject, obj: JsonObject) -> JsonObject:
-    """Return the fields that a tool's manifest is known to have declared.
+    """Return the fields of a `managedFields` entry that its tool's manifest is known to have declared.
 
     An update also owns the server's defaults. Those must lose their owner, or they would keep their parent alive.
     """

@@ -40,7 +40,7 @@ def needs_takeover(obj: JsonObject, *, is_new: bool = True) -> bool:
 
 
 def get_document_fields(obj: JsonObject) -> tuple[JsonObject, JsonObject]:
-    """Return the fields that our applies own, and those that a takeover would add.
+    """Return two `fieldsV1` trees: the fields that our applies own, and those to take over from client-side kubectl.
 
     A takeover adds only what a file declared. Defaults and controller-written fields lose their owner but keep their
     values.
@@ -88,7 +88,7 @@ def build_takeover_patch(obj: JsonObject) -> list[JsonObject]:
 
 
 def predict_takeover(obj: JsonObject) -> JsonObject:
-    """Return an applied object without the fields that the takeover removes."""
+    """Return an applied object without the fields that a takeover from client-side kubectl would remove."""
     keep = EMPTY
     for entry in get_objects(obj, "metadata", "managedFields"):
         if not _is_client_side(entry):

@@ -34,13 +34,13 @@ async def require_server(client: KubeClient) -> None:
 
 @dataclass(slots=True)
 class OutageDetector:
-    """Counts the consecutive transient failures of one reconcile."""
+    """Counts the consecutive transient apply failures of one reconcile, and probes the API server after many."""
 
     client: KubeClient
     failures: int = 0
 
     async def record(self, *, transient: bool) -> None:
-        """Record the outcome of one object.
+        """Count one apply, and probe the API server after `PROBE_AFTER` transient failures in a row.
 
         Raises:
             Unavailable: the API server does not respond.

@@ -20,10 +20,11 @@ _MAX_REREADS: Final = 4
 
 @dataclass(frozen=True, slots=True)
 class ApplyPreview:
-    """Dry runs for one object.
+    """Predicts the result of applying the object at one API path, with server-side dry runs.
 
     Attributes:
-        may_take: the leftover fields of a union may be removed even if another manager owns them.
+        may_take: a field that prevents a union from switching case, such as a Deployment's `rollingUpdate`, may be
+            removed even if another manager owns it.
     """
 
     client: KubeClient
@@ -46,9 +47,10 @@ class ApplyPreview:
             return await self.apply_without(leftovers, body=body, live=live)
 
     async def apply_without(self, leftovers: Sequence[FieldPath], *, body: JsonObject, live: JsonObject) -> JsonObject:
-        """Return the object as it would be after an apply that also removes the leftovers of unions.
+        """Return the object as it would be after an apply that also removes the fields in `leftovers`.
 
-        No single dry run can do both: a patch changes the unions, and an apply changes everything else.
+        Those are live fields that prevent a union from switching case, such as a Deployment's `rollingUpdate`. No
+        single dry run can do both: a patch changes the unions, and an apply changes everything else.
         """
         parents = sorted({path[:-1] for path in leftovers})
         patch: list[JsonObject] = [
@@ -70,10 +72,10 @@ class ApplyPreview:
         return result
 
     async def take_over(self, applied: JsonObject, *, left: JsonObject) -> JsonObject:
-        """Return the object as it would be after a takeover, by a dry run that lets the server reapply defaults.
+        """Return the object as it would be after its fields are taken over from another tool.
 
         `applied` is the result of a dry-run apply, and `left` is that object without the fields that the takeover
-        removes.
+        removes. A dry-run patch from one to the other lets the server reapply defaults.
         """
         metadata = {name: value for name, value in get_object(left, "metadata").items() if name != "resourceVersion"}
         left = {**left, "metadata": metadata}
@@ -111,7 +113,7 @@ async def preview_same_version(
     read: Callable[[], Awaitable[JsonObject | None]],
     preview: Callable[[], Awaitable[JsonObject]],
 ) -> tuple[JsonObject | None, JsonObject]:
-    """Return the live object and a dry run against that same resource version.
+    """Return the live object and a dry-run result, repeating both a few times if the object changed in between.
 
     Otherwise, a controller's write between the read and the dry run would appear as a change that the apply makes.
     """

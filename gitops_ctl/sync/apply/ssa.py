@@ -2,8 +2,8 @@
 
 The first request never forces, and the response determines what happens next:
 
-- A conflict is forced if the fields were ours before (drift) or if no value changes. Any other conflict holds the
-  object.
+- A conflict is forced if `authorize_force` allows it, as when the fields were ours before (drift) or no value changes.
+  Any other conflict holds the object.
 - A change to an immutable field needs a signed consent that names the live UID.
 - A missing namespace or kind holds the object until it exists.
 
@@ -106,7 +106,7 @@ class ApplyTarget:
     decryptor: SecretDecryptor | None = None
 
     async def decrypt(self, desired: DesiredManifest) -> DesiredManifest:
-        """Return the object as it is sent; raises GitopsError. Do not keep the result."""
+        """Return the manifest with any encrypted values decrypted, or raise GitopsError. Do not keep the result."""
         if not desired.encrypted:
             return desired
         if self.decryptor is None:
@@ -143,7 +143,7 @@ async def apply_wave(
 
 
 async def apply_one(action: ApplyAction, *, target: ApplyTarget) -> ApplyResult:
-    """Apply one object. A GitopsError is returned as a hold, never raised."""
+    """Apply one object with server-side apply. A GitopsError is not raised but returned in the result's `held`."""
     try:
         return await (
             _apply_encrypted(action, target) if action.desired.encrypted else _ApplyAttempt(action, target).run()
@@ -165,7 +165,7 @@ async def apply_one(action: ApplyAction, *, target: ApplyTarget) -> ApplyResult:
 
 
 async def _apply_encrypted(action: ApplyAction, target: ApplyTarget) -> ApplyResult:
-    """Decrypt and apply an object. The result names the encrypted action, because the Sync keeps it."""
+    """Decrypt and apply an object. The result holds the original, encrypted action, so that no plaintext is kept."""
     try:
         plain = replace(action, desired=await target.decrypt(action.desired))
     except DecryptionError as error:
@@ -181,7 +181,7 @@ def _hold(action: ApplyAction, code: ErrorCode, message: str, *, retry: bool = F
 
 @dataclass
 class _ApplyAttempt:
-    """The state of one call to `apply_one`."""
+    """Performs one server-side apply of one object, including conflicts, takeovers and consented recreation."""
 
     action: ApplyAction
     target: ApplyTarget
@@ -217,12 +217,12 @@ class _ApplyAttempt:
         return replace(result, only_ignored=before is not None and is_unchanged(before, self.response))
 
     async def _read_ignored_fields(self, path: str) -> tuple[JsonObject | None, JsonObject]:
-        """Return the live object, and the body that leaves its ignored fields alone."""
+        """Return the live object, or None, and an apply body that leaves the fields in `spec.ignoreFields` alone."""
         live = await self.target.client.find(path, account=self.target.account)
         return live, keep_ignored_fields(self.action.desired, live=live).build_body()
 
     async def _run_create_hook(self, path: str) -> None:
-        """Run the kind's create hook, if any. The object's existence is read from the server, not the cache."""
+        """If the object's kind has a `CreateHook`, send the apply that must precede the document's own."""
         creation = get_create_hook(self.action.desired)
         if creation is None:
             return
@@ -265,7 +265,7 @@ class _ApplyAttempt:
         return ApplyResult(self.action, self.target.to_view(self.action.desired, response), took_from=self.took_from)
 
     async def _send_or_switch(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
-        """Apply. If only the leftover fields of a union prevent it, claim them so that the apply removes them."""
+        """Apply. If the server rejects only leftover fields, such as `rollingUpdate`, claim them and apply again."""
         client, account = self.target.client, self.target.account
         try:
             return await self._send_or_force(path, body, resource)
@@ -291,7 +291,7 @@ class _ApplyAttempt:
             return await self._send(path, body, force=True)
 
     async def _send_migrated(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
-        """Apply, first rewriting any `managedFields` entries that name an API version that is not served."""
+        """Apply. If the server rejects an unserved API version in `managedFields`, rewrite those entries and retry."""
         dropped: set[str] = set()
         while True:
             try:
@@ -363,7 +363,7 @@ class _ApplyAttempt:
         return bool(patch)
 
     async def _recreate(self, path: str, body: JsonObject, resource: Resource, error: ServerRefused) -> ApplyResult:
-        """Delete and recreate the object, if a signed consent names its UID and the new object passes a dry run."""
+        """Delete and recreate an object whose immutable field changed. Hold it unless a consent names its UID."""
         client, account, desired = self.target.client, self.target.account, self.action.desired
         live = await client.find(path, account=account)
         uid = get_str(live or {}, "metadata", "uid")
@@ -403,7 +403,7 @@ class _ApplyAttempt:
 async def authorize_force(
     action: ApplyAction, error: FieldConflict, *, path: str, target: ApplyTarget
 ) -> Sequence[FieldCause]:
-    """Return the fields that a forced apply takes back from other managers.
+    """Check that an apply may be forced after a field conflict, and return the fields that it takes back.
 
     Force is allowed for fields that were ours, for fields whose values do not change, for the managers in
     `spec.takeOverFrom`, and if the document requests it.
@@ -450,7 +450,7 @@ async def preview_apply(action: ApplyAction, *, path: str, target: ApplyTarget) 
 async def _prepare_handover(
     action: ApplyAction, response: JsonObject, target: ApplyTarget
 ) -> Callable[[JsonObject], Handover | None] | None:
-    """Return the planner of the handover from a former tool, or None if no such tool owns a field."""
+    """Return a function that plans taking fields over from a tool such as Flux, or None if no tool must yield any."""
     if not has_former_manager(response, action.desired):
         return None
     before = await target.get_last_applied(action.id) if action.reason is ApplyReason.CHANGED else None
@@ -459,7 +459,7 @@ async def _prepare_handover(
 
 
 def _needs_takeover(action: ApplyAction, response: JsonObject) -> bool:
-    """Return True if fields must be taken over. An object that someone else recreated counts as new."""
+    """Return True if an applied object has fields to take over from kubectl. A changed UID counts as a new adoption."""
     return needs_takeover(response, is_new=get_str(response, "metadata", "uid") != action.known_uid)
 
 
@@ -474,7 +474,7 @@ def _build_preview(action: ApplyAction, path: str, target: ApplyTarget) -> Apply
 async def dry_run_wave(
     actions: Iterable[ApplyAction], *, target: ApplyTarget, width: int = APPLY_CONCURRENCY
 ) -> tuple[ApplyResult, ...]:
-    """Dry-run a wave and return the objects that the server rejects."""
+    """Dry-run the applies and return a hold for each object that the server refuses, except for an immutable field."""
 
     async def ask(action: ApplyAction) -> ApplyResult | None:
         desired = action.desired

@@ -102,9 +102,10 @@ class ApplyContext:
 
 
 async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction], *, is_for_hooks: bool = False) -> None:
-    """Apply objects in waves. However this ends, the inventory lists every object that may exist.
+    """Apply objects in dependency order. However this ends, the inventory lists every object that may exist.
 
-    Hooks and what they need ignore sync waves, and stop at the first hold: a Job must not start without its Role.
+    With `is_for_hooks`, the objects are hooks and what they need. They ignore sync waves, and the run stops at the
+    first hold: a Job must not start without its Role.
 
     Raises:
         TransientError: the API server is unreachable.
@@ -159,7 +160,7 @@ async def _hold_for_earlier_waves(
 
 
 async def find_unfinished_wave(context: ApplyContext, *, before: int) -> str:
-    """Return why the sync waves before this one are not finished, or an empty string."""
+    """Return why the sync waves with a number below `before` are not finished, or an empty string if they are."""
     state = context.state
     for held in (*state.broken_files.values(), *(item for item in state.held if item.id not in state.waves)):
         return f"waiting for {held.file}, which has an error and may belong to an earlier wave"
@@ -191,7 +192,10 @@ async def _read_unwatched(context: ApplyContext, desired: DesiredManifest) -> st
 
 
 async def _refresh_entries(context: ApplyContext, *, skip: Set[ObjectId]) -> None:
-    """Update the inventory entries of objects that need no apply."""
+    """Update and save the inventory entries of unchanged objects, except those in `skip`.
+
+    This records that a Job with a TTL has failed, and upgrades digests that do not cover list order yet.
+    """
     failed: list[InventoryEntry] = []
     unordered: list[tuple[DesiredManifest, LiveView]] = []
     for item, desired in context.state.objects.items():
@@ -278,7 +282,7 @@ def _hold(context: ApplyContext, desired: DesiredManifest, held: HeldObject, *, 
 
 
 def find_missing_dependency(context: ApplyContext, desired: DesiredManifest) -> str:
-    """Return why an object cannot be applied yet, or an empty string."""
+    """Return which dependency of an object is held, undeclared or unhealthy, as a message; empty if none is."""
     # Anyone may commit a broken document for the Namespace of a device, which must not stop the device's changes.
     is_for_devices = desired.id.group.endswith(CISCO_GROUP)
     for item in (*list_implicit_dependencies(desired, context.state), *desired.depends_on):
@@ -296,7 +300,7 @@ def find_missing_dependency(context: ApplyContext, desired: DesiredManifest) -> 
 
 
 def _find_unhealthy(context: ApplyContext, desired: DesiredManifest) -> str:
-    """Return why others have to wait for an object, or an empty string."""
+    """Return a "waiting for" message if an object is missing or unhealthy; empty if it is healthy or unobserved."""
     item, observed = desired.id, context.observe(desired.id, desired.gvk)
     if (final := get_final_health(desired, context.entries.get(item), observed)) is not None:
         return "" if final.status is HealthStatus.CURRENT else f"waiting for {item}, which {final.message}"
@@ -367,7 +371,10 @@ def _drop_uncreated_entries(context: ApplyContext, applies: Sequence[ApplyAction
 
 
 def _may_be_ours(context: ApplyContext, desired: DesiredManifest) -> bool:
-    """Return True if an unconfirmed apply may have succeeded, before a crash or with a lost response."""
+    """Return True if a live object carries this Sync's owner annotation, or its state is unknown.
+
+    An unconfirmed apply may then have succeeded, before a crash or with a lost response.
+    """
     observed = context.observe(desired.id, desired.gvk)
     return observed is not None and (
         isinstance(observed, Unobserved) or observed.owner == desired.owner.format_annotation(desired.id)
@@ -375,7 +382,7 @@ def _may_be_ours(context: ApplyContext, desired: DesiredManifest) -> bool:
 
 
 async def _wait_for_crds(context: ApplyContext, crds: Sequence[DesiredManifest]) -> None:
-    """Wait until the CRDs are established, then refresh discovery and watch the new kinds."""
+    """Wait for the CRDs to be established and hold those that time out. Then refresh discovery and the watches."""
     deadline_s = context.now_s + CRD_ESTABLISHED_TIMEOUT_S
     pending = list(crds)
     while pending and context.now_s < deadline_s and context.should_continue():

@@ -34,7 +34,7 @@ def find_leftovers(
 def switch_union(
     parent: FieldPath, leftovers: Sequence[FieldPath], *, body: JsonObject, live: JsonObject
 ) -> JsonObject:
-    """Return the object at `parent` after the leftovers are removed and the body is applied."""
+    """Return the mapping at path `parent` as it would be after `leftovers` are removed and `body` is applied."""
     ours = get_applied_fields(live)
     staying = {
         name: value

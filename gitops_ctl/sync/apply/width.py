@@ -13,7 +13,7 @@ _SIZE_SAMPLES: Final = 16
 
 
 def compute_width(manifests: Sequence[JsonObject]) -> int:
-    """Return how many objects to apply at once.
+    """Return how many objects to apply at once: fewer, the larger their manifests are.
 
     A few large ones keep the API server busy. More would only queue there, before the requests of everybody else.
     """

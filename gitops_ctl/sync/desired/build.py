@@ -69,7 +69,7 @@ class SiblingSync:
 
 @dataclass(frozen=True, slots=True)
 class SyncScope:
-    """The inputs of the desired objects other than the documents."""
+    """The settings of a Sync that, together with its documents, determine its desired objects."""
 
     owner: OwnerId
     target_namespace: str = ""
@@ -125,7 +125,7 @@ def _get_defined_kind(obj: JsonObject) -> GroupKind:
 
 
 def _extend_scope(crds: Iterable[Document], is_namespaced: Scope) -> Scope:
-    """Extend `is_namespaced` with the Sync's own CRDs, for kinds that the cluster does not serve yet."""
+    """Return a version of `is_namespaced` that also consults these CRDs, for kinds that the cluster does not serve."""
     own = {_get_defined_kind(document.tree): get_str(document.tree, "spec", "scope") for document in crds}
     known: dict[GroupVersionKind, bool | None] = {}
 
@@ -237,9 +237,9 @@ class _Builder:
         )
 
     def _select_controls(self, identity: ObjectId, introducers: Iterable[FieldOrigin] = ()) -> _Controls:
-        """Return the Sync's takeover and ignore rules for an object.
+        """Return the `spec.takeOverFrom` managers and `spec.ignoreFields` rules that apply to an object.
 
-        An object that authorizes something follows Git alone, whatever the Sync says.
+        None apply to an object that authorizes something: it follows Git alone, whatever the Sync says.
         """
         scope = self.sync_scope
         if not (scope.ignore_rules or scope.take_over_from):
@@ -255,7 +255,10 @@ class _Builder:
     def _build_authorization(
         self, document: Document, identity: ObjectId, introducers: Mapping[str, FieldOrigin]
     ) -> FieldAuthorization:
-        """Return the provenance of the fields. A consent that also covers another Sync's object is void for both."""
+        """Return who introduced each authorizing field of a document, and why some of those fields are void.
+
+        A consent is void if another Sync produces a different object from the same document.
+        """
         void = self.provenance.list_void(document.place)
         sibling = next(
             (other for other in self.sync_scope.siblings if _renders_other_object(other, document, identity)), None
@@ -271,7 +274,10 @@ class _Builder:
         return FieldAuthorization(left, {**void, **dict.fromkeys(shared, reason)})
 
     def _is_unchanged(self, before: DesiredManifest, document: Document) -> bool:
-        """Return True if `before` can be reused. Objects with provenance, rules or dependencies are always rebuilt."""
+        """Return True if `before`, built at an earlier revision, can be reused for this document.
+
+        Objects with provenance, consents, hold rules or dependencies are always rebuilt.
+        """
         return (
             before.manifest is document.tree_with_nulls
             and (before.file, before.line) == (document.file, document.line)
@@ -322,7 +328,7 @@ class _Builder:
 
 
 def _drop_stray_namespace(document: Document, identity: ObjectId) -> JsonObject:
-    """Remove the namespace from a cluster-scoped object, as the server would."""
+    """Return a document's tree, without `metadata.namespace` if the object is cluster-scoped, as the server would."""
     obj = document.tree_with_nulls
     if identity.namespace or not document.id.namespace:
         return obj
@@ -359,7 +365,10 @@ def _collect_consents(introducers: Mapping[str, FieldOrigin], annotations: JsonO
 
 
 def _build_provenance_annotations(fields: Mapping[str, FieldOrigin]) -> dict[str, str]:
-    """Build the introduced-by and introduced-commit annotations from the latest introducer of each verb."""
+    """Build the introduced-by and introduced-commit annotations of an object. Empty if it has no authorizing field.
+
+    For each permission verb other than `edit`, they name the person and commit of the newest field that needs it.
+    """
     newest: dict[str, FieldOrigin] = {}
     for item in fields.values():
         if item.verb == _EDIT:

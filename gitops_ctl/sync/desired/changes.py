@@ -36,7 +36,7 @@ class ChangedPaths:
 
 
 def collect_changes(files: Iterable[str], old: Provenance, new: Provenance) -> ChangedPaths:
-    """Return the changed files together with those whose provenance differs."""
+    """Return `files`, the files whose provenance differs between `old` and `new`, and the directories above them."""
     changed = {*files, *old.authority.list_changed_files(new.authority)}
     for before, after in ((old.fields, new.fields), (old.void, new.void)):
         changed.update(key[0].file for key in before.keys() | after.keys() if before.get(key) != after.get(key))
@@ -51,7 +51,10 @@ class _Comparison:
 
 
 class RevisionChanges:
-    """Compares revisions, and keeps the latest results of each source. Use it from one event loop."""
+    """Tells whether a directory is the same in two accepted revisions, and caches the latest comparisons per GitSource.
+
+    Use it from one event loop.
+    """
 
     def __init__(self, list_files: ChangeLister) -> None:
         self._list_files = list_files
@@ -72,7 +75,7 @@ class RevisionChanges:
         return comparison.changes is not None and not comparison.changes.affects(directory)
 
     def forget(self, source: NamespacedName) -> None:
-        """Drop the results of a source. They are computed again if another of its Syncs needs them."""
+        """Drop the cached comparisons of a GitSource. They are computed again if another of its Syncs needs them."""
         self._known.pop(source, None)
         self._locks.pop(source, None)
 

@@ -26,7 +26,7 @@ def has_ttl(desired: DesiredManifest) -> bool:
 
 
 def is_expired(desired: DesiredManifest, entry: InventoryEntry | None, observed: LiveObservation) -> bool:
-    """Return True if the object was created from this document version and is deleted or terminating."""
+    """Return True if an object with a TTL was created from this document version, and is deleted or terminating."""
     if entry is None or not entry.uid or entry.declared != desired.digest:
         return False
     is_gone = observed is None or (
@@ -38,7 +38,10 @@ def is_expired(desired: DesiredManifest, entry: InventoryEntry | None, observed:
 def get_final_health(
     desired: DesiredManifest, entry: InventoryEntry | None, observed: LiveObservation
 ) -> ObjectHealth | None:
-    """Return the health that an expired object keeps; None for any other object."""
+    """Return the health of an object that its TTL has removed: Failed if it was seen to fail, else Current.
+
+    Return None for any other object.
+    """
     if entry is None or not is_expired(desired, entry, observed):
         return None
     return _FAILED if entry.failed else CURRENT

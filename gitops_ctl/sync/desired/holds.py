@@ -1,7 +1,8 @@
-"""Evaluate hold rules and fill in identity fields before an object is applied.
+"""Before an apply, check the per-kind rules that can hold an object back, and fill in its identity fields.
 
-Only kinds that have such rules are read from the server. Rules compare against the live object, so a held object stays
-held until the cause is fixed, and identity fields that are already stored stay unchanged.
+Identity fields say who requested or approved something, and come from the signed Git history. Only kinds that have
+rules are read from the server. Rules compare against the live object, so a held object stays held until the cause is
+fixed, and identity fields that are already stored stay unchanged.
 """
 
 from collections.abc import Iterable
@@ -27,14 +28,17 @@ TRANSIENT_HOLDS: Final = frozenset(
 
 @dataclass(slots=True)
 class HoldResult:
-    """A wave split into the actions to send, with their final bodies, and the held objects."""
+    """A batch of applies, split into those to send, with their final bodies, and those that are held back."""
 
     ready: list[ApplyAction] = field(default_factory=list)
     held: list[ApplyResult] = field(default_factory=list)
 
 
 async def evaluate_holds(actions: Iterable[ApplyAction], *, target: ApplyTarget) -> HoldResult:
-    """Evaluate the hold rules for each object of a wave. Nothing is written."""
+    """Split applies into those that may be sent and those that a rule of their kind holds back.
+
+    Objects of kinds with such rules are read from the server. Nothing is written.
+    """
     result = HoldResult()
     for action in actions:
         outcome = await _evaluate_action(action, target) if has_rules(action.id.group_kind) else action
@@ -66,7 +70,10 @@ async def _evaluate_action(action: ApplyAction, target: ApplyTarget) -> ApplyAct
 
 
 def fill_from_live(desired: DesiredManifest, *, live: JsonObject | None) -> DesiredManifest:
-    """Return the object with its live overrides and, where possible, its identity fields filled in."""
+    """Return the manifest with the values that its kind keeps from the live object, such as for a comparison.
+
+    Identity fields, which say who requested or approved something, are filled in where possible.
+    """
     obj = apply_live_override(desired.manifest, live=live)
     filled = fill_identity(obj, provenance=desired.authorization.get_introducer, live=live)
     result = obj if isinstance(filled, ObjectDiagnostic) else filled
@@ -76,9 +83,10 @@ def fill_from_live(desired: DesiredManifest, *, live: JsonObject | None) -> Desi
 def evaluate_hold(
     desired: DesiredManifest, *, live: JsonObject | None, introducer: IntroducerLookup | None = None
 ) -> DesiredManifest | ObjectDiagnostic:
-    """Return the object with its identity fields filled in, or the reason to hold it.
+    """Check an object against the rules of its kind. Return the manifest to apply, or the reason to hold it back.
 
-    `introducer` replaces the signed history where there is none. Hold rules then receive no provenance.
+    The manifest has its identity fields, such as who approved it, filled in from the signed history. `introducer`
+    replaces that history where there is none. The rules then receive no provenance.
     """
     diagnostic = check_historic(desired.manifest, live=live)
     if diagnostic is not None:

@@ -48,7 +48,7 @@ RecordedIdLoader = Callable[[Sync], Awaitable[frozenset[ObjectId]]]
 
 @dataclass(frozen=True, slots=True)
 class _CachedState:
-    """A desired state with what it was built from. `scopes` has the answers of discovery that it depends on."""
+    """A desired state with what it was built from. `scopes` records whether each kind was found to be namespaced."""
 
     state: DesiredState
     spec_key: tuple[object, ...]
@@ -89,7 +89,7 @@ class DesiredStateIndex:
         return OwnerId(self.cluster_uid, sync.metadata.namespace, sync.spec.source_ref.name, sync.metadata.name)
 
     def get_revision(self, sync: Sync) -> AcceptedRevision | None:
-        """Return the latest revision that may be applied, or None."""
+        """Return the latest accepted revision of a Sync's GitSource, or None if there is none that may be applied."""
         revision = self.revisions.get(get_source_key(sync))
         return revision if revision is not None and revision.trusted and revision.effects_allowed else None
 
@@ -122,7 +122,7 @@ class DesiredStateIndex:
     ) -> bool:
         """Return True if the cached desired state `known` also holds for `revision`.
 
-        It never does for a Sync that needs an audit, which depends on more than the Sync's directory.
+        It never does for a Sync that renders or decrypts, because that depends on more than the Sync's directory.
         """
         return (
             self._changes is not None
@@ -227,7 +227,9 @@ class DesiredStateIndex:
     async def find_in_doubt(
         self, sync: Sync, *, candidates: Iterable[InventoryEntry], discovery: Discovery
     ) -> frozenset[ObjectId]:
-        """Return the candidates that a broken document, in this Sync or another of its source, may still declare.
+        """Return the prune candidates that a broken document, in this Sync or another of its source, may still declare.
+
+        Candidates that another Sync's render declares are included too.
 
         Raises:
             RenderPending: a Sync that may declare them is still being rendered.
@@ -257,9 +259,10 @@ class DesiredStateIndex:
         return DesiredState({})
 
     async def _collect_upcoming(self, sync: Sync, discovery: Discovery) -> list[DesiredState]:
-        """Return what other Syncs will declare at this Sync's revision.
+        """Return the desired states that other Syncs in the same cluster will have at this Sync's revision.
 
-        One commit can move a document and add its Sync.
+        That covers Syncs that Git declares but that are not yet live as declared, because one commit can move a
+        document and add its Sync. It also covers Syncs whose GitSource is at another commit of the same branch.
         """
         revision = self.get_revision(sync)
         if revision is None:
@@ -277,7 +280,10 @@ class DesiredStateIndex:
     async def _find_pending_syncs(
         self, sync: Sync, revision: AcceptedRevision, discovery: Discovery
     ) -> list[tuple[Sync, DesiredState]]:
-        """Return the Syncs of this source that Git declares, recursively, but that are not yet live as declared."""
+        """Return the other Syncs of this source that Git declares but that are not yet live as declared.
+
+        Each comes with its desired state at `revision`. Syncs that those declare in turn are included.
+        """
         live = {
             other.metadata.name: other
             for other in self._list_same_source(sync)
@@ -329,7 +335,7 @@ class DesiredStateIndex:
     ) -> frozenset[ObjectId]:
         """Return the objects that other Syncs in the same cluster still have, whether declared or only kept.
 
-        Their inventories are read only if a candidate is a Namespace or CRD, whose deletion cascades.
+        The result is empty unless a prune candidate is a Namespace or CRD, whose deletion cascades.
 
         Raises:
             GitopsError: an inventory cannot be read.
@@ -360,7 +366,7 @@ class DesiredStateIndex:
         ]
 
     def list_syncs(self) -> list[Sync]:
-        """Return every Sync that exists."""
+        """Return every valid Sync."""
         return list(self._syncs.list_all())
 
     async def has_neighbours(self, sync: Sync) -> bool:
@@ -386,9 +392,10 @@ class DesiredStateIndex:
         return await self._find_document(self._list_same_source(sync), get_sync_id(sync), discovery)
 
     async def find_awaited_document(self, sync: Sync, *, discovery: Discovery) -> DesiredManifest | None:
-        """Return a Sync's own document if it is certain to be applied, by the Sync itself or by its previous applier.
+        """Return the Git document that declares this Sync, if it is certain to be applied, or else None.
 
-        Only those two are loaded, so that a reconcile does not wait for all other Syncs.
+        It must come from the Sync itself or from the Sync that applied it before. That Sync must correct drift, not be
+        suspended, and not depend on this one. No other Sync is loaded, so that a reconcile does not wait for them.
         """
         owner = self._get_applier(sync)
         named = self._syncs.list_valid([owner.key] if owner and self.is_from_git(sync) else [])
@@ -459,7 +466,7 @@ def get_source_key(sync: Sync) -> NamespacedName:
 
 
 def _apply_set_rules(documents: DocumentSet, *, namespace: str) -> DocumentSet:
-    """Return the set with the errors of the set rules added."""
+    """Return the documents with the errors added that are found by validating them against each other."""
     problems = validate_set(documents.documents, namespace=namespace, for_sync=True)
     errors = [problem for problem in problems if problem.is_error]
     if not errors:
@@ -468,7 +475,7 @@ def _apply_set_rules(documents: DocumentSet, *, namespace: str) -> DocumentSet:
 
 
 def get_input_key(sync: Sync, revision: AcceptedRevision) -> tuple[object, ...]:
-    """Return a key of everything that a Sync's desired state depends on. Equal keys mean equal objects."""
+    """Return a key that changes whenever a Sync's spec, its GitSource or the accepted commit does."""
     return (
         sync.metadata.uid,
         sync.metadata.generation,

@@ -16,7 +16,10 @@ LoadCommit = Callable[[str], Awaitable[Mapping[ObjectId, DesiredManifest]]]
 
 
 class LastApplied:
-    """Loads each commit lazily and at most once. Lives for one reconcile."""
+    """Finds the last applied manifest of an object in earlier commits, loading each commit at most once.
+
+    An instance is used for one reconcile.
+    """
 
     def __init__(self, load: LoadCommit, *, commits: Iterable[str]) -> None:
         """Look for objects in `commits`, in this order."""
@@ -26,7 +29,7 @@ class LastApplied:
         self._loading = asyncio.Lock()
 
     async def find(self, item: ObjectId, *, digest: str) -> DesiredManifest | None:
-        """Return the object with this declared digest, or None if no commit has it."""
+        """Return the manifest of `item` from the first commit in which it has this digest, or None if there is none."""
         async with self._loading:
             for commit in self._commits:
                 if commit not in self._loaded:

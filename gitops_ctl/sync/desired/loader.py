@@ -23,7 +23,7 @@ _DEFERRED_TO_SERVER: Final = frozenset({ErrorCode.KIND_UNKNOWN, ErrorCode.REFERE
 
 
 class DocumentValidator:
-    """Validates sets of documents. Thread-safe."""
+    """Validates each document of a set against its schema and rules, and caches the results. Thread-safe."""
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -33,7 +33,7 @@ class DocumentValidator:
         """The number of cache misses."""
 
     def validate(self, documents: DocumentSet) -> DocumentSet:
-        """Return the set with the errors of its documents added."""
+        """Return the set with validation errors added to its `problems`, apart from unknown kinds and references."""
         with self._lock:
             checker = DocumentChecker(self._get_catalog(documents))
             digest = checker.catalog.digest
@@ -43,7 +43,7 @@ class DocumentValidator:
         return replace(documents, problems=sort_diagnostics([*documents.problems, *errors])) if errors else documents
 
     def _get_catalog(self, documents: DocumentSet) -> SchemaCatalog:
-        """Return the catalog for a set, reusing the previous one and its compiled schemas if it is equal."""
+        """Return the schema catalog with a set's CRDs. An equal previous one is reused, with its compiled schemas."""
         catalog = SchemaCatalog(crds=[document for document in documents.documents if is_crd(document)], lenient=True)
         if catalog.digest != self._catalog.digest:
             self._catalog = catalog

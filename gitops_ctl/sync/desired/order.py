@@ -111,7 +111,10 @@ def order_applies(objects: Mapping[ObjectId, DesiredManifest]) -> ApplyOrder:
 
 
 def _compute_ranks(objects: Mapping[ObjectId, DesiredManifest]) -> dict[ObjectId, Rank]:
-    """Rank every object that does not depend on a cycle, in time linear in the number of dependencies."""
+    """Return the sort key for the apply order of each object, placing it after its declared dependencies.
+
+    Objects that are in a dependency cycle, or depend on one, are omitted.
+    """
     needs = {item: {other for other in desired.depends_on if other in objects} for item, desired in objects.items()}
     pending = {item: len(others) for item, others in needs.items()}
     dependents: dict[ObjectId, list[ObjectId]] = {}
@@ -165,7 +168,7 @@ def _hold_cycles(pending: Mapping[ObjectId, DesiredManifest]) -> tuple[HeldObjec
 
 
 def _find_reachable_cycles(pending: Mapping[ObjectId, DesiredManifest]) -> Mapping[ObjectId, _Cycle]:
-    """Return the cycle that each object reaches through its first unranked dependency, visiting each object once."""
+    """Return, for each object that is in or depends on a dependency cycle, one cycle that it reaches."""
     reached: dict[ObjectId, _Cycle] = {}
     for start in pending:
         path: dict[ObjectId, int] = {}
@@ -192,7 +195,9 @@ class Deletion:
 def order_deletions(
     candidates: Iterable[Deletion], *, account: NamespacedName | None
 ) -> tuple[tuple[Deletion, ...], ...]:
-    """Group deletions into waves: stages in reverse, then the ServiceAccount's namespace, itself and its RBAC.
+    """Group deletions into waves: in reverse apply order, but with RBAC objects and ServiceAccounts after the others.
+
+    The namespace of the Sync's own ServiceAccount, that account, and its roles and bindings come last.
 
     Args:
         candidates: the objects to delete.

@@ -1,4 +1,4 @@
-"""What a Sync needs to know about a render, and the holds that follow from who changed its inputs (ADR 27). No I/O."""
+"""Types for a Sync's Helm or Kustomize output, and holds on changes that its authors may not make (ADR 27). No I/O."""
 
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
@@ -22,7 +22,10 @@ RENDER_ERRORS: Final = frozenset(
 
 
 class RenderPending(Exception):
-    """A render continues in the background. `subscribe` registers a callback, which may run in any thread."""
+    """Raised while a Sync's Helm or Kustomize render is still running in the background.
+
+    `subscribe` registers a callback for its end, which may run in any thread.
+    """
 
     def __init__(self, sync: str, *, subscribe: Callable[[Callable[[], object]], None]) -> None:
         super().__init__(f"the render of Sync {sync} is still running")
@@ -31,7 +34,10 @@ class RenderPending(Exception):
 
 @dataclass(frozen=True, slots=True)
 class RenderedSet:
-    """The validated documents of a Sync that renders or decrypts. There is no `guard` without a known history."""
+    """The validated documents of a Sync, and the `guard` that limits what rendered or decrypted objects may change.
+
+    `guard` is None if the Sync neither renders nor decrypts, or if the history of its files is unknown.
+    """
 
     documents: DocumentSet
     guard: RenderGuard | None = None
@@ -58,7 +64,10 @@ def refuse_render(_revision: AcceptedRevision, _sync: Sync) -> RenderedSet:
 
 
 def hold_unauthorized(state: DesiredState, entries: Mapping[ObjectId, InventoryEntry], *, prunes: bool) -> DesiredState:
-    """Hold each object that would be created, changed or pruned although an author of an input may not do that."""
+    """Return the state with a hold on each create, change or prune that an author of the render's files may not make.
+
+    A state without a `guard` is returned unchanged. `prunes` says whether the Sync has pruning enabled.
+    """
     guard = state.guard
     if guard is None:
         return state

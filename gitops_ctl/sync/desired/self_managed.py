@@ -96,9 +96,9 @@ def find_outdated_field(live: Sync, document: DesiredManifest | None) -> str:
 
 
 def resolve_prune_limits(live: Sync, document: DesiredManifest | None, *, is_from_git: bool) -> PruneLimits:
-    """Return the stricter limits of the live Sync and its document. Only the document can give a consent.
+    """Return the stricter prune limits of the live Sync and its document in Git. Only the document can give a consent.
 
-    `is_from_git` means that a Sync of the same source applied this one, so a document is expected.
+    `is_from_git` means that a Sync of the same source applied this one. A missing document then suspends pruning.
     """
     declared = parse_declared_sync(document)
     both = [source.spec.prune for source in (live, declared or live)]

@@ -13,7 +13,7 @@ Transform = Callable[[JsonObject], JsonObject]
 
 
 def register_transform(kind: GroupKind, transform: Transform) -> None:
-    """Register a pure transform for a kind.
+    """Register the pure function that normalizes documents of a kind before they are compared or applied.
 
     Raises:
         ValueError: the kind already has one.
@@ -24,7 +24,7 @@ def register_transform(kind: GroupKind, transform: Transform) -> None:
 
 
 def apply_transform(obj: JsonObject, *, kind: GroupKind) -> JsonObject:
-    """Return the document as it is applied."""
+    """Return a document normalized by the transform that is registered for its kind, or unchanged if there is none."""
     transform = _TRANSFORMS.get(kind)
     return transform(obj) if transform is not None else obj
 

@@ -13,7 +13,7 @@ ANNOTATION_WAVE: Final = "argocd.argoproj.io/sync-wave"
 
 
 def parse_wave(obj: JsonObject) -> int:
-    """Return the wave of a document.
+    """Return the number in a document's Argo CD sync-wave annotation, or 0 if it has none.
 
     Raises:
         ValueError: the annotation is not an integer.

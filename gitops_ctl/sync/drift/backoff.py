@@ -23,7 +23,10 @@ FORGET_THRESHOLD: Final = 0.05
 
 @dataclass(frozen=True, slots=True)
 class RepairBackoff:
-    """The recent repair rate of one object. `manager` is the last one that a field was taken from."""
+    """The recent rate of drift repairs of one object, per minute, as of `at_s`.
+
+    `manager` is the last field manager that a field was taken from. `fighting` means that repairs are being slowed.
+    """
 
     rate: float = 0.0
     at_s: float = 0.0
@@ -50,7 +53,7 @@ def get_repair_delay(backoff: RepairBackoff | None, *, now_s: float) -> float:
 
 
 def expire_backoffs(backoffs: Mapping[ObjectId, RepairBackoff], *, now_s: float) -> dict[ObjectId, RepairBackoff]:
-    """Return the backoffs that still matter, dropping decayed ones and ending finished fights."""
+    """Return the backoffs without those whose repair rate has decayed. `fighting` is cleared once repairs cease."""
     kept: dict[ObjectId, RepairBackoff] = {}
     for item, backoff in backoffs.items():
         if backoff.fighting and now_s - backoff.at_s >= 3 * FIGHT_INTERVAL_S:

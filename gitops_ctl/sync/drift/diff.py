@@ -1,7 +1,7 @@
 """Compare a live object with the server's response to a dry-run apply.
 
-Both sides come from the server, so normalized values and defaults never appear as differences. The values of Secrets
-and of fields with secret-like names are never shown.
+Both sides come from the server, so normalized values and defaults never appear as differences. The values of fields
+with secret-like names are redacted. For a Secret's data, callers use `diff_secret_keys`, which returns no values.
 """
 
 import json
@@ -53,7 +53,7 @@ def diff_values(live: JsonValue, desired: JsonValue, pointer: str) -> list[Field
 
 
 def is_unchanged(live: JsonObject, desired: JsonObject) -> bool:
-    """Return True if an apply that results in `desired` changes no value."""
+    """Return True if the dry-run result `desired` equals `live`, ignoring status and server-written metadata."""
     return is_same(*_normalize_pair(live, desired, ignored=()))
 
 
@@ -73,7 +73,7 @@ def _strip_server_fields(obj: JsonObject, *, ignored: tuple[str, ...]) -> JsonOb
 
 
 def _redact(pointer: str, value: JsonValue) -> JsonValue:
-    """Redact a value if any segment of its path has a secret-like name."""
+    """Return `REDACTED` if a segment of `pointer` has a secret-like name, else the value with its secrets redacted."""
     names = [segment.rpartition("=")[2] for segment in pointer.split("/")]
     if value is not None and any(redact_object({name: "x"}).get(name) == REDACTED for name in names):
         return REDACTED
@@ -154,7 +154,7 @@ def _group_by_name(items: Sequence[JsonValue], key: str) -> dict[str, list[JsonV
 
 
 def _guess_merge_key(items: Sequence[JsonValue]) -> str:
-    """Return a field that identifies the items of a list, or an empty string."""
+    """Return the first common key name, such as `name` or `port`, that all items of a list have, or an empty string."""
     objects = [item for item in items if isinstance(item, Mapping)]
     if not objects or len(objects) != len(items):
         return ""

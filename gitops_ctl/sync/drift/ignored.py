@@ -22,7 +22,7 @@ _Path = tuple[str | int, ...]
 
 
 def keep_ignored_fields(desired: DesiredManifest, *, live: JsonObject | None) -> DesiredManifest:
-    """Return the object to apply so that its ignored fields keep their live values."""
+    """Return the manifest, changed so that an apply leaves the fields of `spec.ignoreFields` at their live values."""
     if live is None or not desired.ignore_rules:
         return desired
     entries = get_objects(live, "metadata", "managedFields")
@@ -49,7 +49,10 @@ def keep_ignored_fields(desired: DesiredManifest, *, live: JsonObject | None) ->
 
 
 def _find_paths(value: JsonValue, steps: Sequence[str], path: _Path = ()) -> Iterator[_Path]:
-    """Yield the declared values that a pointer selects."""
+    """Yield the paths of the values that the steps of a pointer select in a document.
+
+    A step is a key, an index, `*` for all children, or `key=value` for list items.
+    """
     if not steps:
         yield path
     elif isinstance(value, Mapping):
@@ -63,7 +66,7 @@ def _find_paths(value: JsonValue, steps: Sequence[str], path: _Path = ()) -> Ite
 
 
 def _find_owned_paths(value: JsonValue, fields: JsonObject, path: _Path = ()) -> Iterator[_Path]:
-    """Yield the declared values that are leaves of a `fieldsV1` tree, except the keys of list items."""
+    """Yield the paths of a document's values that are leaves of a `fieldsV1` tree, except the keys of list items."""
     for key in fields:
         child = get_object(fields, key)
         if key.startswith("f:") and isinstance(value, Mapping) and (name := key[2:]) in value:
@@ -79,7 +82,11 @@ def _find_owned_paths(value: JsonValue, fields: JsonObject, path: _Path = ()) ->
 def _merge(
     declared: JsonValue, live: JsonValue, path: _Path, *, selected: set[_Path], foreign: set[_Path]
 ) -> JsonValue:
-    """Return a declared value with the selected parts replaced. None leaves the value out."""
+    """Return a declared value in which the `selected` paths have their live values.
+
+    Selected paths that are also in `foreign`, because another manager owns them, are left out. A result of None means
+    that the value at `path` itself is left out.
+    """
     if path in selected:
         return None if path in foreign else live
     if live is None or not any(other[: len(path)] == path for other in selected):

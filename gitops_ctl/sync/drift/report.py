@@ -27,7 +27,10 @@ async def describe_drift(
     sync_state: SyncState,
     observe: Callable[[ObjectId, GroupVersionKind], LiveObservation],
 ) -> DriftReport | None:
-    """Describe a drifted object, or return None if an apply would change nothing. Cached per resource version."""
+    """Return which fields of a drifted object differ and who wrote last, or None if an apply would change nothing.
+
+    The result is cached per resource version. If the dry run fails, the report has no such details.
+    """
     desired = item.desired
     observed = observe(desired.id, desired.gvk)
     version = "" if observed is None or isinstance(observed, Unobserved) else observed.version

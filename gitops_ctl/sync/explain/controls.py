@@ -38,7 +38,7 @@ def describe_controls(sync: JsonObject, live: JsonObject, *, item: ObjectId, now
 
 
 def describe_apply(desired: DesiredManifest, state: DesiredState) -> str:
-    """Return the note for an object in `diff`; empty if neither waves nor ignore rules apply."""
+    """Return a note for `diff` that names an object's sync wave and ignored fields; empty if it has neither."""
     notes = [f"sync wave {state.waves[desired.id]}"] if desired.id in state.waves else []
     if desired.ignore_rules:
         notes.append(f"ignoring {_format_rules(desired.ignore_rules)}")

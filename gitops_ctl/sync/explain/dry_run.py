@@ -111,7 +111,7 @@ def build_checkout_revision(source: NamespacedName, provenance: Provenance | Non
 
 
 async def compare(request: DiffRequest) -> CheckoutComparison:
-    """Dry-run every object of the Sync and return the differences.
+    """Return what a Sync would create, change, hold and prune if the checkout were its revision, using dry runs.
 
     Raises:
         GitopsError: the documents cannot be loaded, or discovery fails.
@@ -136,10 +136,10 @@ async def compare(request: DiffRequest) -> CheckoutComparison:
 
 
 def build_rejected_item(desired: DesiredManifest, error: ServerRefused, *, as_sync: bool) -> DiffItem:
-    """Return the item for an object that the server rejected.
+    """Return the diff item for an object whose dry run the server rejected: HELD, or UNKNOWN if that proves nothing.
 
-    The admission policies of gitops-ctl let only Sync accounts write ownership annotations and authorizing fields, so a
-    denial of the user says nothing about the Sync.
+    It is UNKNOWN if the request was made as the user, not `as_sync`, and an admission policy of gitops-ctl denied it.
+    Those policies let only Sync accounts write ownership annotations and authorizing fields.
     """
     if not as_sync and "ValidatingAdmissionPolicy 'gitops-ctl-" in error.message:
         return build_item(desired, DiffAction.UNKNOWN, reason=ErrorCode.FORBIDDEN.reason, message=error.message)
@@ -147,7 +147,7 @@ def build_rejected_item(desired: DesiredManifest, error: ServerRefused, *, as_sy
 
 
 class _DryRun:
-    """The state of one call to `compare`."""
+    """Predicts what one Sync would do to each object, with reads and dry runs, for one call to `compare`."""
 
     def __init__(self, request: DiffRequest, discovery: Discovery, state: DesiredState) -> None:
         self._request = request
@@ -182,7 +182,7 @@ class _DryRun:
             return build_item(desired, DiffAction.UNKNOWN, reason=error.code.reason, message=error.message)
 
     def _handle_missing_dependency(self, desired: DesiredManifest, error: NotFound) -> DiffItem:
-        """Handle a missing CRD or namespace: the object is created if the checkout declares it, else held."""
+        """Return the diff item of an object that lacks its CRD or namespace: CREATE if that is declared, else HELD."""
         namespace = ObjectId(_NAMESPACE.group, _NAMESPACE.kind, "", desired.id.namespace)
         if isinstance(error, KindNotServed):
             dependency, is_declared = "definition", desired.gvk.group_kind in self._state.crds
@@ -265,7 +265,7 @@ class _DryRun:
         return _held_item(desired, ErrorCode.OWNED_ELSEWHERE, message)
 
     async def list_other_owners(self) -> Mapping[ObjectId, set[OwnerId]]:
-        """Return the objects that other Syncs of the namespace declare. Loaded once, on first use."""
+        """Return the objects that other Syncs in the same cluster declare, with their owners. Loaded on first use."""
         async with self._lock:
             if self._others is None:
                 index = self._request.index
@@ -273,7 +273,10 @@ class _DryRun:
             return self._others
 
     async def plan_removals(self, rejected: Collection[HeldObject]) -> PrunePreview:
-        """Apply the prune guards to the Inventory entries that no document declares."""
+        """Preview which Inventory entries that no document declares would be pruned, and which would be kept.
+
+        `rejected` are the declared objects that the dry runs found to be held.
+        """
         orphans = find_candidates(self._state, self._request.entries.values())
         if not orphans:
             return PrunePreview()
@@ -326,7 +329,7 @@ def _compare_encrypted(desired: DesiredManifest, entry: InventoryEntry | None, l
 
 
 def _to_held(item: DiffItem) -> HeldObject:
-    """Convert an item for the prune planner, which only needs to know if the server rejected it."""
+    """Convert a held diff item to a `HeldObject` whose code says only whether the server rejected the object."""
     is_rejected = item.reason == ErrorCode.APPLY_REFUSED.reason
     return HeldObject(
         item.object, ErrorCode.APPLY_REFUSED if is_rejected else ErrorCode.OBJECTS_HELD, item.message, item.file

@@ -80,7 +80,10 @@ class DiffItem:
 
 @dataclass(frozen=True, slots=True)
 class PrunePreview:
-    """The objects to prune. `digest` identifies the set, and `blocked` explains why it is not deleted."""
+    """What `diff` predicts for the objects that were removed from Git.
+
+    `digest` identifies the set to delete, for a consent. `blocked` says why it would not be deleted, if so.
+    """
 
     items: tuple[DiffItem, ...] = ()
     digest: str = ""
@@ -89,7 +92,7 @@ class PrunePreview:
 
 @dataclass(frozen=True, slots=True)
 class LiveDiagnostic:
-    """A problem that a controller would report for an object in this cluster. It holds nothing."""
+    """A problem that a controller would report for an object in this cluster. It does not prevent the apply."""
 
     object: ObjectId
     file: str
@@ -130,9 +133,9 @@ def sort_items(items: list[DiffItem]) -> tuple[DiffItem, ...]:
 
 
 def merge_comparisons(first: CheckoutComparison, second: CheckoutComparison) -> CheckoutComparison:
-    """Merge two reconciles into one diff.
+    """Merge the diffs of two successive reconciles of a Sync. For an object that both change, `second` counts.
 
-    The reconcile that applies a new Sync spec still runs with the old spec.
+    Two are needed because the reconcile that applies a new Sync spec still runs with the old spec.
     """
     later = {item.object for item in second.items if item.action.changes}
     early = [item for item in first.items if item.action.changes and item.object not in later]
@@ -143,7 +146,10 @@ def merge_comparisons(first: CheckoutComparison, second: CheckoutComparison) -> 
 
 
 def with_declared_spec(live: JsonObject, document: JsonObject) -> JsonObject:
-    """Return the live Sync with the path, render, namespace and guards that its document would set."""
+    """Return the live Sync with the spec fields that its document would set, such as the path, render and pruning.
+
+    The ServiceAccount, cluster and source are never taken from the document.
+    """
     ours: list[JsonObject] = []
     others: list[JsonObject] = []
     for entry in get_objects(live, "metadata", "managedFields"):
@@ -166,7 +172,10 @@ def _is_only_ours(name: str, *, ours: Sequence[JsonObject], others: Sequence[Jso
 def _merge_applied(
     live: JsonObject, declared: JsonObject, *, ours: Sequence[JsonObject], others: Sequence[JsonObject]
 ) -> JsonObject:
-    """Merge like server-side apply: an omitted field is removed only if no other manager owns it."""
+    """Merge `declared` into `live` like a server-side apply: an omitted field is removed if only we own it.
+
+    `ours` and `others` are the `fieldsV1` trees of our applies and of all other managers.
+    """
     result = dict(declared)
     for name, value in live.items():
         key = f"f:{name}"
@@ -184,7 +193,7 @@ def build_item(desired: DesiredManifest, action: DiffAction, *, reason: str = ""
 
 
 def build_compared_item(desired: DesiredManifest, live: JsonObject | None, previewed: JsonObject) -> DiffItem:
-    """Build the item of an object that the server accepts; `previewed` is the dry-run result."""
+    """Build an object's diff item from its dry run `previewed`: CREATE if `live` is None, else CHANGE or SAME."""
     if live is None:
         return build_item(desired, DiffAction.CREATE)
     result = list_differences(live, previewed)
@@ -196,7 +205,7 @@ def build_compared_item(desired: DesiredManifest, live: JsonObject | None, previ
 
 
 def list_differences(live: JsonObject, desired: JsonObject) -> tuple[FieldDifference, ...]:
-    """Return all differences with secret values redacted. For a Secret, only the keys are shown.
+    """Return the differences between two objects, with secret-like values and those of a Secret's data redacted.
 
     Provenance annotations are skipped: they come from signed history, which a checkout does not have yet.
     """
@@ -218,7 +227,7 @@ def _redact_last_applied(item: FieldDifference) -> FieldDifference:
 
 
 def list_held_items(state: DesiredState, entries: Mapping[ObjectId, InventoryEntry]) -> Iterator[DiffItem]:
-    """Yield the objects that are held, including those from unreadable files, and those that are ignored."""
+    """Yield the diff items that need no dry run: HELD for held objects, and KEPT for ignored objects and files."""
     inputs = SyncPlanInputs(state, entries, lambda _desired: UNSEEN, lambda _owner, _item: False)
     for held in plan_sync(inputs).held:
         message = redact_text(held.message)

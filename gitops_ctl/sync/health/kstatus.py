@@ -83,7 +83,10 @@ def _describes_older_spec(part: JsonObject, obj: JsonObject) -> bool:
 
 
 def compute_generic_health(obj: JsonObject) -> ObjectHealth:
-    """Apply the default rule. A kind's own rule can delegate to this for the objects that it does not cover."""
+    """Return an object's health from its Ready condition. A kind's own rule can delegate to this default rule.
+
+    Without that condition it is Current, except for a new custom resource that has no status yet.
+    """
     return _check_generic(obj, GroupVersionKind.from_object(obj).group_kind, _index_conditions(obj))
 
 
@@ -96,12 +99,15 @@ def _check_generic(obj: JsonObject, kind: GroupKind, conditions: Mapping[str, Js
 
 
 def is_custom(kind: GroupKind) -> bool:
-    """Return True if a kind comes from a CRD: its group is neither built in nor under `k8s.io`."""
+    """Return True if a kind is assumed to come from a CRD: its group has a dot and does not end in `.k8s.io`."""
     return "." in kind.group and not kind.group.endswith(".k8s.io")
 
 
 def _check_new_resource(obj: JsonObject) -> ObjectHealth:
-    """Wait only briefly for the first status of a custom resource, because it may have no controller."""
+    """Return the health of a custom resource without a status: InProgress, then Current at an age of `NEW_RESOURCE_S`.
+
+    The wait is limited because the resource may have no controller.
+    """
     try:
         created_s = from_rfc3339(get_str(obj, "metadata", "creationTimestamp")).timestamp()
     except ValueError:

@@ -86,9 +86,9 @@ def _list_checked_objects(context: ApplyContext, sync: Sync, checks: HealthCheck
 def apply_timeout(
     result: HealthResult, since_s: Mapping[ObjectId, float], *, now_s: float, timeout_s: float
 ) -> dict[ObjectId, float]:
-    """Fail the objects that exceeded the timeout, and return since when each one has been unhealthy.
+    """Move the objects that have been unhealthy for `timeout_s` from `result.waiting` to `result.failed`.
 
-    Each object gets the whole timeout, counted from when it stopped being healthy.
+    Return the updated `since_s`: since when each of the waiting objects has been unhealthy.
     """
     unhealthy = {item: since_s.get(item, now_s) for item in result.waiting}
     for item, began_s in unhealthy.items():
@@ -131,7 +131,7 @@ async def _get_health(
 async def _read_health(
     context: ApplyContext, item: ObjectId, check: CompiledHealthCheck | None
 ) -> tuple[ObjectHealth, str]:
-    """Read an object by name and return its health and resource version."""
+    """Read an object from the server and return its health and resource version; the latter is empty if that fails."""
     mapper = context.cluster.mapper
     desired = context.state.objects.get(item)
     try:

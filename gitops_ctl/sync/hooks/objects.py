@@ -38,7 +38,7 @@ RUNNING = ObjectHealth(HealthStatus.IN_PROGRESS, "has not finished")
 
 
 class HookHeld(Exception):
-    """A hook cannot proceed. The cause is in `ApplyContext.held`."""
+    """Raised when a Helm or Argo CD hook cannot proceed. The cause is recorded in `ApplyContext.held`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,13 +56,16 @@ class HookObservation:
 
 @dataclass(frozen=True, slots=True)
 class HookObjects:
-    """The requests about hook objects. Each method raises HookHeld if the server refuses one."""
+    """Reads, creates and deletes the objects of a Sync's hooks. Methods raise HookHeld if the server refuses."""
 
     context: ApplyContext
     remover: Remover
 
     async def observe(self, step: HookStep) -> list[HookObservation]:
-        """Read the hooks of a step from the server, because a stale cache could run one twice."""
+        """Return the live object and outcome of each hook of a step, and record in the inventory those that exist.
+
+        They are read from the server, because a stale cache could run one twice.
+        """
         return [await self._observe(hook, step.token) for hook in step.hooks]
 
     async def _observe(self, hook: Hook, token: str) -> HookObservation:
@@ -101,7 +104,7 @@ class HookObjects:
             raise HookHeld
 
     async def _clear_earlier_object(self, hook: Hook, live: JsonObject) -> None:
-        """Prepare to create a hook whose name a live object has: delete that if it is a task, whichever tool made it.
+        """Prepare to create a hook whose name is taken by `live`. An object that runs once, such as a Job, is deleted.
 
         Raises HookHeld if the object may not be replaced, or is not gone yet.
         """
@@ -120,7 +123,7 @@ class HookObjects:
             raise self._hold(desired, ErrorCode.DEPENDENCY_NOT_READY, "waiting for its earlier object to be deleted")
 
     async def delete(self, desired: DesiredManifest, live: JsonObject) -> bool:
-        """Delete an object and return True if it is gone. An unfinished task stays until its Pods have stopped."""
+        """Delete a hook's object and return True if it is gone. A running Job stays until its Pods have stopped."""
         is_running = is_task(desired.id) and compute_task_result(live) is RUNNING
         with self._holding(desired):
             self.context.require_leader()
@@ -133,7 +136,10 @@ class HookObjects:
         return left is None
 
     async def clean_up(self, hooks: Iterable[Hook], *, has_failed: bool) -> None:
-        """Apply the delete policies of hooks whose result is recorded, and let the TTL of the others start."""
+        """Delete the finished hooks whose delete policy covers their outcome, `has_failed`.
+
+        The others get back their `ttlSecondsAfterFinished`, which is withheld while they run.
+        """
         for hook in hooks:
             has_policy = hook.settings.deletes_on_failure if has_failed else hook.settings.deletes_on_success
             deletes, expires = has_policy and may_delete(hook.desired), hook.ttl_s is not None
@@ -161,7 +167,7 @@ class HookObjects:
             await client.patch_merge(path, patch, manager=FIELD_MANAGER, account=self.remover.account)
 
     async def find_existing(self, objects: Iterable[DesiredManifest]) -> ObjectId | None:
-        """Return the first of these objects that exists."""
+        """Return the ID of the first of these objects that exists in the cluster, or None."""
         for desired in objects:
             if await self._read(desired) is not None:
                 return desired.id
@@ -209,12 +215,16 @@ def _build_action(desired: DesiredManifest) -> ApplyAction:
 
 
 def get_token(live: JsonObject | None) -> str:
-    """Return the token of the step that applied an object."""
+    """Return the annotation that identifies the step of a hook run that applied an object, or an empty string."""
     return get_str(live or {}, "metadata", "annotations", ANNOTATION_HOOK_STEP)
 
 
 def compute_result(hook: Hook, live: JsonObject, *, now_s: float) -> ObjectHealth:
-    """Return Current, Failed or InProgress. Argo CD waits for the health of any hook, and Helm only for tasks."""
+    """Return the outcome of a hook from its live object: Current, Failed or InProgress.
+
+    A kind that runs to completion, such as a Job, must finish. Any other hook must be healthy if it is Argo CD's, and
+    succeeds at once if it is Helm's.
+    """
     if is_task(hook.id):
         return compute_task_result(live)
     health = compute_health(live) if hook.settings.is_argo else CURRENT

@@ -51,7 +51,10 @@ _NEXT_PHASE: Final[Mapping[HookPhase, HookPhase]] = {"Pre": "During", "During": 
 
 @dataclass(frozen=True, slots=True)
 class HookStep:
-    """Hooks that start together, as they are applied. `event` is the name that their tool has for the phase."""
+    """Hooks that start together, in the form in which they are applied.
+
+    `event` is the Helm or Argo CD name of the phase, such as `pre-install`. `token` identifies the step on its objects.
+    """
 
     hooks: tuple[Hook, ...]
     event: str
@@ -67,7 +70,10 @@ class HookStep:
 
 
 def split_hooks(state: DesiredState) -> DesiredState:
-    """Move the hooks out of `objects`, so that they are neither planned nor checked for drift or health."""
+    """Return the desired state with its Helm and Argo CD hooks moved from `objects` to `hooks`.
+
+    They are then neither planned nor checked for drift or health.
+    """
     hooks = {
         item: _build_hook(desired, settings)
         for item, desired in state.objects.items()
@@ -77,7 +83,7 @@ def split_hooks(state: DesiredState) -> DesiredState:
         return state
 
     def detach(desired: DesiredManifest) -> DesiredManifest:
-        """Drop the dependencies on hooks, which only phases and weights order."""
+        """Return the object without its dependencies on hooks, which are ordered by phase and weight alone."""
         return replace(desired, depends_on=tuple(item for item in desired.depends_on if item not in hooks))
 
     return replace(
@@ -95,7 +101,8 @@ def _build_hook(desired: DesiredManifest, settings: HookSettings) -> Hook:
 def _compute_content_digest(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:
     """Return the digest of a Sync's objects that decides whether its hooks run again.
 
-    It omits what changes without a new version of the application: random hooks, and the Sync's own document.
+    It omits hooks with random content, the Sync's own document, and objects with the mode Ignore or IfNotPresent. Their
+    changes are no new version of the application.
     """
     return digest(
         [
@@ -112,19 +119,23 @@ def _is_own_sync(desired: DesiredManifest) -> bool:
 
 
 def is_task(item: ObjectId) -> bool:
-    """Return True for an object that runs to completion."""
+    """Return True if an object is of a kind that runs to completion, such as a Job, a Pod or a Workflow."""
     return item.group_kind in TASK_KINDS
 
 
 def may_delete(desired: DesiredManifest) -> bool:
-    """Return False for an object that no delete policy removes, because data would go with it."""
+    """Return True if a hook's delete policy may remove this object.
+
+    It may not remove a Namespace, CRD, volume or volume claim, which hold data, or an object with pruning disabled.
+    """
     return desired.id.group_kind not in _NEVER_DELETED and not desired.prune_disabled
 
 
 def list_install_indicators(state: DesiredState) -> list[DesiredManifest]:
     """Return the objects whose existence shows that the application is already installed.
 
-    Namespaces, CRDs and the Sync itself do not count, because they are often created beforehand.
+    Namespaces, CRDs and the Sync itself do not count, because they are often created beforehand. Nor do objects with
+    the mode Ignore or IfNotPresent. Hooks count only if there is nothing else.
     """
 
     def is_evidence(desired: DesiredManifest) -> bool:
@@ -137,7 +148,10 @@ def list_install_indicators(state: DesiredState) -> list[DesiredManifest]:
 
 
 def get_next_operation(previous: HookRun) -> HookOperation:
-    """Return the operation of the run that follows `previous`. Install hooks stay due until their phase succeeds."""
+    """Return whether the hook run after `previous` is an Install, a FinishInstall or an Upgrade.
+
+    An install is repeated until its Pre phase has succeeded, and is then a FinishInstall until the run is done.
+    """
     phase = _NEXT_PHASE[previous.phase] if 0 < previous.steps <= previous.step else previous.phase
     if previous.operation == "Upgrade" or phase == "Done":
         return "Upgrade"
@@ -145,7 +159,10 @@ def get_next_operation(previous: HookRun) -> HookOperation:
 
 
 def start_run(state: DesiredState, *, operation: HookOperation, number: int, commit: str, inputs: str) -> HookRun:
-    """Return a run at its first step."""
+    """Return the record of a new hook run, at the first step of its Pre phase.
+
+    `inputs` is a digest of the commit and the Sync's generation, by which a new process recognizes the run.
+    """
     run = HookRun(
         number=number,
         revision=commit,
@@ -171,7 +188,7 @@ def finish_phase(state: DesiredState, run: HookRun) -> HookRun:
 
 
 def compute_token(run: HookRun, step: int) -> str:
-    """Return the token of a step in the current phase."""
+    """Return the digest that identifies a step in the current phase of a hook run. The step's objects carry it."""
     return short_digest(f"{run.number}/{run.revision}/{run.phase}/{step}".encode())
 
 
@@ -203,7 +220,10 @@ def _select_form(hook: Hook, *, is_install: bool) -> Hook:
 
 
 def list_steps(state: DesiredState, run: HookRun, entries: Collection[InventoryEntry] = ()) -> list[HookStep]:
-    """Return the steps of the current phase."""
+    """Return the hooks that are due in the run's current phase, grouped into steps in the order of execution.
+
+    With the inventory's `entries`, a started hook with a random name keeps the name under which it was started.
+    """
     steps, events = list[HookStep](), _list_events(run)
     for _, group in groupby(sorted(_list_due(state, run), key=lambda hook: (_rank(hook), hook.id)), key=_rank):
         token = compute_token(run, len(steps))
@@ -264,7 +284,10 @@ def list_finished(state: DesiredState, run: HookRun) -> list[Hook]:
 def collect_prerequisites(
     state: DesiredState, run: HookRun, entries: Mapping[ObjectId, InventoryEntry]
 ) -> set[ObjectId]:
-    """Return the ordinary objects that are applied before the hooks of the current phase."""
+    """Return the ordinary objects to apply before the hooks of the current phase.
+
+    Those are new Namespaces and CRDs, and the transitive dependencies of these and of the hooks.
+    """
     known = {item for item, entry in entries.items() if entry.uid}
     pending = [
         desired for item, desired in state.objects.items() if item.group_kind in CONTAINER_KINDS and item not in known
@@ -280,7 +303,10 @@ def collect_prerequisites(
 
 
 def is_before(item: ObjectId, step: HookStep | None, *, run: HookRun, state: DesiredState) -> bool:
-    """Return True if an ordinary object is applied before a step, or before the end of the phase if there is none."""
+    """Return True if an ordinary object is applied before a hook step, or before the phase ends if `step` is None.
+
+    Always False in the Pre phase. In the During phase, the object's sync wave must be at most the step's weight.
+    """
     if run.phase == "During" and step is not None:
         return state.waves.get(item, 0) <= step.weight
     return run.phase != "Pre"

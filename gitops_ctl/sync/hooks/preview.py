@@ -14,7 +14,7 @@ from gitops_ctl.sync.prune.delete import Remover
 async def preview_hooks(
     state: DesiredState, run: HookRun | None, *, entries: Mapping[ObjectId, InventoryEntry], remover: Remover
 ) -> list[DiffItem]:
-    """Return an item for each hook. `run` is the one in the Sync's status."""
+    """Return a diff item for each hook of a Sync, saying whether it would run. `run` is from the Sync's status."""
     hooks = list(state.hooks.values())
     if not hooks:
         return []

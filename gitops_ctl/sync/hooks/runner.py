@@ -44,7 +44,7 @@ HELD_POLL_S: Final = 30.0
 
 @dataclass(frozen=True, slots=True)
 class HookInputs:
-    """What a run needs from its reconcile.
+    """The values and callbacks that a run of Helm or Argo CD hooks needs from the Sync's reconcile.
 
     Attributes:
         requested: the value of the annotation that requests a reconcile.
@@ -62,7 +62,10 @@ class HookInputs:
 
 
 class HookRunner:
-    """The hooks of one reconcile. `health` is set if the run waits for the health of the other objects."""
+    """Runs a Sync's due Helm and Argo CD hooks during one reconcile, and makes the other applies in between.
+
+    `health` is set if a hook waits for the other objects to become healthy.
+    """
 
     def __init__(self, context: ApplyContext, inputs: HookInputs) -> None:
         self._context, self._inputs, self._state = context, inputs, context.state
@@ -79,7 +82,10 @@ class HookRunner:
         self.requeue_after_s: float | None = None
 
     async def apply(self, applies: Sequence[ApplyAction]) -> HookReport:
-        """Make the planned applies and run the hooks that are due. Repairs and the Sync's own document never wait."""
+        """Make the planned applies and run the due hooks as far as possible without waiting; return the hooks' state.
+
+        Drift repairs and the Sync's own document never wait for a hook.
+        """
         context, render, own = self._context, self._inputs.sync.spec.render, get_sync_id(self._inputs.sync)
         runs_hooks = render is not None and render.hooks == "Run"
         has_none = runs_hooks and self._state.complete and not self._state.hooks
@@ -118,7 +124,10 @@ class HookRunner:
         self._run = run
 
     async def _select_run(self) -> bool:
-        """Continue the recorded run or start a new one. Return False if neither can be done yet."""
+        """Continue the recorded hook run, or start a new one if the Sync's content has changed.
+
+        Return False if the hooks must wait: for a document error, a closed window, or a Job of the previous run.
+        """
         state, inputs, run = self._state, self._inputs, self._run
         if not state.complete:
             return self._wait(plan.INCOMPLETE, poll_s=None)
@@ -149,10 +158,10 @@ class HookRunner:
         return "Upgrade"
 
     async def _finish_previous_tasks(self, run: HookRun) -> bool:
-        """Return True if a new run may start, and False while a task of the previous `run` is still running.
+        """Return True if a new run may start, and False while a Job or similar hook of the previous `run` is running.
 
-        A database migration must not be cut off. The wait ends if that run has failed or timed out. If all tasks of its
-        current step succeeded, the step counts as finished.
+        A database migration must not be cut off. The wait ends if that run has failed or timed out. If all such hooks
+        of its current step succeeded, the step counts as finished.
         """
         token, entries = plan.compute_token(run, run.step), self._context.entries
         tasks = [entry for entry in entries.values() if entry.declared == token and plan.is_task(entry.id)]
@@ -176,7 +185,10 @@ class HookRunner:
         return (now - from_rfc3339(run.started_at)).total_seconds() >= self._timeout_s
 
     async def _advance(self) -> bool:
-        """Make the applies that precede the current step, then work on it. Return True if the run has moved on."""
+        """Make the applies that precede the current hook step, then start or check that step.
+
+        Return True if the run has moved on and this should be called again, and False if it waits or is done.
+        """
         context, run = self._context, self._run
         assert run is not None
         if self._inputs.closed_window and run.phase != "Done":
@@ -208,7 +220,7 @@ class HookRunner:
         return due
 
     async def _find_obstacle(self, run: HookRun, step: plan.HookStep, needed: set[ObjectId]) -> str:
-        """Return why a step cannot start, or an empty string."""
+        """Return why a hook step cannot start yet, or an empty string. `needed` are the objects that it depends on."""
         for item, held in sorted(self._context.held.items()):
             is_earlier = item in needed or plan.is_before(item, step, run=run, state=self._state)
             # The hooks must not work on an application that belongs to another Sync.
@@ -272,7 +284,7 @@ class HookRunner:
         return self._wait("a hook has failed", poll_s=None)
 
     async def _reset(self, run: HookRun, observed: Sequence[HookObservation]) -> None:
-        """Prepare a retry: delete the tasks that have not succeeded, then clear the run's failure.
+        """Prepare to retry a failed step: delete its unsuccessful Jobs and similar hooks, then clear the failure.
 
         The retry request counts as handled only by that last write.
         """

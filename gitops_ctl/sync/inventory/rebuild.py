@@ -66,7 +66,7 @@ async def load_inventory(
 
 
 async def restore_deleted_shards(deps: SyncDependencies, sync_state: SyncState, *, obj: JsonObject) -> None:
-    """Recreate the shards that were deleted since they were written.
+    """Recreate from memory the Inventory objects of a Sync that were deleted externally, and emit a warning Event.
 
     Raises:
         GitopsError: they cannot be read or written.

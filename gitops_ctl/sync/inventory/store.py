@@ -31,7 +31,10 @@ _CONCURRENT_WRITES: Final = 4
 
 @dataclass(frozen=True, slots=True)
 class InventoryShard:
-    """One Inventory object. An empty `version` means that it is not stored yet. Only the first has `hooks`."""
+    """One of the Inventory objects over which a Sync's entries are spread.
+
+    `version` is its resource version, and empty if it is not stored yet. Only the first shard has `hooks`.
+    """
 
     number: int
     entries: Mapping[ObjectId, InventoryEntry] = field(default_factory=dict)
@@ -187,7 +190,7 @@ def shard_name(sync: str, *, number: int) -> str:
 
 
 class InventoryStore:
-    """Reads and writes the shards of one Sync as the manager. It is their only writer."""
+    """Reads and writes the Inventory objects (shards) of one Sync, with the manager's identity."""
 
     def __init__(self, client: KubeClient, inventory_owner: OwningSync) -> None:
         self._client = client
@@ -268,7 +271,7 @@ class InventoryStore:
     async def save_unless_terminating(
         self, record: InventoryRecord, desired: Mapping[ObjectId, InventoryEntry]
     ) -> InventoryRecord:
-        """Save a record after deletions. In a terminating namespace it is kept only in memory.
+        """Save the `desired` entries and return the new record. In a terminating namespace it is kept only in memory.
 
         Raises:
             Conflict: another writer changed a shard; load again.
@@ -351,7 +354,7 @@ class InventoryStore:
 
 
 def _batch_writes(shards: Iterable[InventoryShard], before: Mapping[int, InventoryShard]) -> list[list[InventoryShard]]:
-    """Split the writes, in their order, into batches that may be sent at once.
+    """Split the changed Inventory shards, in their order, into batches that may be written concurrently.
 
     The API server needs a tenth of a second of one core for a full shard. Order matters only to a shard that is new or
     gains an entry, which another one may be giving up, so such a shard is written alone.

@@ -46,7 +46,10 @@ class _PendingWrite:
 
 
 class LiveCluster:
-    """The informers of one cluster. Use as an async context manager; they stop on exit."""
+    """The client, discovery and informers for the objects that Syncs manage in one cluster.
+
+    Use as an async context manager; the informers stop on exit.
+    """
 
     def __init__(
         self,
@@ -91,10 +94,12 @@ class LiveCluster:
         await self._stack.aclose()
 
     async def watch_kinds(self, sync_key: NamespacedName, kinds: Iterable[GroupVersionKind]) -> None:
-        """Watch these kinds for a Sync, stop unused informers, and wait for each kind's first list attempt.
+        """Watch these kinds for a Sync, except Secrets, and stop unused informers.
+
+        Waits up to `SETTLE_S` for each kind's first list attempt.
 
         Raises:
-            TransientError: discovery failed, or the cluster was closed in the meantime.
+            TransientError: the cluster was closed in the meantime.
         """
         desired = frozenset(kind for kind in kinds if kind.group_kind not in NEVER_WATCHED)
         self._may_have_unused |= not desired.issuperset(self._watched_kinds.get(sync_key, ()))
@@ -151,7 +156,7 @@ class LiveCluster:
         self._tasks[resource.gvk] = asyncio.create_task(informer.run(), name=f"informer {resource.gvk}")
 
     async def _get_resource(self, kind: GroupVersionKind) -> Resource:
-        """Return the resource of a kind, at the preferred version if that of an inventory entry is no longer served."""
+        """Return the API resource of a kind, at the preferred version if the given one is not served."""
         try:
             return await self.mapper.get_resource(kind)
         except KindNotServed:
@@ -179,7 +184,7 @@ class LiveCluster:
         return build_view(obj)
 
     def build_view(self, identity: ObjectId, kind: GroupVersionKind, obj: JsonObject) -> LiveView:
-        """Build the view of a response, reusing the informer's if the watch event arrived first."""
+        """Return the `LiveView` summary of an object from the server, reusing the informer's for the same version."""
         informer = self._get_informer(kind)
         entry = (
             informer.cache.get_entry(NamespacedName(identity.namespace, identity.name))
@@ -210,7 +215,7 @@ class LiveCluster:
                 self._on_lost(sync_key)
 
     def observe(self, identity: ObjectId, kind: GroupVersionKind) -> LiveObservation:
-        """Return the object's view, None if it is known not to exist, or UNSEEN."""
+        """Return an object's summary from the cache or our recent write; None if it is absent, UNSEEN if unknown."""
         if kind in self._absent:
             return None
         informer = self._get_informer(kind)
@@ -226,11 +231,14 @@ class LiveCluster:
         return write.view
 
     def pop_failed_job(self, identity: ObjectId) -> str:
-        """Return and forget the UID of the last failed Job with this name. Its TTL may delete it between reconciles."""
+        """Return and forget the UID of the last Job with this ID that was seen to fail, or an empty string.
+
+        It is remembered because its TTL may delete the Job between reconciles.
+        """
         return self._failed_jobs.pop(identity, "")
 
     def record_write(self, identity: ObjectId, observed: LiveView | None, *, uid: str) -> None:
-        """Overlay the result of a write until the cache shows it.
+        """Make `observe` return the result of a write until the informer's cache shows it. None stands for a deletion.
 
         The next reconcile can start before the watch event of the write arrives. It would see the old object and repair
         drift that does not exist. The overlay expires after `WRITE_OVERLAY_S`, because it can also hide a change by
@@ -241,7 +249,10 @@ class LiveCluster:
     def record_deletion(
         self, identity: ObjectId, kind: GroupVersionKind, *, remaining: LiveView | None, uid: str
     ) -> None:
-        """Overlay the result of a deletion: no object, or one that is waiting for finalizers."""
+        """Make `observe` return the result of a deletion until the informer's cache shows it.
+
+        `remaining` is the object if it still waits for finalizers, and None if it is gone.
+        """
         informer = self._get_informer(kind)
         cached = informer.cache.get(NamespacedName(identity.namespace, identity.name)) if informer is not None else None
         # The watch can be faster than the response. If the cache has already dropped the object, it is gone.
@@ -274,7 +285,10 @@ class LiveCluster:
         return informer is not None and informer.health.state not in UNAVAILABLE_STATES
 
     def get_served_version(self, kind: GroupVersionKind) -> GroupVersionKind:
-        """Return the version at which an entry's kind is read and deleted."""
+        """Return the kind with the API version at which it is watched, or unchanged if it is not watched.
+
+        The two differ if the server no longer serves the given version.
+        """
         return self._served_as.get(kind, kind)
 
     def list_watch_errors(self, sync_key: NamespacedName) -> Mapping[GroupVersionKind, str]:

@@ -50,7 +50,10 @@ class _RemoteCluster:
 
 
 class ClusterPool:
-    """The open cluster connections. Use as an async context manager; they are closed on exit."""
+    """Provides the target cluster of each Sync, sharing one connection per kubeconfig Secret.
+
+    Use as an async context manager; the connections are closed on exit.
+    """
 
     def __init__(
         self,
@@ -112,9 +115,10 @@ class ClusterPool:
             return self._remotes[secret].cluster
 
     async def are_same(self, sync: Sync, other: Sync) -> bool:
-        """Return True if two Syncs use the same Secret, or kubeconfigs with the same URL and CA.
+        """Return True if two Syncs target the same cluster.
 
-        What a server reports about its own identity is ignored, because any server could claim it.
+        That is so if both are local, use the same kubeconfig Secret, or have kubeconfigs with the same URL, TLS server
+        name and CA. What a server reports about its own identity is ignored, because any server could claim it.
 
         Raises:
             TransientError: a Secret cannot be read at the moment.
@@ -126,7 +130,7 @@ class ClusterPool:
         return server is not None and server == await self._get_server(second)
 
     async def forget(self, key: NamespacedName) -> None:
-        """Unregister a Sync that was deleted or targets another cluster."""
+        """Unregister a Sync that was deleted or retargeted, and close the watches or connection that only it used."""
         if key not in self._used:
             return
         secret = self._used.pop(key)
@@ -140,7 +144,10 @@ class ClusterPool:
             await self._remotes[secret].cluster.forget(key)
 
     async def _get_server(self, secret: SecretKey) -> tuple[str, ...] | None:
-        """Return the server of a kubeconfig as last read. The reconciles of its own Syncs refresh it."""
+        """Return the URL, TLS server name and CA digest of a kubeconfig, or None if it is missing or not allowed.
+
+        The result is cached. The reconciles of the Syncs that use the Secret refresh it.
+        """
         if secret not in self._servers:
             with suppress(NotFound, BlockedError):
                 await self._load_config(secret, await self._read_secret(secret))

@@ -126,7 +126,7 @@ def _find_item(items: list[JsonValue], key: str) -> int | None:
 
 
 def compute_live_digest(obj: JsonObject, fields: JsonObject) -> str:
-    """Return the digest of the applied fields of a live object; empty if there are none.
+    """Return a digest of a live object's values for the `fieldsV1` tree `fields`; empty if that tree is empty.
 
     If list order is significant, its digest is appended. Older Inventories contain only the first part.
     """
@@ -140,7 +140,7 @@ def compute_live_digest(obj: JsonObject, fields: JsonObject) -> str:
 
 
 def build_view(obj: JsonObject) -> LiveView:
-    """Build the view that is cached for a live object or an apply response."""
+    """Summarize a live object for the cache: UID, version, digest of applied fields, owner, health and prune data."""
     metadata = get_object(obj, "metadata")
     annotations = get_object(metadata, "annotations")
     fields = get_applied_fields(obj)
@@ -185,7 +185,10 @@ def _parse_binding(obj: JsonObject) -> tuple[tuple[str, ...], ObjectId | None]:
 
 
 def read_lifecycle(metadata: JsonObject, *, our_fields: JsonObject) -> ObjectLifecycle:
-    """Return the lifecycle metadata of an object. `our_fields` is the `fieldsV1` tree of our apply."""
+    """Return what affects an object's deletion: its controller, other tools' keep markers, and a pending deletion.
+
+    `our_fields` is the `fieldsV1` tree of our apply.
+    """
     controller, markers = _find_controller(metadata, our_fields), tuple(_find_keep_markers(metadata))
     deleted_at = get_str(metadata, "deletionTimestamp")
     if not (controller or markers or deleted_at):
@@ -197,7 +200,7 @@ def read_lifecycle(metadata: JsonObject, *, our_fields: JsonObject) -> ObjectLif
 
 
 def _find_controller(metadata: JsonObject, our_fields: JsonObject) -> str:
-    """Return the controlling owner, ignoring an owner reference that the document itself declared."""
+    """Return an object's controlling owner as `Kind name`; empty if there is none or our own apply declared it."""
     for owner in get_objects(metadata, "ownerReferences"):
         if owner.get("controller") is True:
             declared = get_object(our_fields, "f:metadata", "f:ownerReferences")

@@ -1,4 +1,4 @@
-"""The files of a checkout as they are written: where objects are declared, and where the former tool starts."""
+"""Read the files of a repository that is being migrated, and find where Flux or Argo CD starts to read them."""
 
 import os
 import posixpath
@@ -39,7 +39,7 @@ _SEED_KINDS: Final = (KUSTOMIZATION, APPLICATION, APPLICATION_SET)
 
 
 def join_path(directory: str, path: str) -> str | None:
-    """Return a path relative to the repository root, or None if it leaves the repository."""
+    """Join `path` to a repository directory and normalize it. Return "" for the root, or None if it is outside."""
     joined = posixpath.normpath(posixpath.join(directory, path).lstrip("/") or ".")
     return None if joined.partition("/")[0] == ".." else "" if joined == "." else joined
 
@@ -64,10 +64,10 @@ def match_glob(pattern: str, path: str) -> bool:
 
 
 class RepositoryFiles(ABC):
-    """The files of the checkout, or of another source of the former tool.
+    """Read access to the files of the checkout, or of a remote source that Flux or Argo CD uses.
 
     Attributes:
-        files: the documents and renderer files.
+        files: the paths of the documents and of the files for Helm and Kustomize.
         remote: the `render.remote` that pins them; empty for the checkout.
     """
 
@@ -186,7 +186,7 @@ class MigrationCheckout(RepositoryFiles):
 
     @cached_property
     def tool_documents(self) -> dict[tuple[GroupKind, str], list[Document]]:
-        """The documents of those files, by kind and name."""
+        """The documents of the files that mention an object of Flux or Argo CD, by kind and name."""
         index: dict[tuple[GroupKind, str], list[Document]] = {}
         for file in self.tool_files:
             for document in self.load(file).documents:
@@ -233,7 +233,7 @@ class MigrationCheckout(RepositoryFiles):
         return next((root for root in roots if all(self.has_directory(f"./{root}/{path}") for path in paths)), None)
 
     def list_unreadable(self) -> list[Diagnostic]:
-        """Return the first error of each tool file that is neither a chart template nor readable."""
+        """Return the first parse error of each file that mentions Flux or Argo CD objects, outside Helm charts."""
         charts = {posixpath.dirname(file) for file in self.files if posixpath.basename(file) == "Chart.yaml"}
         files = (file for file in self.tool_files if charts.isdisjoint(list_parents(file)))
         errors = (next((item for item in self.load(file).problems if item.is_error), None) for file in files)
@@ -258,7 +258,10 @@ def _list_references(kustomization: JsonObject) -> list[str]:
 
 
 def find_entries(checkout: MigrationCheckout) -> list[ClusterEntry]:
-    """Return one entry for each top-level directory of Flux, and one for all top-level objects of Argo CD."""
+    """Return where Flux or Argo CD starts to read the checkout, one entry per cluster.
+
+    There is one for each top-level directory of Flux, and one for all top-level Applications of Argo CD together.
+    """
     seeds = [doc for doc in checkout.list_converted() if doc.id.group_kind in _SEED_KINDS]
     files = {doc.file for doc in seeds}
     reads: dict[str, set[str]] = {file: set() for file in files}
@@ -278,9 +281,10 @@ def find_entries(checkout: MigrationCheckout) -> list[ClusterEntry]:
 
 
 def _can_start(checkout: MigrationCheckout, document: Document) -> bool:
-    """Return True if the source of a Flux Kustomization is there when the walk starts at it.
+    """Return True if a Flux Kustomization can be a cluster's starting point: nothing else must create its source.
 
-    An ExternalArtifact exists only once its generator is applied, so that has to lie in the same directory.
+    An ExternalArtifact exists only once its generator is applied, so a generator has to be in or below the
+    Kustomization's directory.
     """
     generators = (
         doc for (kind, _), docs in checkout.tool_documents.items() if kind == ARTIFACT_GENERATOR for doc in docs
@@ -292,7 +296,7 @@ def _can_start(checkout: MigrationCheckout, document: Document) -> bool:
 def _find_unlisted(checkout: MigrationCheckout, files: set[str], *, seeds: set[str]) -> set[str]:
     """Return the `files` that no kustomization lists, although the nearest one above them lists one of `seeds`.
 
-    Such a file is an Application that was turned off.
+    `seeds` are all files with a Flux Kustomization, Application or ApplicationSet. An unlisted one was turned off.
     """
     kustomizations = {posixpath.dirname(file) for file in checkout.files if is_renderer_file(file)} if files else ()
     inputs = {path: set(checkout.walk_inputs(path)) for path in kustomizations if checkout.find_kustomization(path)}
@@ -304,7 +308,7 @@ def _find_unlisted(checkout: MigrationCheckout, files: set[str], *, seeds: set[s
 
 
 def name_flux_entries(directories: list[str]) -> list[ClusterEntry]:
-    """Name each cluster after its directory, or after the whole path if that is ambiguous."""
+    """Return a cluster entry for each Flux directory, named after its last segment, or its whole path if ambiguous."""
     names = [posixpath.basename(path) for path in directories]
     return [
         ClusterEntry((name if names.count(name) == 1 else path.replace("/", "-")) or "cluster", path)
@@ -313,7 +317,7 @@ def name_flux_entries(directories: list[str]) -> list[ClusterEntry]:
 
 
 def _list_charts_of_applications(checkout: MigrationCheckout) -> tuple[str, ...]:
-    """Return the charts that make Applications from templates or values, for a repository without a top-level one."""
+    """Return the `Chart.yaml` paths of the Helm charts that generate Argo CD Applications."""
     marker = re.compile(rb"^[ -]*kind: Application(Set)?\s*$", re.MULTILINE)
     files = (file for file in checkout.tool_files if marker.search(checkout.read(file)))
     homes = (re.fullmatch(r"(.*/)?(?:templates/.*|values\.yaml)", file) for file in files)
@@ -338,7 +342,7 @@ def _get_flux_directory(document: Document) -> str:
 
 
 def _list_paths(checkout: MigrationCheckout, document: Document) -> list[str]:
-    """Return the directories of this checkout that an object may read."""
+    """Return the directories of this checkout that a Flux Kustomization, Application or ApplicationSet may read."""
     spec = get_object(document.tree, "spec")
     is_pushed = _reads_own_artifact(document) and checkout.artifact_root is not None
     if get_str(spec, "sourceRef", "kind") not in ("", "GitRepository") and not is_pushed:

@@ -1,4 +1,4 @@
-"""What the converters of one cluster share."""
+"""The state that the Flux and Argo CD converters share while they migrate one cluster."""
 
 import hashlib
 import re
@@ -75,7 +75,7 @@ class ClusterContext:
             )
 
     def add_draft(self, source: SourceObject, *, name: str, spec: JsonObject) -> SyncDraft:
-        """Start the Sync that replaces an object, under a name that is valid and not taken."""
+        """Create, record and return the draft of the Sync that replaces `source`. `name` is made valid and unique."""
         base = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-") or "sync"
         if len(base) > _MAX_NAME:
             base = f"{base[: _MAX_NAME - 9].rstrip('-')}-{hashlib.sha256(name.encode()).hexdigest()[:8]}"
@@ -90,7 +90,7 @@ class ClusterContext:
         return draft
 
     def render_files(self, files: Mapping[str, str], spec: JsonObject) -> DocumentSet:
-        """Render files that are not in the checkout.
+        """Write `files`, given as text by path, to a temporary directory and render them with a Sync of this `spec`.
 
         Raises:
             GitopsError: the spec is invalid, or the render failed.
@@ -103,7 +103,7 @@ class ClusterContext:
             return self.render(Path(root), sync)
 
     def get_capabilities(self) -> dict[str, JsonValue]:
-        """Return the Helm options that describe the cluster."""
+        """Return the Helm options `kubeVersion` and `apiVersions` as the user gave them, omitting empty ones."""
         return drop_empty({"kubeVersion": self.options.kube_version, "apiVersions": list(self.options.api_versions)})
 
     def is_this_repository(self, url: str) -> bool:
@@ -112,10 +112,12 @@ class ClusterContext:
         return normalize_url(url) in map(normalize_url, urls) if urls else not url.startswith("oci://")
 
     def open_source(self, url: str, revision: str, *, access: JsonObject = EMPTY) -> RepositoryFiles:
-        """Return the checkout if a source stands for it, or else the pinned files of the source.
+        """Return the files of a Git or OCI source: the checkout if the source is this repository's current branch.
+
+        Any other source is pinned and fetched. `access` holds additional fields for its `render.remote`.
 
         Raises:
-            GitopsError: they cannot be fetched.
+            GitopsError: it cannot be fetched.
         """
         is_current = revision.removeprefix("refs/heads/") in (*_DEFAULT_BRANCHES, self.options.branch)
         if self.is_this_repository(url) and (is_current or url.startswith("oci://")):
@@ -125,7 +127,10 @@ class ClusterContext:
     def resolve_source(
         self, source: SourceObject, field_path: str, url: str, revision: str, *, access: JsonObject = EMPTY
     ) -> RepositoryFiles | None:
-        """Open a source as `open_source` does, and report its pin or the failure."""
+        """Return the files of the Git or OCI source that an object names at `field_path`, or None if that fails.
+
+        A failure is reported as a BLOCKED finding. A branch or tag that had to be pinned is reported as a TODO.
+        """
         name = f"{normalize_url(url)} {revision}".strip()
         other = "" if self.is_this_repository(url) else "; pass --url if it is this repository"
         try:
@@ -143,7 +148,7 @@ class ClusterContext:
     def resolve_directory(
         self, source: SourceObject, field_path: str, files: RepositoryFiles, path: str
     ) -> Location | None:
-        """Return a directory among the files, or report that they have none of that name."""
+        """Return the directory `path` in `files`. If it is missing, report `field_path` as BLOCKED and return None."""
         directory = join_path("", path)
         if directory is None or not files.has_directory(directory):
             owner = get_str(files.remote, "url") or "this checkout"

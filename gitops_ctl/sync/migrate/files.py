@@ -48,7 +48,7 @@ class FileAction(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FileChange:
-    """One file of the migration."""
+    """What a migration does to one file, and the content that it would write."""
 
     path: str
     action: FileAction
@@ -88,7 +88,7 @@ def _is_unedited(text: str) -> bool:
 
 
 def _read(path: Path) -> str | None:
-    """Return the text of a file, with the line ends that Git may have converted restored."""
+    """Return a file's text with Unix line ends. Return None if it is missing, and an empty string for a symlink."""
     if path.is_symlink():
         return ""
     return path.read_text(encoding="utf-8-sig", errors="replace") if path.exists() else None
@@ -97,7 +97,10 @@ def _read(path: Path) -> str | None:
 def plan_files(
     checkout: MigrationCheckout, clusters: Sequence[ClusterMigration], *, options: MigrateOptions, force: bool
 ) -> list[FileChange]:
-    """Return the change for every file that the migration writes or wrote before."""
+    """Return the changes that a migration makes to Sync manifests, plugin definitions and ignore files.
+
+    Nothing is written. A file that a person wrote or edited is planned as KEPT, unless `force` is set.
+    """
     changes: list[FileChange] = []
     for cluster in clusters:
         wanted = dict(_build_cluster_files(cluster, options))
@@ -177,7 +180,10 @@ def _plan_sync_file(root: Path, path: str, wanted: Mapping[str, str], *, force: 
 
 
 def _plan_ignore_file(root: Path, directory: str, patterns: Sequence[str], *, force: bool) -> FileChange:
-    """Add the missing patterns. Those of the user stay, also with `force`."""
+    """Plan adding the missing `patterns` to a directory's ignore file. Its existing lines always stay.
+
+    A file that a person wrote or edited is extended only with `force`.
+    """
     path, lines = f"{directory}/{IGNORE_FILE}".lstrip("/"), list(dict.fromkeys(patterns))
     old = _read(root / path)
     if old is None or _is_unedited(old):
@@ -193,7 +199,10 @@ def _plan_ignore_file(root: Path, directory: str, patterns: Sequence[str], *, fo
 
 
 def _list_foreign_paths(checkout: MigrationCheckout, *, output: str) -> list[str]:
-    """Return patterns that hide everything from `check` but gitops-ctl's own documents. A Sync still reads its path."""
+    """Return ignore patterns that hide from `check` all but gitops-ctl's own documents and their directories.
+
+    A Sync still reads its path.
+    """
     own = [file for file in checkout.files if _OWN_KIND.search(checkout.read(file))]
     visible = {*own, *(parent for file in (*own, f"{output}/") for parent in list_parents(file))}
     beside_own = {file.rpartition("/")[0] for file in own} - {""}
@@ -202,7 +211,10 @@ def _list_foreign_paths(checkout: MigrationCheckout, *, output: str) -> list[str
 
 
 def build_ignore_patterns(files: Iterable[str], *, visible: Collection[str]) -> list[str]:
-    """Return a pattern for the outermost path of each file that is not `visible`, unless a dot hides it anyway."""
+    """Return ignore patterns for `files`, each naming a file's outermost ancestor, or itself, that is not `visible`.
+
+    Names that start with a dot get no pattern, because they are hidden anyway.
+    """
     patterns: dict[str, None] = {}
     for file in files:
         hidden = next((path for path in (*list_parents(file)[1:], file) if path not in visible), "")

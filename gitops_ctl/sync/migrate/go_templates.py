@@ -29,9 +29,10 @@ def evaluate_templates(
     definitions: str = "",
     integers: bool = False,
 ) -> list[list[str]]:
-    """Return, for each row of parameters, the result of each text. `definitions` are named templates for them.
+    """Evaluate each Go template in `texts` with each row of parameters, and return one list of results per row.
 
-    Without `integers`, every number is a float, as it is for Argo CD, and ten million is printed as 1e+07.
+    `definitions` holds named templates that they may use. Without `integers`, every number is a float, as it is for
+    Argo CD, and ten million is printed as 1e+07.
 
     Raises:
         ValueError: a template fails.

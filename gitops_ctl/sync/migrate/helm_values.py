@@ -13,14 +13,17 @@ _WORDS: Final[JsonObject] = {"true": True, "false": False, "null": None}
 
 
 def set_value(values: JsonObject, name: str, text: str, *, as_string: bool = False) -> dict[str, JsonValue]:
-    """Return the values with one more, named as in `a.b[0].c`."""
+    """Return the chart values with one set as by Helm's `--set name=text`, where `name` is a path such as `a.b[0].c`.
+
+    `{x,y}` is a list. Booleans, null and integers are parsed, unless `as_string` is set.
+    """
     is_list = text.startswith("{") and text.endswith("}")
     items = [part if as_string else _parse_scalar(part) for part in (text[1:-1].split(",") if is_list else [text])]
     return set_literal(values, name, items if is_list else items[0])
 
 
 def set_literal(values: JsonObject, name: str, value: JsonValue) -> dict[str, JsonValue]:
-    """Set a value as `set_value` does, but without parsing it."""
+    """Return the chart values with `value` stored as it is at a path such as `a.b[0].c`."""
     steps = [int(index) if index else re.sub(r"\\(.)", r"\1", key) for index, key in _STEP.findall(name)]
     result = _set(values, steps, value)
     return result if isinstance(result, dict) else dict(values)
@@ -46,7 +49,10 @@ def _set(parent: JsonValue, steps: Sequence[str | int], value: JsonValue) -> Jso
 
 
 def build_inline_values(values: JsonObject) -> dict[str, JsonValue]:
-    """Return the Helm option for inline values. Only text keeps the nulls that remove a chart's defaults."""
+    """Return the Sync's Helm option for inline values: `values`, or `valuesYaml` if they contain a null.
+
+    Only text keeps the nulls that remove a chart's defaults. The result is empty if there are no values.
+    """
     if None in iterate_scalars(values):
         return {"valuesYaml": "\n".join([*format_block(values, indent=0, step=2), ""])}
     return {"values": dict(values)} if values else {}

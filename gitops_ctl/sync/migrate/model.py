@@ -95,7 +95,7 @@ class FindingSeverity(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True, order=True)
 class MigrationFinding:
-    """Something that was not carried over as it is."""
+    """A setting or object of Flux or Argo CD that a migration could not convert as it is, and where it is declared."""
 
     severity: FindingSeverity
     message: str
@@ -124,7 +124,7 @@ class SyncDraft:
 
     @property
     def is_empty(self) -> bool:
-        """True if the draft renders nothing but objects of the former tool, so that no Sync is needed."""
+        """True if the draft is not blocked and renders nothing but Flux or Argo CD objects, so no Sync is needed."""
         return self.objects == [] and not self.is_blocked
 
     def get_section(self, *path: str) -> dict[str, JsonValue]:
@@ -137,7 +137,7 @@ class SyncDraft:
         return section
 
     def set_apply_mode(self, mode: str, *, target: JsonObject) -> None:
-        """Add a patch that gives the selected objects an apply mode."""
+        """Add a Kustomize patch that sets the apply mode annotation on the objects that `target` selects."""
         text = f"apiVersion: v1\nkind: Any\nmetadata:\n  name: any\n  annotations:\n    {ANNOTATION_APPLY}: {mode}\n"
         kustomize, patch = self.get_section("render", "kustomize"), dict[str, JsonValue](patch=text, target=target)
         kustomize["patches"] = [*(item for item in get_list(kustomize, "patches") if item != patch), patch]
@@ -177,7 +177,7 @@ class ClusterMigration:
 
 
 def drop_empty(obj: JsonObject) -> dict[str, JsonValue]:
-    """Return the fields that have a value other than the empty one of their type."""
+    """Return the fields whose values are not None, False, zero or empty."""
     return {name: value for name, value in obj.items() if value}
 
 

@@ -31,13 +31,13 @@ def choose_version(versions: Sequence[str], constraint: str) -> str:
 
 @dataclass
 class ChartPinner:
-    """Looks up each chart once, however many Syncs use it."""
+    """Resolves remote Helm charts to an exact version and digest, looking up each once however many Syncs use it."""
 
     remotes: RemoteStore
     _results: dict[tuple[str, ...], JsonObject | GitopsError] = field(default_factory=dict)
 
     def pin(self, chart: JsonObject, *, earlier: Sequence[JsonObject]) -> JsonObject:
-        """Return the chart with an exact version and a digest.
+        """Return a chart reference with an exact version and a digest. A matching pin in `earlier` is reused.
 
         Raises:
             GitopsError: its repository cannot be reached, or lacks the version.
@@ -104,7 +104,10 @@ def list_needed_charts(location: Location, draft: SyncDraft) -> list[JsonObject]
 
 
 def _list_dependencies(checkout: RepositoryFiles, directory: str, seen: set[str]) -> Iterator[JsonObject]:
-    """Yield the dependencies that are not vendored, at the versions of the lock file if there is one."""
+    """Yield the remote dependencies of a Helm chart that are not vendored, at the versions of its lock file, if any.
+
+    Local `file://` dependencies are searched too. `seen` collects the visited directories.
+    """
     seen.add(directory)
 
     def read(*names: str) -> list[JsonObject]:

@@ -1,4 +1,4 @@
-"""Render a draft as its Sync would, to find the objects in it and to settle what depends on them."""
+"""Render each Sync that a migration drafts, and complete its spec and findings from the objects in the output."""
 
 import re
 from collections.abc import Callable, Iterator, Sequence
@@ -56,7 +56,7 @@ _WITHOUT_EFFECT: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Previewer:
-    """Previews the drafts of one cluster, whose earlier results are in `directory`."""
+    """Renders and completes the draft Syncs of one cluster. `directory` holds the Syncs that an earlier run wrote."""
 
     context: ClusterContext
     pinner: ChartPinner
@@ -64,7 +64,10 @@ class Previewer:
     directory: str
 
     def preview(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
-        """Complete a draft, and return its output including the objects of the former tool, if it can be rendered."""
+        """Render a draft Sync, complete its spec with pins, hook settings and exclusions, and report its problems.
+
+        Return the rendered documents, including those of Flux and Argo CD, or None if it cannot be rendered.
+        """
         self._pin_charts(source, draft)
         output = None if source.is_blocked else self._render_with_hooks(source, draft)
         is_random = output is not None and any(item.code is ErrorCode.RENDER_UNSTABLE for item in output.problems)
@@ -168,7 +171,7 @@ class Previewer:
         return parse_sync(draft.build_document(namespace=self.context.options.namespace))
 
     def _load_plain(self, draft: SyncDraft) -> DocumentSet:
-        """Load a directory as if its ignore file were written already."""
+        """Load the documents under a draft's path without rendering, as if its planned ignore file existed."""
         path = get_str(draft.spec, "path")
         rules = parse_ignore("\n".join(draft.ignored).encode(), directory=path)
         loaded = load_directory(self.context.checkout.root, path=path)
@@ -193,7 +196,7 @@ class Previewer:
 
 
 def _defer_to_plugin(context: ClusterContext, source: SourceObject, draft: SyncDraft, *, cause: str) -> None:
-    """Report that a plugin's output was not checked, and exclude the kinds of Argo CD from it.
+    """Report that a missing render plugin's output was not checked, and make the draft exclude Argo CD's kinds.
 
     Any Applications in that output would get no Sync, and must not be applied.
     """
@@ -276,7 +279,7 @@ def _has_waves(draft: SyncDraft) -> bool:
 
 
 def _convert_markers(source: SourceObject, draft: SyncDraft) -> None:
-    """Translate the annotations with which single objects instruct the former tool."""
+    """Turn Flux's per-object annotations and labels into apply modes of the draft, and report those without effect."""
     for obj, part, name, value in _list_markers(draft):
         mode = next((mode for key, word, mode in _APPLY_MODES if (name, value.lower()) == (key, word)), "")
         if mode and source.id.group_kind == KUSTOMIZATION:
@@ -315,7 +318,7 @@ def apply_hooks_as_objects(draft: SyncDraft) -> None:
 
 
 def report_hooks(source: SourceObject, output: DocumentSet) -> None:
-    """Report the hooks that run once when the Sync takes over, and those that it will never run."""
+    """Add findings for the hooks that run once when the Sync takes over, and for those that it will not run."""
     hooks = {item.id.name: hook for item in output.documents if (hook := parse_hook(item.tree))}
     if due := sorted(name for name, hook in hooks.items() if hook.events - INSTALL_EVENTS):
         source.report(

@@ -82,14 +82,16 @@ def describe_remote(url: str, revision: str) -> JsonObject:
 
 @dataclass
 class RemoteOpener:
-    """Looks up each revision once, however many Syncs use it. `stores` keeps the repositories open."""
+    """Pins and opens remote Git revisions and OCI artifacts, each once. `stores` keeps the repositories open."""
 
     remotes: RemoteStore
     stores: ExitStack
     _results: dict[RemoteDirectory, RemoteFiles | GitopsError] = field(default_factory=dict)
 
     def open(self, remote: JsonObject, *, earlier: Sequence[JsonObject] = ()) -> RemoteFiles:
-        """Return the files of a remote, at its own pin, at that of an earlier run, or else as they are now.
+        """Return the files of a `render.remote` at its commit or digest.
+
+        If it has neither, use the pin of the same URL and ref in `earlier`, or else resolve the ref now.
 
         Raises:
             GitopsError: it cannot be fetched.

@@ -29,7 +29,7 @@ from gitops_ctl.sync.render.remotes import RemoteStore
 
 @dataclass(frozen=True, slots=True)
 class RenderTools:
-    """The programs and the network, as a migration uses them."""
+    """What a migration uses to render a Sync, to find its unpinned charts and remotes, and to fetch them."""
 
     render: RenderFunction
     find_missing_pins: PinFinder
@@ -38,7 +38,7 @@ class RenderTools:
 
 @dataclass(frozen=True, slots=True)
 class Migration:
-    """The result for a checkout. `findings` are those that belong to no cluster."""
+    """A planned migration: the Syncs of each cluster, the findings that belong to no cluster, and the file changes."""
 
     clusters: tuple[ClusterMigration, ...]
     findings: tuple[MigrationFinding, ...]
@@ -48,7 +48,10 @@ class Migration:
 def plan_migration(
     root: Path, *, paths: Sequence[str], options: MigrateOptions, tools: RenderTools, force: bool = False
 ) -> Migration:
-    """Return the migration of a checkout, without writing to it.
+    """Plan the conversion of a checkout's Flux and Argo CD objects into Syncs, without writing to it.
+
+    `paths` are the files or directories to start from; they are detected if it is empty. With `force`, files that a
+    person wrote or edited are overwritten too.
 
     Raises:
         Refused: the checkout has no objects of Flux or Argo CD to start from.
@@ -88,9 +91,9 @@ def _read_remotes(checkout: MigrationCheckout, directory: str) -> list[JsonObjec
 
 
 def _choose_entries(checkout: MigrationCheckout, paths: Sequence[str]) -> list[ClusterEntry]:
-    """Return where to start for each path that the user gave.
+    """Return a cluster's starting point for each path that the user gave.
 
-    A file is read as it is, and so are the Argo CD objects in a directory without a Flux Kustomization.
+    It is the file itself, the Argo CD files of a directory without a Flux Kustomization, or else the directory.
     """
     documents, entries = checkout.list_converted(), []
     for entry in name_flux_entries(list(dict.fromkeys(paths))):
@@ -107,5 +110,8 @@ def _choose_entries(checkout: MigrationCheckout, paths: Sequence[str]) -> list[C
 
 
 def _find_releases(checkout: MigrationCheckout) -> list[ClusterEntry]:
-    """Return the entry for a checkout without a Kustomization: its HelmReleases and sources, as written."""
+    """Return one starting point with all Flux and Argo CD files, for a checkout that has only HelmReleases or the like.
+
+    The list is empty if nothing in the checkout can be converted.
+    """
     return [ClusterEntry("cluster", files=tuple(checkout.tool_files))] if checkout.list_converted() else []
