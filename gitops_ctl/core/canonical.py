@@ -51,5 +51,5 @@ def digest_bytes(data: bytes) -> str:
 
 
 def digest_lines(lines: Iterable[str]) -> str:
-    """Return the digest of the sorted lines, each terminated by a newline."""
+    """Return `sha256:` followed by the hex SHA-256 of the sorted lines, each terminated by a newline."""
     return digest_bytes("".join(f"{line}\n" for line in sorted(lines)).encode())

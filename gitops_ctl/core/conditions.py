@@ -1,4 +1,4 @@
-"""Status conditions that follow the kstatus convention.
+"""Build and read status conditions that follow the kstatus convention, and format their messages.
 
 Planners return `Condition` values. `merge_conditions` preserves the transition times of unchanged conditions, so an
 unchanged status causes no write (guarantee 8).
@@ -82,13 +82,13 @@ def truncate(text: str, *, limit: int) -> str:
 
 
 def pluralize(number: int, noun: str) -> str:
-    """Return "1 policy" or "2 policies"."""
+    """Return the number followed by the noun, in the plural unless the number is 1: "1 policy", "2 policies"."""
     plural = f"{noun[:-1]}ies" if noun.endswith("y") and noun[-2:-1] not in "aeou" else f"{noun}s"
     return f"{number} {noun if number == 1 else plural}"
 
 
 def format_list(items: Sequence[str], *, limit: int = LIST_LIMIT) -> str:
-    """Join the first `limit` items with commas, followed by "and N more"."""
+    """Join the first `limit` items with commas, followed by "and N more" if there are more."""
     shown = ", ".join(items[:limit])
     return f"{shown} and {len(items) - limit} more" if len(items) > limit else shown
 
@@ -102,13 +102,16 @@ def group_by_cause(items: Iterable[tuple[str, str]]) -> list[str]:
 
 
 def format_causes(items: Sequence[tuple[str, str]], *, limit: int = LIST_LIMIT) -> str:
-    """Describe the first `limit` `(subject, cause)` pairs without repeating a cause, followed by "and N more"."""
+    """Join the first `limit` `(subject, cause)` pairs as `a, b: cause; c: other`, plus "and N more" for any rest."""
     shown = "; ".join(group_by_cause(items[:limit]))
     return f"{shown}; and {len(items) - limit} more" if len(items) > limit else shown
 
 
 def get_ready_condition(obj: JsonObject) -> JsonObject:
-    """Return an object's Ready condition. A status of True counts as Unknown if it is for an older generation."""
+    """Return an object's Ready condition, or an empty mapping if it has none.
+
+    If it is True but `status.observedGeneration` is not the object's generation, return an Unknown condition instead.
+    """
     status, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
     ready = get_condition(status, "Ready") or EMPTY
     observed = get_int(status, "observedGeneration", default=generation)

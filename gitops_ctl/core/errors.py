@@ -135,6 +135,9 @@ def caused_by(error: BaseException, kind: type[BaseException]) -> bool:
 
 
 def describe_os_error(error: OSError) -> str:
-    """Return the system's words for a failed connection. asyncio puts the address there, as a Python tuple."""
+    """Return the system's description of a failed connection's errno, such as `Connection refused`.
+
+    The error's own text is only a fallback, because asyncio puts the address in it, as a Python tuple.
+    """
     is_system_error = error.errno is not None and error.errno > 0
     return os.strerror(error.errno or 0) if is_system_error else error.strerror or "no address can be reached"

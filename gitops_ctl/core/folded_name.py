@@ -17,7 +17,10 @@ _ESCAPED: Final = re.compile(r"\\u[0-9a-f]{4}")
 
 @lru_cache(maxsize=65536)
 def fold_name(name: str) -> str:
-    """Return a path segment in the form that such a file system compares."""
+    """Return a file name case-folded, NFKC-normalized, and without invisible characters and trailing dots or spaces.
+
+    Names with the same result may collide on some file systems.
+    """
     bare = _ESCAPED.sub("", name) if "\\" in name else name
     visible = bare if bare.isascii() else normalize("NFKC", _IGNORED.sub("", bare))
     return visible.casefold().rstrip(" .")

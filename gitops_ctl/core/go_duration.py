@@ -35,7 +35,7 @@ def parse_nanoseconds(text: str) -> int:
 
 
 def _to_nanoseconds(number: str, unit: int) -> int:
-    """Convert to whole nanoseconds. `1.` and `.5` are valid numbers."""
+    """Return the decimal `number` times `unit` nanoseconds, rounded down. `1.` and `.5` are valid numbers."""
     whole, _, rest = number.partition(".")
     scale: int = 10 ** len(rest)
     return int(whole or "0") * unit + int(rest or "0") * unit // scale

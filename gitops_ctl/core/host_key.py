@@ -52,10 +52,13 @@ class HostKey:
 
 
 def find_pinned_keys(known_hosts: str, *, host: str, port: int, required: bool = True) -> tuple[HostKey, ...]:
-    """Return the keys pinned for an address, in file order. Unless `required`, an address without an entry has none.
+    """Return the host keys that the `known_hosts` text pins for an address, in file order, without revoked ones.
+
+    An address without an entry gives an empty result if `required` is False.
 
     Raises:
-        TerminalError: HOST_KEYS_INVALID if a line cannot be parsed or no key matches the address.
+        TerminalError: HOST_KEYS_INVALID if the text is too long or cannot be parsed, the address has only revoked keys,
+            or it has none and one is `required`.
     """
     if len(known_hosts) > _MAX_LENGTH:
         raise _invalid_error(f"known_hosts is longer than {_MAX_LENGTH} characters", host)

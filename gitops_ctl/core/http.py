@@ -1,7 +1,7 @@
-"""The HTTP client interface for forges, implemented in `git/forge/http.py`.
+"""The HTTP client interface for forges (Git hosting services), implemented in `git/forge/http.py`.
 
-Any response with a status below 500 is returned for the caller to interpret. Otherwise the client raises, and the
-exception type tells whether the request may have taken effect.
+A response with a status below 500 is returned for the caller to interpret, except for rate limits and redirects to
+another origin. Otherwise the client raises, and the exception type tells whether the request may have taken effect.
 """
 
 from collections.abc import Mapping

@@ -37,7 +37,11 @@ class InvalidHeader(ValueError):
 
 
 class NotSent(Exception):
-    """There is no connection, so the request had no effect. `proxy_status` is that of a refused tunnel."""
+    """No connection could be opened, so the request had no effect.
+
+    `is_untrusted` means that the server's certificate was rejected. `proxy_status` is the HTTP status with which a
+    proxy refused the tunnel.
+    """
 
     def __init__(self, *, is_untrusted: bool = False, proxy_status: str = "") -> None:
         self.is_untrusted = is_untrusted
@@ -85,7 +89,7 @@ def get_origin(url: URL) -> tuple[str, str, int]:
 
 
 async def prevent_replay(request: aiohttp.ClientRequest, handler: aiohttp.ClientHandlerType) -> aiohttp.ClientResponse:
-    """A middleware that replaces the errors after which aiohttp would send the request again."""
+    """An aiohttp middleware that raises ConnectionBroken for the errors after which aiohttp would resend a request."""
     try:
         return await handler(request)
     except aiohttp.ClientConnectorError:

@@ -103,7 +103,7 @@ class ObjectId(NamedTuple):
 
 
 class NamespacedName(NamedTuple):
-    """The work queue key of an object."""
+    """The namespace and name of an object, used as its key in caches and work queues."""
 
     namespace: str
     name: str

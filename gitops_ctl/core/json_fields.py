@@ -18,7 +18,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 
 
 def get_str_map(obj: JsonObject, *path: str) -> Mapping[str, str]:
-    """Return the string fields of the object at `path`."""
+    """Return the fields of the object at `path` whose values are strings; empty if there is no such object."""
     return {key: value for key, value in get_object(obj, *path).items() if isinstance(value, str)}
 
 
@@ -40,7 +40,7 @@ def get_time(obj: JsonObject, name: str) -> datetime | None:
 
 
 def get_strings(obj: JsonObject, name: str) -> tuple[str, ...]:
-    """Return the strings in a list field."""
+    """Return the strings in a list field, skipping other items; empty if the field is missing or not a list."""
     value = obj.get(name)
     return tuple(item for item in value if isinstance(item, str)) if isinstance(value, (list, tuple)) else ()
 
@@ -60,11 +60,12 @@ def _to_json_name(attribute: str) -> str:
 
 
 class Record(Struct, frozen=True, rename=_to_json_name):
-    """A part of a live object. A struct, because a frozen dataclass costs one call per field.
+    """Base class for typed, immutable views of some fields of a Kubernetes object, which `decode_record` fills.
 
     `pod_uid` is read from `podUID`, unless `field(name=...)` gives another name. A field has one of the types in
     `_READERS`, or is a record, an optional record or a tuple of records. Any other is `Annotated` with its own reader,
-    which gets the JSON object and the field's name.
+    which gets the JSON object and the field's name. It is a struct, because a frozen dataclass costs one call per
+    field.
     """
 
 
@@ -81,19 +82,19 @@ _READERS: Final[Mapping[object, _Reader]] = {
 
 
 def decode_record(record: type[_R], obj: JsonObject) -> _R:
-    """Decode a JSON object."""
+    """Decode a JSON object into the `Record` type `record`. Missing or malformed fields get empty values."""
     decoded: _R = _build_decoder(record)(obj)
     return decoded
 
 
 def decode_optional(record: type[_R], parent: JsonObject, name: str) -> _R | None:
-    """Decode an object field. Return None if it is missing, empty or not an object."""
+    """Decode the object `parent[name]` into the type `record`. Return None if it is missing, empty or not an object."""
     obj = get_optional_object(parent, name)
     return None if obj is None else _build_decoder(record)(obj)
 
 
 def decode_list(record: type[_R], parent: JsonObject, name: str) -> tuple[_R, ...]:
-    """Decode the objects in a list field."""
+    """Decode each object in the list `parent[name]` into the type `record`, skipping other items."""
     return tuple(map(_build_decoder(record), get_objects(parent, name)))
 
 

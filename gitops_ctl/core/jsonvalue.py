@@ -1,4 +1,4 @@
-"""A former import path that programs of earlier releases use; see docs/reference/python.md."""
+"""Re-exports `JsonObject` and `JsonValue` at their former import path; see docs/reference/python.md."""
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 

@@ -24,7 +24,7 @@ class LruCache(Generic[Key, Value]):
         return entry[0]
 
     def put(self, key: Key, value: Value, *, weight: int = 1) -> Value:
-        """Store and return the value."""
+        """Store and return the value, evicting the least recently used others while the total weight is too high."""
         self._weight += weight - self._entries.pop(key, (value, 0))[1]
         self._entries[key] = (value, weight)
         while self._weight > self._limit and len(self._entries) > 1:

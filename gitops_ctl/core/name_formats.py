@@ -1,4 +1,4 @@
-"""Kubernetes name formats shared by the policy, the ledger and labels."""
+"""Check the format of Kubernetes names, label keys and values, digests and lock IDs."""
 
 import re
 from typing import Final

@@ -36,7 +36,7 @@ class NextStep:
         return FILE in self.words
 
     def format_command(self, cluster_options: Sequence[str] = ()) -> str:
-        """Return the command line. `cluster_options` make it reach the cluster that a page shows."""
+        """Return the shell-quoted command, with `then` after `&&`. `cluster_options` are added if `uses_cluster`."""
         first = shlex.join((*self.words, *(cluster_options if self.uses_cluster else ())))
         return f"{first} && {shlex.join(self.then)}" if self.then else first
 
@@ -57,10 +57,13 @@ class NextStep:
 
 
 def build_checkout_step(text: str, *words: str) -> NextStep:
-    """Return a step whose `gitops-ctl` command needs only a checkout."""
+    """Return a step with the `gitops-ctl` arguments `words`, for a command that needs a checkout but no cluster."""
     return NextStep(text, ("gitops-ctl", *words))
 
 
 def build_cluster_step(text: str, *words: str, namespace: str) -> NextStep:
-    """Return a step whose `gitops-ctl` command reads or writes the cluster."""
+    """Return a step with the `gitops-ctl` arguments `words`, for a command that uses the cluster.
+
+    A non-empty `namespace` is appended with `-n`.
+    """
     return NextStep(text, ("gitops-ctl", *words, *(("-n", namespace) if namespace else ())), uses_cluster=True)

@@ -47,7 +47,7 @@ class PeriodicTask:
         self._last_failure = ""
 
     def trigger(self) -> None:
-        """Start another iteration as soon as the current one has finished."""
+        """Start the next iteration early, once any current one has finished and the minimum interval has passed."""
         self._triggered.set()
 
     def stop(self) -> None:

@@ -37,7 +37,7 @@ class LineProgress:
 
 @contextmanager
 def open_progress(stream: TextIO) -> Iterator[ProgressDisplay]:
-    """Yield a progress display that suits the stream."""
+    """Yield a progress display on `stream`: a temporary bar on a terminal, and plain lines otherwise."""
     if not stream.isatty():
         yield LineProgress(stream)
         return

@@ -38,13 +38,13 @@ class Proxy:
 
     @property
     def headers(self) -> dict[str, str]:
-        """The headers of a CONNECT request."""
+        """The `Proxy-Authorization` header for Basic authentication; empty if the proxy has no login."""
         token = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
         return {"Proxy-Authorization": f"Basic {token}"} if self.username else {}
 
 
 def get_variable(environment: Mapping[str, str], name: str) -> str:
-    """Return a proxy variable. The upper case name wins."""
+    """Return the environment variable `name` in upper case or, if that is unset or empty, in lower case; else ""."""
     return environment.get(name.upper()) or environment.get(name.lower(), "")
 
 

@@ -1,4 +1,7 @@
-"""The meanings of reasons and phases, which `python -m tools.generate_reference` extracts from the manual."""
+"""Look up what a condition reason or a phase means, and what to do about it.
+
+`python -m tools.generate_reference` extracts the data from the manual.
+"""
 
 from collections import defaultdict
 from functools import cache
@@ -10,7 +13,7 @@ from gitops_ctl.core.codes import ErrorCode
 
 
 class ReasonMeaning(msgspec.Struct, frozen=True):
-    """One row of the manual.
+    """What one or more reasons or phases mean, from one table row of the manual.
 
     Attributes:
         words: the reasons or phases that the row explains, or an error code, which has no `where` and no `action`.
@@ -37,6 +40,6 @@ def load_meanings() -> dict[str, list[ReasonMeaning]]:
 
 
 def find_action(reason: str, *, kind: str) -> str:
-    """Return what to do about a reason of this kind of object, or an empty string."""
+    """Return the manual's advice for a reason on this kind of object, else the fix of its error code, else ""."""
     actions = [item.action for item in load_meanings().get(reason, ()) if kind in item.where]
     return next(iter([*actions, *(code.fix for code in ErrorCode if code.reason == reason)]), "")

@@ -48,7 +48,7 @@ def _list_encodings(value: str) -> tuple[str, ...]:
 
 
 def _redact_mapping(name: str, obj: JsonObject, *, in_secret: bool) -> dict[str, JsonValue]:
-    """Redact the mapping in field `name`. `in_secret` is True for an item of a SecretList."""
+    """Return a redacted copy of `obj`, the mapping in the field `name`. `in_secret` is True for a SecretList's item."""
     in_secret = in_secret or get_str(obj, "kind") in _SECRET_KINDS or get_str(obj, "type").startswith(_SECRET_TYPES)
     sibling_name = get_str(obj, "name") or get_str(obj, "key")
     redacted: dict[str, JsonValue] = {}

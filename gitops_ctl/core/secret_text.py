@@ -114,7 +114,10 @@ def _redact_unless_public(hit: re.Match[str]) -> str:
 
 
 def _redact_secret_data(text: str) -> str:
-    """Redact all values in text about a Secret: everything after the brace, or the whole YAML block."""
+    """Redact what may be Secret data in a text: `data` and `stringData`, and values that error messages quote.
+
+    A YAML block is redacted as a whole. After a JSON or Go map begins, the rest of the text is.
+    """
     text = _FRAGMENT.sub(rf"\1 ...|{PLACEHOLDER}|...", text)
     text = _QUOTED_VALUE.sub(rf"\1{PLACEHOLDER}", text)
     text = _JSON_DATA.sub(lambda hit: f"{hit[1] or hit[2]}{PLACEHOLDER}", text)
@@ -127,7 +130,7 @@ def _redact_secret_data(text: str) -> str:
 
 
 def _redact_values(text: str, pattern: re.Pattern[str], group: str) -> str:
-    """Redact the value after each match that has a sensitive name."""
+    """Redact the value that follows each match of `pattern` whose regex group `group` is the name of a secret."""
     parts: list[str] = []
     done = position = 0
     while hit := pattern.search(text, position):

@@ -13,10 +13,13 @@ ResultT = TypeVar("ResultT")
 async def map_bounded(
     function: Callable[[ItemT], Awaitable[ResultT]], items: Iterable[ItemT], *, width: int
 ) -> list[ResultT]:
-    """Call `function` for each item, `width` at a time, and return the results in the order of completion.
+    """Call `function` for each item, at most `width` at a time, and return the results in the order of completion.
+
+    A failure cancels the other calls.
 
     Raises:
-        GitopsError: the first one that a call raised; the other calls are cancelled.
+        GitopsError: the first one that a call raised, if there were no other errors.
+        ExceptionGroup: a call raised any other exception.
     """
     pending = tuple(items)
     queue, results = iter(pending), list[ResultT]()

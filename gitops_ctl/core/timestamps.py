@@ -10,10 +10,10 @@ def to_rfc3339(timestamp: datetime) -> str:
 
 
 def from_rfc3339(text: str) -> datetime:
-    """Parse a timestamp into an aware UTC datetime.
+    """Parse a timestamp into an aware UTC datetime. Other ISO 8601 forms than RFC 3339 are accepted too.
 
     Raises:
-        ValueError: it is not RFC 3339, has no offset, or is outside the years 1 to 9999 in UTC.
+        ValueError: it is malformed, has no offset, or is outside the years 1 to 9999 in UTC.
     """
     # Python 3.14 reads hour 24 as the next midnight; RFC 3339 and the API server reject it.
     if text[11:13] == "24":

@@ -18,13 +18,17 @@ _REFERENCE: Final = re.compile(r"<!\[CDATA\[.*?(?:\]\]>|\Z)|&#(?:x0*([0-9a-fA-F]
 
 
 def decode_xml(data: bytes) -> str:
-    """Decode UTF-8, marking other bytes and the characters that XML forbids, also as character references."""
+    """Decode an XML document as UTF-8, without surrounding whitespace, and replace what would make it unparsable.
+
+    Invalid bytes, and characters that XML forbids, whether literal or as character references, become U+FFFD followed
+    by their hex value in parentheses.
+    """
     text = _FORBIDDEN.sub(_mark_character, data.decode(errors="surrogateescape").strip())
     return _REFERENCE.sub(_mark_reference, text) if "&#" in text else text
 
 
 def is_unreadable(text: str) -> bool:
-    """Return True if a value has a mark of `decode_xml`, and so is not what the device has."""
+    """Return True if a value contains the mark that `decode_xml` puts in place of an invalid byte or character."""
     return _MARKED.search(text) is not None
 
 

@@ -1,4 +1,4 @@
-"""Validates image URLs and the IP addresses that their host names resolve to.
+"""Validates the URLs of device software images, and the IP addresses that their host names resolve to.
 
 A name is resolved once per attempt, every address is checked, and the connection goes to a checked address, which
 defeats DNS rebinding. One forbidden address rejects the whole result. So does a mix of public and private addresses,
@@ -66,10 +66,11 @@ class ImageEndpoint:
 
 
 def parse_image_url(url: str) -> ImageEndpoint:
-    """Parse an image URL into its canonical form.
+    """Parse the URL of a device software image into its scheme, normalized host, port and path.
 
     Raises:
-        Refused: IMAGE_URL_REFUSED: not an https or sftp URL, or it has user information, a query or a fragment.
+        Refused: IMAGE_URL_REFUSED: it is not a valid https or sftp URL of a file, or has user information, a query or a
+            fragment.
     """
     if len(url) > _MAX_URL_LENGTH or not _PRINTABLE_ASCII.fullmatch(url):
         raise _build_url_error("it is too long, or contains spaces or non-ASCII characters")
@@ -141,7 +142,7 @@ def classify_address(address: Address) -> AddressKind:
 
 @dataclass(frozen=True, slots=True)
 class AddressRules:
-    """The addresses that this worker may download from.
+    """Decides which IP addresses a worker may download images from: public ones and, over sftp, private ones.
 
     Attributes:
         allow: networks whose private and loopback addresses are accepted, also for https (`--image-source-allow`).

@@ -75,10 +75,13 @@ def _choose_role(spec: NetworkControllerSpec, descriptor: Descriptor) -> str:
 
 
 def needs_cleanup_finalizer(config: ConfigState, decision: WorkerAdmission | WorkerRefusal | None) -> bool:
-    """Return True if a config must outlive its deletion until the worker has removed its entries.
+    """Return True if a NetworkControllerConfig needs the finalizer that keeps it until its remote objects are removed.
+
+    Only a config in apply mode with `deletionPolicy: Delete` does, until its cleanup is done. The finalizer is first
+    added when a worker may write.
 
     Args:
-        decision: that of its controller; None if the controller does not exist, so that no worker ever will.
+        decision: whether its controller gets a worker; None if the controller does not exist, which gives False.
     """
     if decision is None or not config.wants_cleanup or (config.is_deleting and config.is_cleaned_up):
         return False

@@ -27,11 +27,11 @@ _CONFINED: Final[JsonObject] = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DesiredWorker:
-    """Everything that a worker's objects are built from.
+    """The inputs from which the Kubernetes objects of a NetworkController's worker are built.
 
     Attributes:
         role: the ClusterRole of its first RoleBinding.
-        may_mutate: it also gets the mutation role.
+        may_mutate: it also gets the mutation role, which it needs to write to the controller.
     """
 
     binding: WorkerBinding
@@ -42,7 +42,10 @@ class DesiredWorker:
 
 
 def list_worker_objects(controller_name: str) -> tuple[WorkerObject, ...]:
-    """Return every object that a worker can have, in the order of creation. The Deployment is last."""
+    """Return the type and name of every Kubernetes object that a worker can have, in the order of creation.
+
+    The Deployment is last.
+    """
     name = names.build_worker_name(controller_name)
     return (
         WorkerObject(CONFIG_MAP, name),
@@ -54,7 +57,10 @@ def list_worker_objects(controller_name: str) -> tuple[WorkerObject, ...]:
 
 
 def build_manifests(worker: DesiredWorker, options: NetworkOptions) -> dict[WorkerObject, JsonObject]:
-    """Return the manifests of the objects that must exist."""
+    """Return the manifests of a worker's ConfigMap, ServiceAccount, RoleBindings and Deployment.
+
+    The RoleBinding for the mutation role is included only if `worker.may_mutate`.
+    """
     controller = worker.binding.controller
     bootstrap, account, binding, mutation, deployment = list_worker_objects(controller.name)
     bodies: dict[WorkerObject, JsonObject] = {

@@ -13,7 +13,7 @@ MAX_PROJECTIONS: Final = 256
 
 @dataclass(frozen=True, slots=True)
 class SecretProjection:
-    """One key of a Secret, and its file below the intent Secret directory."""
+    """One key of a Secret to mount into a worker, and its file path below the directory for configs' secrets."""
 
     secret: str
     key: str
@@ -30,9 +30,10 @@ class ProjectionPlan:
 
 
 def build_intent_secret_path(config_name: str, ref: IntentSecretRef, source: IntentSecretSource) -> str:
-    """Return the file of a reference, relative to the intent Secret directory.
+    """Return the relative path, `config/section/digest`, at which a config's secret is mounted in the worker.
 
-    The name depends on what the alias stands for, so a Pod with old mounts cannot read an old value for a new meaning.
+    The digest covers the Secret and key that the alias stands for, so a Pod with old mounts cannot read an old value
+    for a new meaning.
     """
     digest = hashlib.sha256("\0".join((ref.path, ref.source, source.name, source.key)).encode()).hexdigest()
     return f"{config_name}/{ref.section}/{digest}"

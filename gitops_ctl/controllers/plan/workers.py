@@ -36,7 +36,7 @@ class WorkerPlan:
 
 
 def is_owned(obj: JsonObject, controller: ControllerIdentity) -> bool:
-    """Return True if the object is marked with the name and the UID of this controller."""
+    """Return True if the object's annotations have the name and the UID of this NetworkController."""
     marks = get_object(obj, "metadata", "annotations")
     return (marks.get(ANNOTATION_CONTROLLER_NAME), marks.get(ANNOTATION_CONTROLLER_UID)) == (
         controller.name,
@@ -45,9 +45,10 @@ def is_owned(obj: JsonObject, controller: ControllerIdentity) -> bool:
 
 
 def plan_worker_removal(controller: ControllerIdentity, live: LiveObjects) -> WorkerPlan:
-    """Plan the deletion of a worker's objects, first the Deployment, whose Pods hold the credentials.
+    """Plan the deletion of the worker objects that the NetworkController owns.
 
-    The plan has `is_waiting` for as long as any object exists.
+    The others are deleted only once the Deployment is gone, whose Pods hold the credentials. The plan has `is_waiting`
+    for as long as any owned object exists.
     """
     targets = reversed(list_worker_objects(controller.name))
     owned = [target for target in targets if is_owned(live.get(target, EMPTY), controller)]
@@ -59,7 +60,11 @@ def plan_worker_removal(controller: ControllerIdentity, live: LiveObjects) -> Wo
 def plan_worker(
     controller: ControllerIdentity, desired: Mapping[WorkerObject, JsonObject], live: LiveObjects
 ) -> WorkerPlan:
-    """Plan the writes that make the live objects match the manifests. Stop at one that has to be recreated."""
+    """Plan the writes that make a worker's live objects match the `desired` manifests.
+
+    Planning stops, with `is_waiting`, at an object that has to be recreated. If a foreign object has a needed name, the
+    plan reports the collision and writes nothing, except that a paused worker is removed.
+    """
     targets = list_worker_objects(controller.name)
     foreign = [target for target in targets if target in live and not is_owned(live[target], controller)]
     if collision := next((target for target in foreign if target in desired), None):

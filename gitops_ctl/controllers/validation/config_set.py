@@ -24,7 +24,10 @@ _Index = Mapping[ObjectId, Sequence[Document]]
 
 
 def check_config_set(documents: Sequence[Document], namespace: str, adapters: AdapterRegistry) -> Iterator[Diagnostic]:
-    """Validate each config against what it refers to. `namespace` is the default for documents without one."""
+    """Yield the problems of each NetworkControllerConfig with the controller and ConfigMap that it refers to.
+
+    Also warn if two configs manage the same section. `namespace` is the default for documents without one.
+    """
     index: dict[ObjectId, list[Document]] = {}
     for document in documents:
         index.setdefault(document.id._replace(namespace=document.id.namespace or namespace), []).append(document)

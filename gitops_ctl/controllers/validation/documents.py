@@ -1,4 +1,4 @@
-"""The rules that relate the two controller kinds to each other and to their earlier versions."""
+"""Find what a NetworkControllerConfig refers to, and reject changes to immutable fields of it and its controller."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
@@ -23,7 +23,7 @@ _IMMUTABLE_FIELDS: Final = {
 
 
 def find_config_references(obj: JsonObject) -> Iterator[Reference]:
-    """Yield the NetworkController and the ConfigMap that a config refers to."""
+    """Yield references to the NetworkController and, if it has one, the ConfigMap that a config names."""
     namespace = get_str(obj, "metadata", "namespace")
     if name := get_str(obj, "spec", "controllerRef", "name"):
         yield Reference(ObjectId(*NETWORK_CONTROLLER, namespace, name), "/spec/controllerRef/name")
@@ -42,10 +42,11 @@ def list_related_objects(documents: Sequence[Document]) -> frozenset[ObjectId]:
 
 
 def check_identity(inputs: HoldInputs) -> ObjectDiagnostic | None:
-    """Return an error that holds the object if its type, endpoint, controller or scope changes; otherwise None.
+    """Return an error if an immutable field changes; otherwise None. The error keeps the change from being applied.
 
-    The annotation `recreate` is no way around it: the deletion would wait for the configs of a controller, and would
-    run the `deletionPolicy` of a config.
+    These are a NetworkController's type and endpoint, and a config's controller and scope. The annotation `recreate` is
+    no way around it: the deletion would wait for the configs of a controller, and would run the `deletionPolicy` of a
+    config.
     """
     kind = get_str(inputs.new, "kind")
     for path, default in _IMMUTABLE_FIELDS[kind] if inputs.old is not None else ():

@@ -1,4 +1,7 @@
-"""Resolves the raw data of a controller, and validates it with the adapter at its position in the raw files."""
+"""Resolves a Network as Code project's data for one controller product, and validates it with the adapter.
+
+Problems are reported at their positions in the project's source files.
+"""
 
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace

@@ -1,4 +1,4 @@
-"""Checks the raw controller data of a repository, and that its resolved files are up to date."""
+"""Checks a repository's Network as Code data for controllers, and that the configs resolved from it are current."""
 
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -26,9 +26,10 @@ def check_controller_projects(
     adapters: AdapterRegistry,
     needs_resolved_files: bool,
 ) -> list[ProjectReport]:
-    """Check the projects that resolved files name, and then the remaining controller data.
+    """Return a report for each project that a resolved NetworkControllerConfig names, and for other controller data.
 
-    Data without a resolved file is an error if `needs_resolved_files`, and otherwise a warning.
+    Data without a resolved file is a warning. With `needs_resolved_files` it is an error, unless no adapter manages the
+    product or the project also has device data.
     """
     reports = []
     checked: set[tuple[str, str]] = set()
@@ -52,7 +53,10 @@ def check_controller_projects(
 def check_resolved_file(
     files: ProjectFiles, resolved: Document, root: str, adapters: AdapterRegistry
 ) -> tuple[ProjectReport, str]:
-    """Check one resolved file against the project at `root`. Return the report and the product, if it is known."""
+    """Validate the project at `root`, and check that the `resolved` config still equals what it resolves to.
+
+    Return the report and the product's name, which is empty if the project is missing.
+    """
     if lost := report_lost_source(files, resolved.file, root):
         return ProjectReport((resolved.file,), (lost,)), ""
     inline = get_object(resolved.tree, "spec", "source", "inline")

@@ -12,9 +12,10 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
 def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Return an error that keeps a restored config out of apply mode, or None if applying it is safe.
+    """Return an error if a NetworkControllerConfig restored from a backup may not enter apply mode yet; else None.
 
-    It is safe once the spec is that of the backup, and a comparison has found no drift.
+    It may once its spec, apart from the mode, is that of the backup, and a comparison with the controller has found no
+    drift.
     """
     live = question.old or EMPTY
     is_restored = get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT)

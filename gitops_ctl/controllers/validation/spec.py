@@ -35,7 +35,10 @@ def read_spec(model: type[_M], document: Document) -> _M | None:
 
 
 def check_controller(document: Document, adapters: AdapterRegistry) -> Iterator[ObjectDiagnostic]:
-    """Validate a NetworkController. An unknown type is only a warning: another build may serve it."""
+    """Yield a NetworkController's problems: an invalid endpoint, and warnings for an unknown type or unverified TLS.
+
+    An unknown type is only a warning, because another build may serve it.
+    """
     spec = read_spec(NetworkControllerSpec, document)
     if spec is None:
         return
@@ -52,7 +55,10 @@ def check_controller(document: Document, adapters: AdapterRegistry) -> Iterator[
 
 
 def check_config(document: Document, adapters: AdapterRegistry) -> list[ObjectDiagnostic]:
-    """Validate a NetworkControllerConfig against the descriptor, and its inline document with the adapter."""
+    """Return the problems of a NetworkControllerConfig: what its adapter does not support, and in its inline document.
+
+    A spec that violates the schema gives none, because the schema check reports it.
+    """
     spec = read_spec(NetworkControllerConfigSpec, document)
     if spec is None:
         return []
@@ -76,7 +82,10 @@ def check_config(document: Document, adapters: AdapterRegistry) -> list[ObjectDi
 def check_intent(
     spec: NetworkControllerConfigSpec, registration: Registration, intent: JsonValue, *, prefix: str
 ) -> Iterator[ObjectDiagnostic]:
-    """Validate a config's document with the adapter. `prefix` is the pointer of the document."""
+    """Yield the errors and warnings that the adapter finds in a config's Network as Code document, `intent`.
+
+    `prefix` is the JSON pointer of that document, with which the reported pointers start.
+    """
     descriptor, adapter = registration.descriptor, registration.factory()
     if not isinstance(adapter, ConfigAdapter):
         return  # `check_config` reports it

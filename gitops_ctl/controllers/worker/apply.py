@@ -1,4 +1,4 @@
-"""Observes a controller and applies the differences. This is the only module that sends a write.
+"""Observes a controller and applies the differences. This is the only module that changes its configuration.
 
 An operation is recorded in the journal before it is sent, and is sent only while the section's Lease is held.
 """
@@ -50,7 +50,7 @@ _REJECTIONS: Final = ("RequestRefused", "Forbidden", "ReplyInvalid")
 
 
 class WritesHeld(Exception):
-    """A pause or a suspended Sync holds the next write."""
+    """Raised when a pause or a suspended Sync forbids the next write to the controller."""
 
     def __init__(self, hold: WriteHold) -> None:
         super().__init__(hold.message)
@@ -59,13 +59,13 @@ class WritesHeld(Exception):
 
 @dataclass(frozen=True, slots=True)
 class ApplyHooks:
-    """The callbacks through which the applier stores its progress and learns that it must stop.
+    """The callbacks through which `SectionApplier` stores its progress and learns that it must stop.
 
     Attributes:
         publish: stores the status with the journal. If it raises, nothing more is sent.
         is_interrupted: tells whether the inputs have changed or the worker is stopping.
         save_checkpoint: stores `checkpoint`, which the applier fills.
-        find_hold: returns what holds the writes. It is asked before each one.
+        find_hold: returns the pause or suspended Sync that forbids writes, or None. It is asked before each write.
     """
 
     publish: Callable[[], Awaitable[None]]
@@ -112,7 +112,7 @@ class SectionApplier:
         self._saved_s = deps.clock.boot_s()
 
     async def observe(self) -> None:
-        """Read the controller, and store the resulting plan and journal in `progress`."""
+        """Read the controller, compare it with the config, and put the resulting plan and journal in `progress`."""
         progress, checkpoint = self._progress, self._hooks.checkpoint
         scope = build_scope(progress.desired, progress.journal, progress.policy)
         checkpoint.forget(attempt.key for attempt in progress.journal.attempts.values())
@@ -138,7 +138,9 @@ class SectionApplier:
             self._saved_s = self._deps.clock.boot_s()
 
     async def apply(self) -> None:
-        """Apply in rounds, each followed by an observation, until nothing more can be sent.
+        """Send the pending changes in rounds, reading the controller again after each.
+
+        Stop when nothing more can be sent, an outcome is unknown, a task is still running, or too many have failed.
 
         Raises:
             ControllerError, LeaseLost, Superseded, WritesHeld: the journal may have changed.
@@ -187,7 +189,10 @@ class SectionApplier:
         return max(0, MAX_OPEN - sum(attempt.phase not in ("Succeeded", "Failed") for attempt in attempts))
 
     async def _acquire(self, sections: set[str]) -> bool:
-        """Try to acquire each Lease, and return True if any was acquired."""
+        """Try to acquire the Lease of each section, and return True if any was acquired.
+
+        Why the others were not is recorded in `progress.unleased`.
+        """
         for section in sorted(sections):
             lease = SectionLease(self._scope, section, self._holder)
             try:
@@ -209,7 +214,10 @@ class SectionApplier:
             await self._deps.leaser.observe(SectionLease(self._scope, section, self._holder))
 
     async def _run_round(self, ready: Sequence[Difference]) -> bool:
-        """Send the operations in batches. Return False if no further round may start."""
+        """Send the operations in batches, waiting for each batch's tasks. Return False if no further round may start.
+
+        That is so after an unknown outcome, a task that is still running, or too many failures.
+        """
         budget = PauseBudget()
         while ready and (size := min(BATCH_SIZE, self._count_free_slots())):
             chosen, ready = split_batch(ready, size, self._progress.journal, self._progress.policy)

@@ -9,7 +9,10 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_str
 
 @dataclass(frozen=True, slots=True)
 class CachedConfig:
-    """A config without its document and status. `rank` orders configs by age, then name, then UID."""
+    """The fields of a NetworkControllerConfig that the worker caches, without its document and status.
+
+    `rank` orders configs by age, then name, then UID. `request` is its latest request for a reconcile.
+    """
 
     name: str
     rank: tuple[str, str, str]
@@ -39,9 +42,10 @@ def trim_config(obj: JsonObject) -> CachedConfig:
 def find_other_owners(
     config: CachedConfig, peers: Iterable[CachedConfig], declared: Collection[str] = ()
 ) -> dict[str, str]:
-    """Return the name of the owner of each section of `config` that an older config also manages.
+    """Return the sections of `config` that another config owns, each with that config's name.
 
-    The `declared` configs come before all others, whatever their age.
+    Of the configs with the same controller and scope that manage a section, the oldest owns it. Those named in
+    `declared`, which Git declares, come before all others, whatever their age.
     """
 
     def rank(item: CachedConfig) -> tuple[object, ...]:

@@ -36,9 +36,10 @@ log = structlog.get_logger(__name__)
 
 @contextmanager
 def translate_adapter_errors(action: str) -> Iterator[None]:
-    """Turn the errors of an adapter that met an unexpected reply into ReplyInvalid.
+    """Turn errors such as KeyError and TypeError from an adapter into a ControllerError with the reason ReplyInvalid.
 
-    Their text is dropped, because it may hold values.
+    They mean that a reply had an unexpected shape. Their text is dropped, because it may hold values. `action`
+    completes the message "cannot ...".
     """
     try:
         yield
@@ -49,7 +50,7 @@ def translate_adapter_errors(action: str) -> Iterator[None]:
 
 
 def format_error_code(code: str) -> str:
-    """Return a product's error code as the end of a message, or nothing if it could be free text."""
+    """Return ` (code X)` to append to a message, or "" unless `code` is a single word of up to 32 characters."""
     return f" (code {code})" if re.fullmatch(r"[A-Za-z0-9_-]{1,32}", code) else ""
 
 
@@ -60,7 +61,10 @@ class PauseBudget:
         self._left_s = MAX_WAIT_S
 
     def spend(self, error: ControllerError) -> bool:
-        """Deduct the pause that a rate limit error asks for. Return True if the request may be sent again after it."""
+        """Deduct the pause that a rate limit error asks for. Return True if the request may be sent again after it.
+
+        Return False for any other error, for one that names no pause, and once the budget is exceeded.
+        """
         if error.reason != "RateLimited" or not error.retry_after_s:
             return False
         self._left_s -= max(1.0, error.retry_after_s)
@@ -108,7 +112,7 @@ class ControllerClient:
         return self._session is not None
 
     def rotate(self) -> None:
-        """Make the next request read the mounted files again and log in."""
+        """Make the next request read the mounted credentials and CA again and log in, even after a rejected login."""
         self._is_rotated = True
 
     async def close(self) -> None:
@@ -161,7 +165,9 @@ class ControllerClient:
         return await read_pages(lambda page: self.get(path, {**params, **page}), paging, path)
 
     async def submit(self, request: Request, before_send: BeforeSend) -> Reply:
-        """Send a write once and return its 2xx reply.
+        """Send a write without retries and return its 2xx reply. Only a 404 leads to its fallback path, if any.
+
+        `before_send` is awaited just before sending, and may raise to prevent it.
 
         Raises:
             NoCompleteReply: it may have taken effect.

@@ -1,4 +1,4 @@
-"""What the loops of a worker share."""
+"""The dependencies that the reconciler and the health monitor of a NetworkController's worker share."""
 
 from dataclasses import dataclass
 
@@ -19,8 +19,8 @@ class ControllerWorkerDependencies:
     """The clients and the fixed inputs of one worker process.
 
     Attributes:
-        controller: the generation that the worker was started for.
-        identity: differs for each start of a process.
+        controller: the NetworkController, at the generation that the worker was started for.
+        identity: names this process as a Lease holder, and differs for each start.
     """
 
     kube: KubeClient

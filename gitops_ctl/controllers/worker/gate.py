@@ -1,4 +1,4 @@
-"""The checks that a config must pass before its source is read or the controller is contacted."""
+"""The checks that a NetworkControllerConfig must pass before the controller is contacted, and reading its secrets."""
 
 import stat
 from pathlib import Path
@@ -29,7 +29,11 @@ class ConfigRefused(Exception):
 def validate_config_contract(
     controller: NetworkController, obj: JsonObject, descriptor: Descriptor, adapter: Adapter
 ) -> NetworkControllerConfig:
-    """Return the config, without its status, if this controller and adapter can serve it. Raises ConfigRefused."""
+    """Parse a NetworkControllerConfig, without its status, and return it.
+
+    Raise ConfigRefused if it is invalid, names another controller, or needs something that the adapter does not
+    support.
+    """
     try:
         config = parse(NetworkControllerConfig, {**obj, "status": None})
     except Refused as error:
@@ -84,7 +88,10 @@ def _validate_policy(spec: NetworkControllerConfigSpec, descriptor: Descriptor, 
 
 
 def read_intent_secrets(controller: NetworkController, config: NetworkControllerConfig, root: Path) -> dict[str, str]:
-    """Return the values of `spec.secretRefs` by alias. Raises ConfigRefused, whose message names only the alias."""
+    """Read the values of a config's `spec.secretRefs` from the files mounted below `root`, and return them by alias.
+
+    Raise ConfigRefused for an unknown alias or a missing or empty file. The message names only the alias.
+    """
     sources = {source.alias: source for source in controller.spec.intent_secret_sources}
     if unknown := sorted({ref.source for ref in config.spec.secret_refs} - sources.keys()):
         raise ConfigRefused(

@@ -9,13 +9,16 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 
 
 def read_grants(controller: JsonObject) -> ConfigGrants | None:
-    """Return `status.grants` of a NetworkController."""
+    """Return the parsed `status.grants` of a NetworkController, or None if it has none."""
     stored = get_object(controller, "status", "grants")
     return parse(ConfigGrants, stored) if stored else None
 
 
 def list_declared_configs(controller: JsonObject) -> frozenset[str]:
-    """Return the configs in apply mode that Git declares. No other config can take a section from them."""
+    """Return the names of the configs whose grant in a NetworkController's status is not `Denied`.
+
+    These are the configs in apply mode that Git declares. No other config can take a section from them.
+    """
     grants = read_grants(controller)
     return frozenset(grant.name for grant in grants.configs if grant.state != "Denied") if grants else frozenset()
 
@@ -23,9 +26,10 @@ def list_declared_configs(controller: JsonObject) -> frozenset[str]:
 def find_missing_grant(
     controller: JsonObject, config: JsonObject, *, spec_digest: str, source_digest: str | None
 ) -> ReconcileVerdict | None:
-    """Return why a config in apply mode may not write, or None if it may.
+    """Return why a config in apply mode may not write to the controller, or None if it may.
 
-    `source_digest` is the digest of the text from its ConfigMap; None for an inline document.
+    It needs a current grant from the manager that matches both digests, unless neither it nor the controller comes from
+    Git. `source_digest` is the digest of the text from its ConfigMap; None for an inline document.
     """
     grants = read_grants(controller)
     if grants is None and not any(

@@ -1,4 +1,4 @@
-"""The health and inventory loops, and the one publisher of a NetworkController's status."""
+"""The worker's loops that probe a controller, read its inventory, and write both to the NetworkController's status."""
 
 from collections.abc import Callable, Iterator
 from typing import Final
@@ -86,7 +86,10 @@ class ControllerMonitor:
         return to_seconds(deps.controller.spec.connection.health_check_interval)
 
     async def refresh_inventory(self) -> float:
-        """Read the inventory, adopt its devices if that is enabled, and return the seconds until the next refresh."""
+        """Read the inventory, adopt its devices if that is enabled, and return the seconds until the next refresh.
+
+        Nothing is read unless the last health probe succeeded.
+        """
         deps, inventory = self._deps, None
         if not self._is_healthy():
             self._inventory_error = None
@@ -120,7 +123,11 @@ class ControllerMonitor:
             return False, f"cannot adopt devices: {error.reason}"
 
     async def publish(self) -> None:
-        """Write the status if it has changed. The manager's fields and conditions are kept."""
+        """Write the NetworkController's status if it has changed, and emit an Event if Ready has a new reason.
+
+        The manager's fields and conditions are kept. Nothing is written before the first result, while the manager
+        reports the worker as unavailable, or if the NetworkController has changed or is being deleted.
+        """
         deps = self._deps
         live = await find_current_controller(deps.kube, deps.controller.metadata)
         has_result = bool(self._times) or bool(find_spec_problem(deps))
@@ -166,7 +173,7 @@ class ControllerMonitor:
         }
 
     def _list_conditions(self) -> Iterator[Condition]:
-        """Yield Ready, then the conditions about which the last probe says something."""
+        """Yield the condition Ready and then, unless the spec is invalid, Authenticated and APICompatible."""
         if problem := find_spec_problem(self._deps):
             yield Condition(ControllerCondition.READY, "False", ControllerReason.INVALID_SPEC, problem)
             return

@@ -75,7 +75,7 @@ class SectionLeaser:
         return await self._write(lease, stored)
 
     async def observe(self, lease: SectionLease) -> JsonObject | None:
-        """Return the stored Lease, and count the time for which it stays unchanged."""
+        """Return the stored Lease, or None, and track how long it has been unchanged, which decides its expiry."""
         path = self._build_path(lease)
         stored = await self._client.find(path)
         if stored is not None:

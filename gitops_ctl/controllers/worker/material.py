@@ -1,4 +1,4 @@
-"""The mounted credentials, CA bundle and intent secrets. They are read when needed and never through the API."""
+"""Read and watch the worker's mounted credentials, CA bundle and config secrets, never through the Kubernetes API."""
 
 import ssl
 from collections.abc import Callable, Iterable
@@ -17,7 +17,10 @@ _CURRENT: Final = "..data"
 
 @dataclass(frozen=True, slots=True)
 class MaterialPaths:
-    """The directories of a worker's volumes. `ca` holds `ca.crt`, and is None to trust the system's CAs."""
+    """The directories of a worker's volumes. `intent` holds the secrets that configs refer to.
+
+    `ca` holds `ca.crt`, and is None to trust the system's CAs.
+    """
 
     credentials: Path
     ca: Path | None
@@ -25,12 +28,14 @@ class MaterialPaths:
 
 
 def read_secret_file(path: Path) -> str:
-    """Return the text without its final newline. Raises OSError or UnicodeDecodeError."""
+    """Return a file's UTF-8 text without a BOM and trailing newlines. Raises OSError or UnicodeDecodeError."""
     return path.read_bytes().decode("utf-8-sig").rstrip("\r\n")
 
 
 def read_credentials(directory: Path, required: Iterable[str]) -> dict[str, str]:
-    """Return all keys of the credentials Secret, from one version of it.
+    """Return the values of the credentials Secret mounted at `directory`, by key, all from one version of it.
+
+    Keys that cannot be read as text are left out.
 
     Raises:
         ControllerError: InvalidCredentials, if a required key is missing or empty.
@@ -50,7 +55,9 @@ def read_credentials(directory: Path, required: Iterable[str]) -> dict[str, str]
 
 
 def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
-    """Return a context for TLS 1.2 or newer. A CA bundle replaces the system's CAs.
+    """Return a client context for TLS 1.2 or newer. `ca.crt` in the directory `ca` replaces the system's CAs.
+
+    Without `verify`, no certificate is checked and `ca` is not read.
 
     Raises:
         ControllerError: CertificateRefused, if the bundle is missing or has no certificate.

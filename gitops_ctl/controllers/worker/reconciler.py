@@ -1,4 +1,8 @@
-"""Reconciles one NetworkControllerConfig: gate, source, election, comparison, apply and status."""
+"""Reconciles one NetworkControllerConfig in its controller's worker.
+
+It validates the config, loads its document, determines which sections it owns, compares them with the controller,
+applies the differences if it may, and writes the status.
+"""
 
 import asyncio
 from collections.abc import Callable, Collection, Iterable
@@ -54,12 +58,12 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class WorkerView:
-    """What the reconciler reads from the rest of the worker.
+    """Callbacks through which the config reconciler reads the worker's caches and health monitor.
 
     Attributes:
-        list_configs: the cached configs of the namespace.
+        list_configs: the cached configs of this worker's controller.
         get_config_version, get_source_version: the cached resource version of a config or a ConfigMap, by name.
-        get_api_version: the result of the last health probe.
+        get_api_version: the API version that the last successful health probe reported.
     """
 
     list_configs: Callable[[], Iterable[CachedConfig]]
@@ -138,11 +142,10 @@ class ConfigReconciler:
         return state.hold or await self._fetch_hold(obj)
 
     async def _read_config(self, key: NamespacedName) -> JsonObject | None:
-        """Return the config, or None if it is gone.
+        """Return the NetworkControllerConfig, or None if it is gone.
 
-        The last object is reused while the informer has its version, because reading a large one is slow.
-
-        A stale journal does no harm, because nothing is sent before a compare-and-swap has stored the new one.
+        The last object is reused while the informer has its version, because reading a large one is slow. A stale
+        journal does no harm, because nothing is sent before a compare-and-swap has stored the new one.
         """
         state = self._states.get(key.name)
         if state and state.store and get_resource_version(state.store.obj) == self._view.get_config_version(key.name):
@@ -294,7 +297,10 @@ class ConfigReconciler:
 
 
 def _is_retained(obj: JsonObject) -> bool:
-    """Return True if the config is being deleted and its entries stay on the controller."""
+    """Return True if the config is being deleted and what it created stays on the controller.
+
+    That is so unless it has the cleanup finalizer, `mode: apply` and `deletionPolicy: Delete`.
+    """
     return is_terminating(obj) and not (
         CLEANUP_FINALIZER in get_list(obj, "metadata", "finalizers")
         and (get_str(obj, "spec", "mode"), get_str(obj, "spec", "deletionPolicy")) == ("apply", "Delete")

@@ -33,7 +33,7 @@ MAX_APPLIED_ENTRIES: Final = 20_000
 
 
 async def fetch_source(client: KubeClient, namespace: str, ref: ConfigMapKeyRef) -> str:
-    """Return the text of a ConfigMap key. Raises ConfigRefused."""
+    """Return the text of a ConfigMap key. Raise ConfigRefused if the ConfigMap or the key does not exist."""
     config_map = await client.find(CONFIG_MAP.path(namespace, ref.name))
     text = get_object(config_map or {}, "data").get(ref.key)
     if not isinstance(text, str):
@@ -45,10 +45,13 @@ async def fetch_source(client: KubeClient, namespace: str, ref: ConfigMapKeyRef)
 def build_desired_state(
     config: NetworkControllerConfig, text: str, secrets: Mapping[str, str], adapter: ConfigAdapter, stripe: str
 ) -> DesiredState:
-    """Parse and validate the inline document, or else `text`. This takes CPU time and does no I/O.
+    """Parse and validate a config's inline document, or else `text` from its ConfigMap, into the desired state.
+
+    `secrets` has the values to fill in, by alias. `stripe` is the document's top-level key. This takes CPU time and
+    does no I/O.
 
     Raises:
-        ConfigRefused: the document is not valid.
+        ConfigRefused: the document is not valid, or has too many entries for apply mode.
     """
     spec = config.spec
     document = _parse_text(text) if spec.source.inline is None else cast("JsonObject", spec.source.inline)

@@ -39,12 +39,13 @@ class StartRefusedError(Exception):
 
 
 def verify_pod(binding: WorkerBinding, *, bootstrap: Path, adapters: AdapterRegistry) -> Registration:
-    """Check the bootstrap document and the image against the arguments, and return the adapter.
+    """Check that the bootstrap file and this image's adapter match the Pod's arguments, and return that adapter.
 
-    Only the manager writes the document, so any other byte than those it renders is a mismatch.
+    `binding` holds the arguments. Only the manager writes the file, so it must equal byte for byte what the manager
+    renders.
 
     Raises:
-        StartRefusedError: they differ.
+        StartRefusedError: the file cannot be read, the adapter is missing, or either differs.
     """
     try:
         with bootstrap.open("rb") as stream:

@@ -51,7 +51,7 @@ class ReconcileVerdict(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ConfigResult:
-    """The result of a reconcile that passed the gate.
+    """The result of reconciling a NetworkControllerConfig that passed validation, from which its status is built.
 
     Attributes:
         owners: the other config that owns a section, by section.
@@ -68,14 +68,18 @@ class ConfigResult:
 
 
 def clean_text(text: str, limit: int = MAX_MESSAGE_LENGTH) -> str:
-    """Return the text on one line and within the limit of its field."""
+    """Return the text with control characters and line breaks replaced by spaces, truncated to `limit`."""
     return truncate(_CONTROL.sub(" ", text), limit=limit)
 
 
 def build_stopped_status(
     obj: JsonObject, verdict: ReconcileVerdict, conditions: Sequence[Condition], now: datetime
 ) -> JsonObject:
-    """Return the status of a config that was not compared. It keeps the journal and drops the last comparison."""
+    """Return a config's status with the phase and Ready condition of `verdict`, and no comparison results.
+
+    It keeps the journal and the records of the last apply, check and handled request, and drops drift, tasks and
+    sections.
+    """
     previous, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
     cleaned = [Condition(item.type, item.status, item.reason, clean_text(item.message)) for item in conditions]
     return {
@@ -98,7 +102,7 @@ def build_refused_status(obj: JsonObject, refusal: Condition, now: datetime) -> 
 
 
 def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonObject:
-    """Return the status after or during a reconcile."""
+    """Return a NetworkControllerConfig's complete status, with its drift and tasks, during or after a reconcile."""
     progress, spec = result.progress, result.config.spec
     verdict = result.error or _judge_attempts(progress, now.timestamp()) or _judge_comparison(result)
     status = dict(build_stopped_status(obj, verdict, list(_list_conditions(result, verdict)), now))
@@ -134,7 +138,7 @@ def has_current_result(obj: JsonObject, desired_digest: str) -> bool:
 
 
 def is_unchanged(previous: JsonObject, status: JsonObject) -> bool:
-    """Return True if only the time of the comparison differs, which is no reason to write."""
+    """Return True if two statuses are equal apart from `lastControllerCheck` and empty fields."""
     return _get_content(previous) == _get_content(status)
 
 

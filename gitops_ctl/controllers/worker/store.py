@@ -1,4 +1,7 @@
-"""Status writes of a worker. Each is a compare-and-swap, and a worker that has been replaced writes no result."""
+"""Reads a worker's NetworkController, and writes the status of its configs.
+
+Each write is a compare-and-swap, and a worker that has been replaced writes no result.
+"""
 
 from typing import Final
 
@@ -15,11 +18,11 @@ _TRIES: Final = 5
 
 
 class Superseded(Exception):
-    """The config, its controller or the journal has changed, or the worker is stopping. The reconcile ends."""
+    """Ends a reconcile because the config, its controller or the journal has changed, or the worker is stopping."""
 
 
 async def find_current_controller(client: KubeClient, started: ObjectMeta) -> JsonObject | None:
-    """Return the NetworkController if it is still the one that this worker was started for, and is not paused."""
+    """Read the NetworkController. Return None if it is gone or paused, or its UID or generation is not `started`'s."""
     live = await client.find(NETWORK_CONTROLLER.path(started.namespace, started.name))
     if live is None or get_bool(live, "spec", "paused") or _get_identity(live) != (started.uid, started.generation):
         return None
@@ -31,7 +34,7 @@ def _get_identity(obj: JsonObject) -> tuple[str, int]:
 
 
 class ConfigStatusStore:
-    """The status of one config during one reconcile.
+    """Writes the status of one NetworkControllerConfig during one reconcile, with compare-and-swap.
 
     Attributes:
         obj: the latest version of the config that was read or written.
@@ -50,17 +53,17 @@ class ConfigStatusStore:
         return get_object(self.obj, "status")
 
     async def write(self, status: JsonObject) -> None:
-        """Store the status, including its journal.
+        """Replace the config's whole status, including its journal.
 
         Raises:
-            Superseded: the status is out of date and was not stored.
+            Superseded: the config, its controller or the stored journal has changed, so nothing was stored.
         """
         if await find_current_controller(self._client, self._controller) is None:
             raise Superseded
         await self._swap(status, is_complete=True)
 
     async def save_journal(self, journal: str) -> None:
-        """Store only the journal. A receipt stays true when the spec changes, so no generation is checked.
+        """Store only `status.journal`, if it differs. It stays true when the spec changes, so no generation is checked.
 
         Raises:
             Superseded: the config is gone, or another process has written the journal.

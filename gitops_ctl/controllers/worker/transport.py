@@ -30,7 +30,7 @@ _KEEPALIVE_S: Final = 2.0
 
 
 class NoCompleteReply(ControllerError):
-    """The request may have reached the controller and taken effect."""
+    """A request got no usable reply, so it may have reached the controller and taken effect."""
 
 
 class ControllerTransport:
@@ -54,7 +54,7 @@ class ControllerTransport:
 
     @property
     def pause_s(self) -> float:
-        """The rest of the pause that the controller has asked for."""
+        """The seconds that remain of the pause that the controller asked for with HTTP 429 or 503; 0 if none."""
         return max(0.0, self._paused_until_s - self._clock.boot_s())
 
     async def close(self) -> None:
@@ -63,7 +63,10 @@ class ControllerTransport:
             self._http = None
 
     async def send(self, request: Request, tls: ssl.SSLContext, before_send: BeforeSend | None = None) -> Reply:
-        """Return the reply, whatever its status. `before_send` runs after all waiting, and may raise to cancel.
+        """Send one request within the rate and concurrency limits, and return the reply, whatever its status.
+
+        `before_send` runs after all waiting, and may raise to cancel. HTTP 429, or 503 with `Retry-After`, pauses later
+        requests.
 
         Raises:
             NoCompleteReply: the request may have been processed.

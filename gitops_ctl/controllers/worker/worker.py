@@ -83,7 +83,10 @@ class ControllerWorker(ManagedController):
         return self._configs.synced.is_set() and self._sources.synced.is_set()
 
     async def run(self) -> None:
-        """Run until `stop` is called and the reconciles in progress have stored their journals."""
+        """Run until `stop` is called and the reconciles in progress have stored their journals.
+
+        Then mark the configs as Paused if the NetworkController is paused, and close the session.
+        """
         try:
             await super().run()
             with suppress(GitopsError, TimeoutError):
@@ -152,7 +155,7 @@ class ControllerWorker(ManagedController):
 def build_dependencies(
     kube: KubeClient, obj: JsonObject, registration: Registration, paths: MaterialPaths, identity: str, clock: Clock
 ) -> ControllerWorkerDependencies:
-    """Build the adapter and its clients."""
+    """Create the adapter, HTTP client, Lease manager, Event recorder and metrics for the NetworkController `obj`."""
     controller, adapter = parse(NetworkController, {**obj, "status": None}), registration.factory()
     client = ControllerClient(controller.spec, adapter, paths, clock=clock, draw=kube.draw)
     metrics = ControllerWorkerMetrics(requests=lambda: kube.calls)

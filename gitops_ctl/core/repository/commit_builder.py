@@ -41,10 +41,10 @@ class GitIdentity:
     email: str
 
     def format(self, at: datetime) -> bytes:
-        """Format the identity as it appears in a commit header.
+        """Return `name <email> seconds +0000` for the time `at`, as in a commit's author and committer headers.
 
         Raises:
-            Refused: the name or email is empty or contains a delimiter.
+            Refused: the name or email is empty, or contains an angle bracket, a newline or NUL.
         """
         if _INVALID_IN_IDENTITY.search(self.name + self.email) or not self.name or not self.email:
             raise Refused(f"{self.name!r} <{self.email!r}> is not a valid commit identity")
@@ -71,7 +71,10 @@ class PayloadSigner(Protocol):
 
 
 def create_alternate_repository(path: Path, *, origin: Path) -> Path:
-    """Create a bare repository at `path` that reads the objects of `origin` and writes its own."""
+    """Create a bare repository at `path` that can read the objects of `origin` but writes its own. Return `path`.
+
+    It copies the shallow boundary of `origin`, and follows no HTTP redirects.
+    """
     flags = RepositoryInitFlag.BARE | RepositoryInitFlag.MKPATH | RepositoryInitFlag.NO_DOTGIT_DIR
     repository = pygit2.init_repository(path, flags=flags)
     # A redirect would leak the credentials.

@@ -20,7 +20,10 @@ _TIMEOUT_S: Final = 30
 
 
 def list_git_ignored(root: Path) -> list[str]:
-    """Return the untracked files and directories that Git ignores; none if there is no `.git`."""
+    """Return the untracked paths below `root` that Git ignores; empty if there is no `.git` in it or Git fails.
+
+    A directory that is ignored as a whole is one path.
+    """
     if not (root / ".git").exists():
         return []
     environment = {name: value for name, value in os.environ.items() if name not in _HOOK_VARIABLES}
@@ -45,16 +48,16 @@ def read_local_git_section(section: str, *, directory: Path) -> dict[str, str]:
 
 
 def run_git(*arguments: str, directory: Path, hint: str = "") -> str:
-    """Run a command with the user's settings and return its output. It has no timeout, because signing may prompt.
+    """Run `git` with the user's settings and return its stripped output. There is no timeout, as signing may prompt.
 
     Raises:
-        Refused: USAGE, with Git's message.
+        Refused: USAGE, with Git's message and `hint`, if it fails or cannot be started.
     """
     return _run_git(arguments, directory, hint).decode(errors="replace").strip()
 
 
 def run_git_unattended(*arguments: str, directory: Path, hint: str = "") -> str:
-    """Like `run_git`, with a timeout and without a terminal to ask in."""
+    """Run `git` without stdin or prompts, and return its stripped output. Raise Refused on failure or after 30 s."""
     options = {"stdin": subprocess.DEVNULL, "start_new_session": True, "timeout": _TIMEOUT_S}
     try:
         output = _run_git(arguments, directory, hint, env={**os.environ, "GIT_TERMINAL_PROMPT": "0"}, **options)
@@ -64,7 +67,7 @@ def run_git_unattended(*arguments: str, directory: Path, hint: str = "") -> str:
 
 
 def run_git_on_index(*arguments: str, directory: Path, index: Path, data: bytes = b"") -> bytes:
-    """Like `run_git`, but use the index file `index`, send `data` to stdin, and return the output as bytes."""
+    """Run `git` with the index file `index` and `data` on stdin. Return its raw output, or raise Refused."""
     return _run_git(arguments, directory, "", env={**os.environ, "GIT_INDEX_FILE": str(index)}, input=data)
 
 

@@ -89,7 +89,10 @@ def find_merge_bases(store: ObjectStore, a: str, b: str) -> tuple[str, ...]:
 
 
 def find_common_ancestors(store: ObjectStore, left: tuple[str, ...], right: tuple[str, ...]) -> tuple[str, ...]:
-    """Like `find_merge_bases`, but between two sets of commits."""
+    """Return the best common ancestors (merge bases) of two sets of commits, sorted by ID.
+
+    Raise NotFound if the clone ends before the result is certain.
+    """
     marks = _AncestryWalk(store).mark_ancestors(left, right)
     ancestors = sorted(commit for commit, mark in marks.items() if mark == _BOTH)
     if absent := [commit for commit in ancestors if not store.contains(commit)]:
@@ -161,7 +164,7 @@ def list_reachable(store: ObjectStore, tips: Iterable[str]) -> tuple[str, ...]:
 
 
 class _AncestryWalk:
-    """Marks commits by the side that reaches them, newest first, until both sides meet.
+    """Walks back from two sets of commits, newest first, and marks each ancestor with the sets that reach it.
 
     The walk ends when no pending commit belongs to only one side. A missing commit is an error unless it is below a
     common ancestor, where everything belongs to both sides anyway.

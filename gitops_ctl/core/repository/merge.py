@@ -60,7 +60,10 @@ class MergeSides:
     theirs: Side
 
     def resolve_trivially(self) -> tuple[bool, Side]:
-        """Return (True, result) if the path needs no real merge, else (False, None)."""
+        """Return (True, the merged entry) if at most one side changed the path, or both alike; else (False, None).
+
+        The merged entry is None if the path is deleted.
+        """
         if self.ours in (self.theirs, self.base):
             return True, self.theirs
         if self.theirs == self.base:
@@ -96,9 +99,9 @@ def replay_merge(
     texts: dict[str, bytes] | None = None,
     auto_merged: list[AutoMergedFile] | None = None,
 ) -> tuple[PathChange, ...]:
-    """Return the differences between the replayed merge and the merge commit's tree, by path.
+    """Redo the merge of two commits, and return how the merge commit's tree differs from the result, by path.
 
-    The result is empty for a clean merge. `old` in a change is the replayed entry. An unresolved path yields one change
+    The result is empty for a clean merge. `old` in a change is the replayed entry. A conflicting path yields one change
     for each parent whose version the merge does not keep.
 
     Args:
@@ -145,7 +148,11 @@ class _Replay:
         return self._store.tree(tree_id) if entries is None else entries
 
     def build_base_tree(self, left: tuple[str, ...], right: tuple[str, ...], depth: int) -> str:
-        """Return the tree of the merge base. Several bases are merged, as in Git's recursive strategy."""
+        """Return the tree ID of the merge base of two sets of commits; the empty tree if they are unrelated.
+
+        Several bases are merged, as in Git's recursive strategy. Raise Refused if that recurses too deeply or too
+        often.
+        """
         self._base_merges += 1
         if depth > MAX_BASE_DEPTH or self._base_merges > MAX_BASES:
             raise Refused(
@@ -164,7 +171,7 @@ class _Replay:
         return merged
 
     def merge(self, base: str, ours: str, theirs: str, prefix: str = "") -> str:
-        """Return the ID of the merged tree. An unresolved path is recorded and takes our side."""
+        """Merge three trees in memory and return the result's ID. A conflicting path is recorded and keeps `ours`."""
         if prefix.count("/") > DEFAULT_LIMITS.depth:
             raise Refused(
                 f"the trees have directories more than {DEFAULT_LIMITS.depth} deep; the merge was not replayed",
@@ -218,7 +225,7 @@ class _Replay:
         return result
 
     def _merge_content(self, path_sides: MergeSides, path: str) -> Side:
-        """Return the merged file, or None on a conflict."""
+        """Merge a file's text and return its mode and blob ID; None on a conflict, or if it is binary or too large."""
         sides = [side for side in (path_sides.base, path_sides.ours, path_sides.theirs) if side is not None]
         if any(not self._is_mergeable(oid.hex()) for _, oid in sides):
             return None

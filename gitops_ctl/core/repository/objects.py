@@ -266,7 +266,11 @@ def _parse_extra_headers(object_id: str, data: bytes, start: int, end: int) -> d
 
 
 def _split_signature(object_id: str, data: bytes, span: tuple[int, int] | None) -> tuple[bytes | None, bytes]:
-    """Split the signature from the payload as Git does, removing one space from continuation lines."""
+    """Return a commit's signature and the signed payload, which is the commit without its `gpgsig` header.
+
+    `span` is the position of that header; without one, the signature is None. As in Git, one space is removed from each
+    continuation line.
+    """
     if span is None:
         return None, data
     start, end = span
@@ -283,7 +287,10 @@ def _require_one_block(object_id: str, signature: bytes) -> None:
 
 
 def _get_encoding(data: bytes, span: tuple[int, int] | None) -> str:
-    """Return the codec for names and message. Unknown ones fall back to UTF-8, which hides no byte."""
+    """Return the codec that a commit's `encoding` header at `span` names, for its names and message.
+
+    A missing or unsupported one gives UTF-8, which hides no byte.
+    """
     if span is None:
         return "utf-8"
     name = data[span[0] + len(b"encoding ") : span[1] - 1].decode("ascii", "replace").lower()

@@ -62,7 +62,7 @@ class ObjectStore:
 
     @classmethod
     def open(cls, path: Path) -> Self:
-        """Open a repository, ignoring parent directories and user configuration.
+        """Open the bare repository at exactly `path`, without searching parent directories.
 
         Raises:
             Refused: REPOSITORY_DAMAGED if it is missing or unreadable.
@@ -142,7 +142,7 @@ class ObjectStore:
         return parse_tag(object_id, self._read_kind(object_id, "tag"))
 
     def links(self, commit_id: str) -> CommitLinks:
-        """Return a commit's tree and raw parents, without validating the commit.
+        """Return a commit's tree, raw parents and committer time, cached and without validating the commit.
 
         Raises:
             NotFound: the commit is missing.

@@ -1,9 +1,10 @@
 """Walk and diff Git trees.
 
-A subtree is read only where the two sides differ. There is no rename detection, so a moved file is a deletion and an
-addition. A change of mode, including to a symlink or submodule, is a change of that path.
+A diff reads a subtree only where the two sides differ. There is no rename detection, so a moved file is a deletion and
+an addition. A change of mode, including to a symlink or submodule, is a change of that path.
 
-Every walk is limited in entries, depth and bytes, because 25 objects can describe a billion files.
+Walks and diffs are limited in entries and depth, and walks also in bytes, because 25 objects can describe a billion
+files.
 """
 
 from collections.abc import Iterable, Iterator
@@ -51,14 +52,14 @@ class FileEntry(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class _Directory:
-    """A directory's entries in Git's order. A subdirectory is an (ID, prefix) pair."""
+    """A directory's entries in Git's order, and its files' total size. A subdirectory is a (tree ID, path) pair."""
 
     items: tuple[FileEntry | tuple[str, str], ...]
     bytes: int
 
 
 class DirectoryCache(LruCache[tuple[str, str], _Directory]):
-    """Walked directories by tree and prefix, so that a commit reads only those on the path to its changes.
+    """An LRU cache of walked directories by tree ID and path, so that a walk of a new commit reads only changed ones.
 
     Not thread-safe. `limit` counts the entries of all directories.
     """

@@ -45,7 +45,7 @@ _MODES: Final = {b"40000": DIRECTORY, b"100644": FILE, b"100755": EXECUTABLE, b"
 
 @dataclass(frozen=True, slots=True)
 class TreeEntry:
-    """A tree entry. `name` is one path segment, escaped as the module docstring describes."""
+    """An entry of a Git tree. `name` is one path segment, with invalid UTF-8 and control characters escaped."""
 
     name: str
     mode: int
@@ -89,13 +89,13 @@ def scan_tree(object_id: str, data: bytes) -> tuple[RawEntry, ...]:
 
 
 def to_entry(raw: RawEntry) -> TreeEntry:
-    """Convert an entry that `scan_tree` has validated."""
+    """Convert a raw `(mode, name, binary ID)` tuple that `scan_tree` has validated to a `TreeEntry`."""
     mode, name, binary_id = raw
     return TreeEntry(to_name(name), _MODES[mode], binary_id.hex())
 
 
 def to_name(name: bytes) -> str:
-    """Decode a file name, escaping unprintable characters."""
+    """Decode a file name, with escapes for invalid UTF-8, control characters and text direction marks."""
     text = name.decode("utf-8", "backslashreplace")
     if text.isprintable():
         return text

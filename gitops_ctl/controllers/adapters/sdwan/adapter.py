@@ -1,4 +1,7 @@
-"""Sessions, health, inventory and tasks of SD-WAN Manager, as Cisco's `catalystwan` and Terraform provider use them."""
+"""The SD-WAN Manager adapter: sessions, health, inventory and tasks, and the dispatch of reads and writes by kind.
+
+It uses the API as Cisco's `catalystwan` and Terraform provider do.
+"""
 
 import re
 from collections.abc import Collection, Mapping
@@ -46,7 +49,7 @@ _SYSTEM_NAMES: Final = {key: {"name": key} for key in _SYSTEM_KEYS}
 
 
 class SdwanAdapter(ConfigAdapter):
-    """Manages feature profiles with configuration groups, classic templates with policies, and the routers of both."""
+    """Manages SD-WAN Manager's feature profiles, groups, classic templates and policies, and their routers."""
 
     least_release = "20.15"
     kinds = (*profiles.KINDS, *groups.KINDS, *tags.KINDS, *classic.KINDS)

@@ -1,4 +1,4 @@
-"""What the observations of profiles, groups and classic templates share."""
+"""The base class and helpers for reading profiles, groups and classic templates from SD-WAN Manager."""
 
 import json
 import re
@@ -22,7 +22,7 @@ async def read_list(api: ControllerApi, path: str, member: str = "") -> list[Any
 
 
 async def read_release(api: ControllerApi) -> str:
-    """Return the Manager's release."""
+    """Return SD-WAN Manager's software version, or an empty string if its reply has none."""
     return get_str((await api.get("/dataservice/client/server")).json_object(), "data", "platformVersion")
 
 
@@ -43,6 +43,9 @@ class Observer:
         return {key: self.observed[key] for key in keys if key in self.observed}
 
     def _find_references(self, key: Key, body: Any, keys_by_id: Mapping[str, Key]) -> tuple[Key, ...]:
-        """Return the objects whose ids are anywhere in a body, also in members that the facts do not know."""
+        """Return the keys of the other objects whose ids occur anywhere in `body`, the JSON of the object `key`.
+
+        The whole text is searched, so references in members that the resource definitions lack are found too.
+        """
         found = (keys_by_id.get(word) for word in _WORD.findall(json.dumps(body)))
         return tuple({other: None for other in found if other and other != key})

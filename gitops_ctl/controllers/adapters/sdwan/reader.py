@@ -1,4 +1,4 @@
-"""Reads the lists, names, objects and device variables of a document, and collects what is wrong with them."""
+"""The base class of the SD-WAN parsers, which reads a document's items and variables and collects its problems."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -49,9 +49,10 @@ class DocumentReader:
     def _map_entry(
         self, key: Key, resource: ProviderResource, rules: RuleSet, mapper: ItemMapper, variables: VariableNames
     ) -> Entry | None:
-        """Return the entry for an item, with the resource's attributes as its values.
+        """Return the entry for the item that `mapper` holds, with the resource's attributes as its values.
 
-        Return None if the item has problems, which are recorded, or if the rules do not apply to it.
+        The names of the device variables that it uses are added to `variables`. Return None if the item has problems,
+        which are recorded, or if the rules do not apply to it.
         """
         mapped, pointer = mapper.map_attributes(rules), mapper.pointer
         problems = mapper.problems
@@ -140,7 +141,10 @@ class DocumentReader:
 def _wrap_secrets(
     attributes: Sequence[ProviderAttribute], values: Attributes, variables: VariableNames, *, is_optional: bool = False
 ) -> None:
-    """Wrap each value that the Manager encrypts as `{SECRET: value}`, and add the variables in use to `variables`."""
+    """Replace each secret in `values` with `{SECRET: value}`, in place and at any depth.
+
+    Also add the names of the required and the secret device variables to `variables`.
+    """
     for attribute in attributes:
         value, is_secret = values.get(attribute.name), "secret" in attribute.flags
         if "variable" in attribute.flags and (name := values.get(f"{attribute.name}_variable")):

@@ -1,4 +1,4 @@
-"""The references, secrets and device variables among the values of an entry."""
+"""Convert the references, secrets and device variables in an SD-WAN entry's values, for sending and comparing."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -34,7 +34,10 @@ def resolve_values(values: Mapping[str, Any], needs: Mapping[Key, Observed]) -> 
 
 
 def format_variable(value: object, wanted: object = None) -> str | list[str]:
-    """Return the text of a device variable, or raise ValueError. A number is spelled as an equal one in `wanted`."""
+    """Return a device variable's value as text, or as a list of texts. Raise ValueError for a mapping or None.
+
+    A number that equals the declared text `wanted` gets that spelling, so that it is not drift.
+    """
     if isinstance(value, list):
         items = wanted if isinstance(wanted, list) and len(wanted) == len(value) else [None] * len(value)
         return [_format_like(item, other) for item, other in zip(value, items, strict=True)]
@@ -49,9 +52,10 @@ def _format_like(value: object, wanted: object) -> str:
 
 
 def set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str, Any]) -> None:
-    """Set `observed.values`, using the declared value wherever the Manager returned an encrypted one.
+    """Set `observed.values` to `values`, with the declared value wherever SD-WAN Manager returned an encrypted one.
 
-    Only the reply tells which those are, because the feature that uses a variable may be in another document:
+    Those that are not declared as secrets are listed in `observed.hidden`. Only the reply tells which they are, because
+    the feature that uses a variable may be in another document:
     https://github.com/CiscoDevNet/terraform-provider-sdwan/commit/5f4d5e423a91
     """
     hidden: list[LeafPath] = []

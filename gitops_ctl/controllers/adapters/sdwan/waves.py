@@ -10,7 +10,7 @@ _Router = TypeVar("_Router")
 
 
 def split_into_waves(routers: Sequence[_Router]) -> Iterator[Sequence[_Router]]:
-    """Yield the routers in order, in groups of the growing sizes in `WAVES`."""
+    """Yield the routers in order, in groups of 1, 4, 16 and then 64 each. The last group may be smaller."""
     sizes, start = iter(WAVES), 0
     while start < len(routers):
         size = next(sizes, WAVES[-1])

@@ -1,6 +1,7 @@
-"""The progress of a long comparison. It is stored as one packed string in `status.checkpoint`, and holds no values.
+"""The progress of a long comparison with a controller, which lets it resume after an interruption.
 
-An adapter reads such an entry again before it writes it, so no request is built from what an earlier process read.
+It is stored as one packed string in `status.checkpoint`, and holds no values. An adapter reads an entry again before it
+writes it, so no request is built from what an earlier process read.
 """
 
 from collections.abc import Iterable, Mapping
@@ -79,7 +80,7 @@ class Checkpoint:
         return {**observed, **earlier} if earlier else observed
 
     def encode(self) -> str:
-        """Return the value of `status.checkpoint`."""
+        """Return the packed string for `status.checkpoint`; empty if nothing has been read."""
         if not self.results:
             return ""
         results = [self.results.get(key) for key in sorted(self.desired.entries)]
@@ -87,7 +88,11 @@ class Checkpoint:
 
 
 def resume_checkpoint(text: str, desired: DesiredState, request: str, now_s: float) -> Checkpoint:
-    """Decode `status.checkpoint`. Return an empty one if it is damaged, too old or for another desired state."""
+    """Decode `text`, the value of `status.checkpoint`, to resume a comparison.
+
+    Return a new checkpoint for the reconcile request `request` if `text` is empty, damaged, too old or for another
+    desired state.
+    """
     record = unpack_record(text, _Record) if text else None
     if record is None or record.intent != _identify(desired) or abs(now_s - record.read_s) > MAX_IDLE_S:
         return Checkpoint(desired, request)

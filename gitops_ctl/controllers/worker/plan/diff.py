@@ -8,7 +8,11 @@ from gitops_ctl.documents.pointer import format_pointer
 
 
 def list_changed_leaves(kind: EntryKind, declared: JsonObject, observed: JsonObject) -> tuple[str, ...]:
-    """Return the pointers of the declared leaves that differ. Write-only keys and undeclared keys are ignored."""
+    """Return the JSON pointers of the declared values that differ from the observed ones.
+
+    Undeclared keys and the values of write-only keys are ignored. A list that differs in length, or as a set if it is
+    unordered, is one pointer.
+    """
     if declared.items() <= observed.items():
         return ()
     return tuple(format_pointer(path) for path in _compare(kind, declared, observed, ()))

@@ -1,6 +1,7 @@
-"""Sends a change to one device, and holds back the others until that one runs it. No I/O.
+"""Plans a change to go to one device first, and holds back the others until that one runs it. No I/O.
 
-A device that has taken a change looks like one that the change does not concern, so the journal remembers the first push.
+A device that has taken a change looks like one that the change does not concern, so the journal remembers the first
+push.
 """
 
 from collections import defaultdict
@@ -44,7 +45,7 @@ def hold_for_first_pushes(
 
 
 def _is_done(attempt: OperationAttempt, writes: Mapping[Key, Difference], desired: DesiredState) -> bool:
-    """Return True if the push was made for this revision, and its device does not need another."""
+    """Return True if a push was sent for the current revision and not skipped, and its device needs no other."""
     again = writes.get(attempt.key)
     is_needed = again is not None and (not attempt.part or attempt.part in again.paths)
     return attempt.revision == desired.revision and not attempt.is_skipped and not is_needed

@@ -94,7 +94,7 @@ class Journal(msgspec.Struct):
 
 
 def build_entry_id(key: Key) -> str:
-    """Return the kind and a hash of the name, which keeps the journal small whatever the length of the names."""
+    """Return an entry's key in the journal, `kind:hash`. Hashing the name keeps the journal small."""
     return f"{key.kind}:{hash_text(key.name, 9)}"
 
 
@@ -104,15 +104,15 @@ def get_entry_kind(entry_id: str) -> str:
 
 
 def hash_text(text: str, size: int = 3) -> str:
-    """Return a hash of `size` bytes."""
+    """Return the base64 text of a BLAKE2b hash of `size` bytes."""
     return base64.b64encode(hashlib.blake2b(text.encode(), digest_size=size).digest()).decode()
 
 
 def encode_journal(journal: Journal) -> str:
-    """Return the value of `status.journal`."""
+    """Return the journal as the packed string for `status.journal`; an empty journal gives an empty string."""
     return pack_record(journal) if journal != Journal() else ""
 
 
 def decode_journal(text: str) -> Journal | None:
-    """Read `status.journal`. Return None if it is damaged or from a newer version."""
+    """Decode `status.journal`. Empty text is an empty journal. Return None if it is damaged or from a newer version."""
     return unpack_record(text, Journal) if text else Journal()

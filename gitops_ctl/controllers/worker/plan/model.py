@@ -1,4 +1,4 @@
-"""The inputs and the result of planning."""
+"""The inputs and results of planning the changes that bring a controller in line with a config."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -47,12 +47,12 @@ class DesiredState:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanPolicy:
-    """What a config may do.
+    """Which sections a NetworkControllerConfig may compare and change, and whether it may delete.
 
     Attributes:
-        kinds: the adapter's table, by name.
+        kinds: the adapter's entry kinds, by name.
         managed: the sections in the spec.
-        owned: those of them for which the config won the election.
+        owned: those of them that no other config has precedence for.
         writable: those of the owned sections that the adapter is qualified to change.
         applies: the mode is apply.
         prunes: entries that the config created and no longer declares are to be deleted.
@@ -69,11 +69,11 @@ class PlanPolicy:
 
 @dataclass(slots=True)
 class Difference:
-    """An entry that is not as declared.
+    """An object on the controller that must be added, updated or deleted to match the document.
 
     Attributes:
         paths: for an Update, the pointers of the leaves that differ, relative to the entry.
-        is_visible: False if only write-only values differ.
+        is_visible: False if the difference cannot be read from the controller, as with write-only values.
         obstacle: why an apply would not change it at present; empty if it would.
         write_only: the pointers of the values that an Update sends although they cannot be compared.
         part: if not empty, the one of `paths` that is sent first, and alone.

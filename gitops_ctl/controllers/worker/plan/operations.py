@@ -37,7 +37,11 @@ RETRY_S: Final = (60.0, 3600.0)
 
 
 def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> ObserveScope:
-    """Return what must be read before `compute_plan`."""
+    """Return which kinds and entries must be read from the controller before `compute_plan`.
+
+    If the config has written something that it no longer declares and must prune or confirm, all deletable kinds are
+    read completely.
+    """
     undeclared = {item.kind for item in journal.attempts.values() if item.key not in desired.entries}
     if policy.prunes and journal.owned:
         undeclared.update(map(get_entry_kind, journal.owned.keys() - desired.entry_ids))
@@ -90,9 +94,10 @@ def _limit_device_updates(
     attempts: Mapping[Key, OperationAttempt],
     policy: PlanPolicy,
 ) -> list[Difference]:
-    """Return `ready` with at most one update that reaches devices.
+    """Return `ready` with at most one of its updates that are pushed to devices.
 
-    It has no such update while an earlier one is unfinished, or while objects that it may name are still to be added.
+    None of them is kept while an earlier one is unfinished, which also sets their `obstacle`, or while objects that
+    they may name are still to be added.
     """
     updates = {item.key: item for item in differences if item.change == "Update" and observed[item.key].is_on_devices}
     others = [item for item in ready if item.key not in updates]
@@ -108,7 +113,10 @@ def _limit_device_updates(
 
 
 def _fingerprint_hidden_values(desired: DesiredState, observed: Mapping[Key, Observed]) -> DesiredState:
-    """Extend the fingerprints, so that a value which the controller hides is sent again when the document changes it."""
+    """Return `desired` with the values that the controller hides included in its fingerprints.
+
+    Such a value is then sent again when the document changes it.
+    """
     extended = {}
     for key, current in observed.items():
         if current.hidden:
@@ -126,7 +134,10 @@ def _locate(entry: Entry, pointers: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
-    """Return a journal that lets each push be sent again unless a device has rejected it. A person must ask for this."""
+    """Return the journal without the failed attempts of kinds that are never retried by themselves, such as pushes.
+
+    They can then be sent again. Final failures, such as a rejection by a device, are kept. A person must ask for this.
+    """
     pushes = {name for name, kind in policy.kinds.items() if not kind.is_retried}
     attempts = {
         entry_id: attempt
@@ -147,7 +158,10 @@ def handle_reconcile_request(journal: Journal, request: str, policy: PlanPolicy)
 
 
 def compute_retry_time_s(attempt: OperationAttempt, policy: PlanPolicy) -> float:
-    """Return the Unix time from which the entry of an attempt may be written again; infinite if it may not."""
+    """Return the Unix time from which a failed operation may be sent again, with exponential backoff.
+
+    Return infinity if the attempt has not failed, or must not be retried automatically.
+    """
     if (
         attempt.phase != "Failed"
         or attempt.is_final
@@ -213,7 +227,10 @@ class _Planner:
         return owned.fingerprint != self._desired.fingerprints[key]
 
     def find_deletes(self) -> dict[Key, Difference]:
-        """Return the deletes, and forget the other entries that are no longer declared."""
+        """Return a Delete for each object that the config created and no longer declares, if it prunes.
+
+        Other undeclared entries are dropped from the journal's owned entries.
+        """
         undeclared = self.journal.owned.keys() - self._desired.entry_ids if self.journal.owned else set()
         deletes: dict[Key, Difference] = {}
         for key, current in self._observed.items() if undeclared and self._policy.prunes else ():

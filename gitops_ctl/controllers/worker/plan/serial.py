@@ -9,7 +9,11 @@ from gitops_ctl.controllers.worker.plan.model import Difference, PlanPolicy
 def find_serial_obstacles(
     differences: Sequence[Difference], journal: Journal, policy: PlanPolicy
 ) -> Iterator[tuple[Difference, str]]:
-    """Yield each difference that waits for an operation under way or for a push that has failed, with the reason."""
+    """Yield each difference that must wait because its kind is sent one at a time, with the reason.
+
+    A serial kind waits for another serial operation that is under way. A staged push also stops after another has
+    failed.
+    """
     attempts = [item for item in journal.attempts.values() if item.kind in policy.kinds]
     busy = [
         item for item in attempts if policy.kinds[item.kind].is_serial and item.phase not in ("Succeeded", "Failed")
@@ -26,7 +30,10 @@ def find_serial_obstacles(
 def split_batch(
     ready: Sequence[Difference], size: int, journal: Journal, policy: PlanPolicy
 ) -> tuple[list[Difference], list[Difference]]:
-    """Return the next batch and the rest, without those that must wait. A serial operation ends its batch."""
+    """Split `ready` into the next batch, of at most `size`, and the rest. Operations that must wait are dropped.
+
+    An operation of a kind that is sent one at a time ends its batch.
+    """
     waiting = {difference.key for difference, _ in find_serial_obstacles(ready, journal, policy)}
     free = [difference for difference in ready if difference.key not in waiting]
     size = next((at + 1 for at, item in enumerate(free[:size]) if policy.kinds[item.key.kind].is_serial), size)

@@ -1,6 +1,6 @@
-"""Decides from an observation what became of the operations in the journal.
+"""Decides from an observation of the controller what became of the operations in the journal.
 
-An operation without a receipt is never presumed lost. It stays in the journal, and so is not sent again, until its
+An operation that got no reply is never presumed lost. It stays in the journal, and so is not sent again, until its
 effect is seen or the task timeout has passed.
 """
 
@@ -21,7 +21,10 @@ READ_BACK_S: Final = 60.0
 def settle_attempts(
     journal: Journal, desired: DesiredState, observed: Mapping[Key, Observed], policy: PlanPolicy, now_s: float
 ) -> Journal:
-    """Return a journal without the attempts that have taken effect, and with the overdue ones marked as failed."""
+    """Return a new journal without the attempts that have taken effect, and with the overdue ones marked as failed.
+
+    What the finished ones created is recorded as owned, and the entries that follow an updated one as outdated.
+    """
     settled = replace(journal, owned=dict(journal.owned), attempts={})
     for entry_id, attempt in journal.attempts.items():
         if attempt.kind not in policy.kinds:
@@ -52,7 +55,7 @@ def settle_attempts(
 
 
 def is_unreadable_push(attempt: OperationAttempt, desired: DesiredState, policy: PlanPolicy) -> bool:
-    """Return True for a push that cannot be read back and whose values are still the declared ones.
+    """Return True if an attempt is not retried automatically, cannot be read back, and still has the declared values.
 
     If its outcome is lost, the device may have it. A change of other entries is no request to send it again.
     """

@@ -25,7 +25,8 @@ _UNSERVED: Final = (ConfigReason.MODEL_VERSION_NOT_QUALIFIED, ConfigReason.SECTI
 def start_upgrade_hold(journal: Journal, config: JsonObject, policy: PlanPolicy, revision: str) -> Journal:
     """Return the journal with the decision whether writes wait after an upgrade of gitops-ctl.
 
-    They wait if an earlier release has already handled this generation. The decision is made only once.
+    They wait, for as long as the config stays at `revision`, if an earlier release has already handled this generation
+    of `config`. The decision is made only once, and only in apply mode.
     """
     status, kinds = get_object(config, "status"), policy.kinds.values() if policy.applies else ()
     is_same_spec = get_int(status, "observedGeneration") == get_int(config, "metadata", "generation")
@@ -50,7 +51,10 @@ def end_upgrade_hold(journal: Journal) -> Journal:
 
 
 def is_kind_held(journal: Journal, kind: EntryKind, revision: str) -> bool:
-    """Return True if the kind is still only compared, as it was before the upgrade."""
+    """Return True if writes of this kind wait because an earlier gitops-ctl release only compared it.
+
+    The hold lasts while the config is at the revision that the journal has recorded.
+    """
     return kind.is_newly_applied and journal.held_kinds_revision == revision
 
 

@@ -57,23 +57,26 @@ log = structlog.get_logger(__name__)
 
 
 def get_source_tenant(namespace: str, *, secret: str) -> str:
-    """Return the tenant of GitSources in a namespace. `secret` is a Secret name, or empty for none."""
+    """Return `namespace/secret`, the clone cache's owner key for GitSources that use the same credentials.
+
+    `secret` is a Secret name, or empty for none.
+    """
     return f"{namespace}/{secret}"
 
 
 def get_proposal_tenant(namespace: str, *, source: str) -> str:
-    """Return the tenant of the Proposals of one GitSource."""
+    """Return the clone cache's owner key for the Proposals of the GitSource `source`, which get their own clone."""
     return f"proposals/{namespace}/{source}"
 
 
 class GarbageCollector(Protocol):
-    """Builds the next generation of a clone. `ChildTransport` does so in a child process."""
+    """Repacks a clone's needed objects into a new directory. `ChildTransport` does so in a child process."""
 
     async def collect(self, request: FetchRequest, *, keep: tuple[str, ...], into: Path) -> None: ...
 
 
 class CloneCache:
-    """All clones under `root`. Thread-safe."""
+    """The bare Git clones under `root`, one for each URL and tenant (owner of the credentials). Thread-safe."""
 
     def __init__(self, root: Path) -> None:
         """Open the cache and remove whatever an earlier process left unfinished."""
@@ -89,7 +92,7 @@ class CloneCache:
             _recover(clone)
 
     def get_path(self, url: GitUrl, *, tenant: str) -> Path:
-        """Return the current generation of a clone, creating it if necessary.
+        """Return the directory of a clone's current generation, creating an empty repository if necessary.
 
         Args:
             url: the repository URL, compared in normalized form.
@@ -102,7 +105,7 @@ class CloneCache:
             return self._ensure_newest(self._get_clone_dir(url, tenant))
 
     def lease(self, url: GitUrl, *, tenant: str) -> "CloneLease":
-        """Atomically look up and lease the current generation of a clone."""
+        """Return a lease on a clone's current directory, created if necessary. It stays on disk until it is closed."""
         with self._lock:
             return self._acquire(self._ensure_newest(self._get_clone_dir(url, tenant)))
 
@@ -118,7 +121,7 @@ class CloneCache:
             return self._acquire(path)
 
     def release(self, path: Path) -> None:
-        """Release one lease. `CloneLease.close` calls this."""
+        """Release one lease on `path`. After the last one, delete the clone's directories that are no longer needed."""
         with self._lock:
             left = self._readers.get(path, 0) - 1
             if left > 0:
@@ -139,7 +142,7 @@ class CloneCache:
                 self._remove_unused(path.parent)
 
     def keep_only(self, in_use: Iterable[tuple[GitUrl, str]]) -> None:
-        """Delete every clone not in `in_use`, each when its last reader finishes."""
+        """Delete every clone whose `(URL, tenant)` is not in `in_use`: now, or when its last reader finishes."""
         kept = {self._get_clone_dir(url, tenant) for url, tenant in in_use}
         with self._lock, suppress(OSError):
             self._orphaned = {clone for clone in self.root.iterdir() if _CLONE.fullmatch(clone.name)} - kept
@@ -202,7 +205,7 @@ class CloneCache:
         return newest
 
     def _remove_unused(self, clone: Path) -> None:
-        """Delete the generations that have no reader and cannot get one."""
+        """Delete a clone's old generations that have no reader, and the whole clone if nothing uses or reads it."""
         generations = sorted(_list_generations(clone), key=_get_generation_number)
         is_unused = clone in self._orphaned and not any(path.parent == clone for path in self._readers)
         for path in generations if is_unused else generations[:-1]:
@@ -216,7 +219,7 @@ class CloneCache:
 
 @dataclass(frozen=True, slots=True)
 class CloneLease:
-    """A reader's lease on one generation. Use it as a context manager, or close it."""
+    """Keeps a clone's directory from being deleted while it is read. Use it as a context manager, or close it."""
 
     path: Path
     cache: CloneCache

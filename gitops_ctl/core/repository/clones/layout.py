@@ -84,7 +84,7 @@ def _damaged_error(path: Path) -> TransientError:
 
 
 def _has_truncated_files(path: Path) -> bool:
-    """Return True if a file is missing or truncated, as after a power failure.
+    """Return True if a pack is missing, or HEAD, a ref, a pack or its index is truncated, as after a power failure.
 
     libgit2 silently skips such packs and refs, and never fetches them again.
     """
@@ -103,7 +103,7 @@ def _has_truncated_files(path: Path) -> bool:
 
 
 def has_missing_pack(path: Path) -> bool:
-    """Return True if a recorded pack or its index is missing."""
+    """Return True if a pack that `record_packs` has listed for the clone, or its index, is missing."""
     directory = path / "objects" / "pack"
     return not all(
         (directory / f"{name}{suffix}").exists() for name in _read_pack_list(path) for suffix in (".pack", ".idx")
@@ -111,7 +111,10 @@ def has_missing_pack(path: Path) -> bool:
 
 
 def record_packs(path: Path) -> None:
-    """Atomically add the current packs to the pack list. The caller must hold the lock."""
+    """Atomically add the clone's current packs to its `packs` file, by which a lost one is detected later.
+
+    The caller must hold the lock.
+    """
     names = _read_pack_list(path) | {pack.stem for pack in list_pack_files(path) if pack.with_suffix(".idx").exists()}
     fresh = path / f"{PACKS_FILE}.lock"
     fresh.write_text("".join(f"{name}\n" for name in sorted(names)))
@@ -141,7 +144,10 @@ def _is_initialized(path: Path) -> bool:
 
 @contextmanager
 def mark_unfinished(path: Path) -> Iterator[None]:
-    """Mark the repository as being written. The marker remains if the writer dies or fails."""
+    """Keep a marker file in the repository while the block writes to it. On success, record its packs and remove it.
+
+    The marker remains if the writer dies or fails.
+    """
     (path / UNFINISHED_FILE).touch()
     yield
     record_packs(path)
@@ -185,9 +191,10 @@ def _drop_dangling_refs(store: ObjectStore) -> None:
 
 
 def _write_shallow_edges(store: ObjectStore) -> None:
-    """Rewrite the `shallow` file, which an interrupted fetch may have left wrong.
+    """Rewrite the `shallow` file with the commits that lack a parent in the clone, or delete it if there are none.
 
-    Otherwise the server would assume that the clone has all ancestors of its refs, and never send them.
+    An interrupted fetch may have left it wrong. The server would then assume that the clone has all ancestors of its
+    refs, and never send them.
     """
     tips = []
     for name in store.repository.references:

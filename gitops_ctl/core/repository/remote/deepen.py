@@ -65,7 +65,10 @@ def update_clone(request: FetchRequest, remote_tip: RemoteTip, download: FetchRo
 
 
 def is_sufficient(store: ObjectStore, request: FetchRequest, tip: str) -> bool:
-    """Return True if the clone has enough history to verify `tip`, or to tell that it was rewritten."""
+    """Return True if the clone has `tip` and enough history to verify it from `request.known`, or to see a rewrite.
+
+    The tip alone is enough if there is no known commit, or the request is `shallow_only`.
+    """
     if not store.contains(tip):
         return False
     known = None if request.shallow_only else request.known
@@ -89,12 +92,16 @@ def _has_range(store: ObjectStore, known: str, tip: str) -> bool:
 
 
 def is_truncated(store: ObjectStore, tip: str) -> bool:
-    """Return True if part of the history of `tip` is missing."""
+    """Return True if an ancestor of `tip` is missing from the clone. False if `tip` itself is missing."""
     return bool(find_missing_parents(store, list_reachable(store, (tip,))))
 
 
 def _fetch_until_sufficient(request: FetchRequest, download: FetchRoundRunner) -> tuple[str, str | None]:
-    """Fetch with increasing depth until the history suffices or ends. Return the commit and tag."""
+    """Fetch with increasing depth until the history suffices to verify the tip, or the server has no more.
+
+    Return the IDs of the tip commit and of the annotated tag, if any. Raise TransientError if that takes more than
+    `limits.commits` commits.
+    """
     depth = _choose_first_depth(request)
     while True:
         with ObjectStore.open(request.repository) as store:
@@ -144,7 +151,7 @@ def _read_incoming_tip(store: ObjectStore, request: FetchRequest) -> tuple[str, 
 
 
 def _measure_depth(store: ObjectStore, tip: str) -> int:
-    """Return the number of generations from `tip` to the oldest commit in the clone."""
+    """Return how many levels of parents the clone has from `tip` on, counting `tip` and using shortest paths."""
     depth, seen, level = 0, {tip}, [tip]
     while level:
         depth += 1

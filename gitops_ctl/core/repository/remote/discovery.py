@@ -38,13 +38,16 @@ def discover_tip(request: FetchRequest) -> RemoteTip:
 
 
 def get_tip(refs: dict[str, str], ref: str) -> RemoteTip:
-    """Return the commit of `ref` in an advertisement and, for an annotated tag, the tag object."""
+    """Return the commit of `ref` and, for an annotated tag, the tag object. Both are None if `ref` is missing.
+
+    `refs` has the object IDs that a server advertised, by full ref name.
+    """
     object_id, peeled = refs.get(ref), refs.get(f"{ref}^{{}}")
     return RemoteTip(commit=peeled or object_id, tag=object_id if peeled else None)
 
 
 def build_authorization(credentials: Credentials | None) -> str:
-    """Return the Authorization header value, or an empty string without credentials."""
+    """Return the Authorization header value: Bearer for a token, else Basic for a user name or password, else ""."""
     if credentials is None:
         return ""
     if credentials.bearer_token:
@@ -115,7 +118,10 @@ def _list_refs(request: FetchRequest) -> dict[str, str]:
 
 
 def _parse_advertisement(data: bytes, url: str) -> dict[str, str]:
-    """Parse a version 0 or 1 ref advertisement: lines prefixed with a four-digit hex length."""
+    """Parse a Git server's version 0 or 1 ref advertisement into object IDs by ref name.
+
+    Raise TransientError if it is too large, malformed or truncated, or reports an error.
+    """
     if len(data) > MAX_RESPONSE_BYTES:
         raise TransientError(
             f"{url} lists more than {MAX_RESPONSE_BYTES} bytes of refs", code=ErrorCode.FETCH_TOO_LARGE, subject=url

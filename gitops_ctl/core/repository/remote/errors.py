@@ -1,7 +1,7 @@
 """Convert HTTP statuses and libgit2 messages into gitops-ctl errors.
 
-A single bad response is never terminal. Authentication, host key and certificate failures are therefore transient
-errors, with a code that tells the user what to fix. `Retry-After` is preserved.
+Except for a redirect, a bad response is not terminal. Authentication, host key and certificate failures are therefore
+transient errors, with a code that tells the user what to fix. `Retry-After` is preserved.
 """
 
 import re
@@ -56,7 +56,10 @@ def error_from_status(status: int, headers: Mapping[str, str], *, url: str, has_
 
 
 def parse_retry_after(headers: Mapping[str, str]) -> float | None:
-    """Return `Retry-After` in seconds, at most one day. A date is relative to the `Date` header."""
+    """Return `Retry-After` in seconds, at most one day; None if it is missing or invalid.
+
+    A date is relative to the `Date` header. Header names must be lower case.
+    """
     text = headers.get("retry-after", "").strip()
     if text.isdecimal():
         return min(float(text), MAX_RETRY_AFTER_S)
@@ -113,7 +116,7 @@ def host_verification_error(url: str, *, is_ssh: bool, detail: str = "") -> Tran
 
 
 def out_of_memory_error(url: str, *, limit_bytes: int) -> TransientError:
-    """Return the error for a child that exceeded its memory limit."""
+    """Return the FETCH_TOO_LARGE error for a fetch process that exceeded its memory limit."""
     message = f"the fetch from {url} needs more than {limit_bytes} bytes of memory"
     return TransientError(message, code=ErrorCode.FETCH_TOO_LARGE, subject=url)
 

@@ -187,7 +187,10 @@ def _ref(kind: str, name: str) -> Ref:
 
 @dataclass(frozen=True, slots=True)
 class RemoteTip:
-    """The server's value for a ref; None if it is missing. `tag` is the ID of an annotated tag."""
+    """The commit that a ref points to on the server; None if the ref is missing.
+
+    `tag` is the ID of the tag object for an annotated tag, and otherwise None.
+    """
 
     commit: str | None
     tag: str | None
@@ -216,7 +219,7 @@ class FetchResult:
 
 
 def error_to_json(error: GitopsError) -> JsonObject:
-    """Encode an error in the child."""
+    """Encode an error as JSON for the child's response. A type that the parent cannot decode becomes TransientError."""
     kind = next((name for name in (type(error).__name__,) if name in _ERRORS), "TransientError")
     return {
         "kind": kind,
@@ -229,7 +232,7 @@ def error_to_json(error: GitopsError) -> JsonObject:
 
 
 def error_from_json(obj: JsonObject) -> GitopsError:
-    """Decode an error from the child."""
+    """Return the exception that `error_to_json` encoded in a child process. An unknown type becomes InternalError."""
     kind = _ERRORS.get(get_str(obj, "kind"), InternalError)
     code = ErrorCode.__members__.get(get_str(obj, "code"), ErrorCode.FETCH_FAILED)
     message, subject, hint = get_str(obj, "message"), get_str(obj, "subject"), get_str(obj, "hint")

@@ -106,7 +106,7 @@ class Libgit2Download(FetchRoundRunner):
         self.fetch(self._request.ref.full, depth=depth)
 
     def fetch(self, source: str, *, depth: int) -> None:
-        """Fetch a full ref name or a commit ID."""
+        """Fetch `source`, a full ref name or a commit ID, into the temporary ref `INCOMING`. Depth 0 is all history."""
         callbacks = StrictCallbacks(self._request, received_bytes=self.received_bytes)
         try:
             refspecs = [f"+{source}:{INCOMING}"]
@@ -131,7 +131,10 @@ def main() -> None:
 
 
 def run_task(message: JsonObject, request: FetchRequest) -> JsonObject:
-    """Run the requested task. This changes libgit2's global settings."""
+    """Run the `resolve`, `fetch`, `commit` or `collect` task that `message` names, and return its result as JSON.
+
+    All but `collect` change libgit2's global settings.
+    """
     match get_str(message, "task"):
         case "resolve":
             configure_libgit2(request, Path(get_str(message, "scratch")))
@@ -220,7 +223,7 @@ def configure_libgit2(request: FetchRequest, scratch: Path) -> None:
 
 
 def _build_known_hosts(request: FetchRequest) -> str:
-    """Return known_hosts lines for this server only.
+    """Return known_hosts lines with only the keys pinned for the request's ssh server; empty for other schemes.
 
     libssh2 does not support `@revoked` or patterns, and lets a line without a port override one with a port.
     """

@@ -26,7 +26,10 @@ _COMMIT: Final = re.compile(r"[0-9a-f]{40}")
 
 
 class LeaseLost(Conflict):
-    """The branch moved since it was read; nothing was written. `actual` is empty if it is missing."""
+    """A push wrote nothing because the remote branch is not at the expected commit.
+
+    `actual` is the commit that it is at; empty if the branch is missing.
+    """
 
     code = ErrorCode.LEASE_LOST
 
@@ -68,7 +71,7 @@ class PushRequest:
         return self.refspec.partition(":")[2]
 
     def require_safe(self) -> None:
-        """Check that the refspec is safe to push.
+        """Check that the refspec pushes a full commit ID, without force, to a valid branch other than the base branch.
 
         Raises:
             Refused: REFSPEC_REFUSED.
@@ -134,7 +137,7 @@ class GitPusher(Protocol):
 
 
 def parse_push_response(response: JsonObject, request: PushRequest) -> PushResult:
-    """Convert the child's response into a result.
+    """Return the result in a push process's JSON response, or raise the failure that it reports.
 
     Raises:
         LeaseLost: the branch moved.

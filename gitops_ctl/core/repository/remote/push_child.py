@@ -1,7 +1,8 @@
 """The child process that runs one push.
 
-It uses the same protocol, settings and limits as the fetch child. The lease is checked during negotiation, when libgit2
-reports the remote branch's current value; raising there aborts the push before anything is sent.
+It uses the same protocol, settings and limits as the fetch child. The remote branch must be at the expected commit.
+That is checked during negotiation, when libgit2 reports its current value; raising there aborts the push before
+anything is sent.
 """
 
 from pathlib import Path
@@ -46,7 +47,7 @@ class _LeaseMismatch(Exception):
 
 
 class _PushCallbacks(StrictCallbacks):
-    """Callbacks that enforce the lease and capture the server's output."""
+    """Callbacks that abort a push unless the remote branch is at the expected commit, and keep the server's output."""
 
     def __init__(self, request: PushRequest) -> None:
         super().__init__(request.remote)
@@ -76,11 +77,14 @@ class _PushCallbacks(StrictCallbacks):
 
 
 def push(request: PushRequest) -> JsonObject:
-    """Push the commit and return the outcome. libgit2 must already be configured for the request.
+    """Push the commit. libgit2 must already be configured for the request.
+
+    Return a JSON object with one key: `pushed` with the commit, `lost` with the branch's unexpected commit, or
+    `refused` with the server's message.
 
     Raises:
         Refused: REFSPEC_REFUSED or URL_REFUSED.
-        InternalError: the commit is not the announced change.
+        InternalError: the commit is not the change that the request describes.
         TransientError: with a 30xx code.
     """
     request.require_safe()

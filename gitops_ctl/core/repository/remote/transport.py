@@ -65,16 +65,16 @@ class GitTransport(Protocol):
 
 
 class ChildTransport:
-    """The production transport.
+    """The Git transport that resolves, fetches, pushes and repacks, each in a child process with resource limits.
 
-    Every method raises errors with 30xx codes. TransientError covers anything that may clear without intervention,
-    including authentication, host key and certificate failures, because a single bad response is never terminal.
-    NotFound means a missing ref, known_hosts or key, and Refused an unacceptable URL or object. On REPOSITORY_DAMAGED,
-    discard the clone and fetch again.
+    Its methods raise errors with 30xx codes. TransientError covers anything that may clear without intervention,
+    including authentication, host key and certificate failures, because a single bad response is not terminal. NotFound
+    means a missing ref, known_hosts or key, and Refused an unacceptable URL or object. On REPOSITORY_DAMAGED, discard
+    the clone and fetch again.
     """
 
     def __init__(self, *, scratch: Path | None = None, keeps_spare: bool = False) -> None:
-        """Create the children's temporary home directories in `scratch`, or in the system default.
+        """Create the transport. Its children get temporary home directories in `scratch`, or in the system default.
 
         With `keeps_spare`, a child is started after each call and waits for the next. `close` stops it.
         """
@@ -91,7 +91,7 @@ class ChildTransport:
             return msgspec.convert(await self._call("fetch", request), FetchResult)
 
     async def fetch_commit(self, request: FetchRequest, commit: str) -> None:
-        """Fetch one commit without its history. `request.ref` is not used."""
+        """Fetch one commit without its history, over https. `request.ref` has no effect."""
         async with self._get_lock(request.repository):
             await self._call("commit", request, extra={"commit": commit})
 
@@ -107,7 +107,7 @@ class ChildTransport:
         return lock
 
     async def push(self, request: PushRequest) -> PushResult:
-        """Push one commit to one branch, under a lease.
+        """Push one commit to one branch, provided that the branch is still at `request.expected`.
 
         Raises:
             LeaseLost: the branch is not at the expected commit; nothing was written.
@@ -140,7 +140,7 @@ class ChildTransport:
         return get_object(response, "ok")
 
     async def _acquire_child(self, module: str) -> Child:
-        """Return the spare child if it is usable, or start a new one."""
+        """Return a child process that runs `module`: the waiting spare if it is a live fetch child, or a new one."""
         if module == FETCH_MODULE and self._spare is not None:
             starting, self._spare = self._spare, None
             # The spare was started in the background. If that failed, try again below.

@@ -34,7 +34,7 @@ _ADDRESS_BYTES: Final = {1: 4, 4: 16}
 
 
 def open_tunnel(proxy: Proxy, host: str, port: int, *, timeout_s: float) -> socket.socket:
-    """Return a connection to a server, whose name the proxy resolves.
+    """Return a socket that is connected to `host` and `port` through an HTTP or SOCKS5 proxy, which resolves the name.
 
     Raises:
         Unavailable: PROXY_FAILED.
@@ -115,7 +115,7 @@ def _receive(connection: socket.socket, count: int) -> bytes:
 
 
 class GitServerRoute:
-    """How libgit2 reaches the server of a request. If that has a proxy, a relay is started.
+    """The URLs through which libgit2 reaches a request's Git server. For a proxy, a relay on loopback is started.
 
     Attributes:
         url, proxy_url: for libgit2. The relay stands in for an SSH server, and is the proxy of an HTTPS server.

@@ -33,7 +33,10 @@ _REFUSALS: Final = {
 
 
 async def build_request(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the request for an operation on a definition, an attachment or a deployment."""
+    """Return the request that creates, updates, deletes, attaches, detaches or deploys a VRF or network.
+
+    Raise ControllerError if the switch is still deploying, or the fabric does not match the document.
+    """
     key, overlay = operation.key, OVERLAY_OF_KIND[operation.key.kind]
     fabric_name, name = key.name.split("/")[:2]
     fabric: Fabric = observed[Key("fabric", fabric_name)].raw
@@ -149,9 +152,10 @@ async def _build_vrf_items(api: ControllerApi, fabric: Fabric, name: str, wanted
 
 
 def _build_network_item(fabric: Fabric, serial: str, row: Members, values: Members) -> Values:
-    """Return the members of a network's attachment request for one switch.
+    """Return the members of a network's attachment request for one switch, whose current attachment is `row`.
 
-    The controller adds `switchPorts` to the ports that it has, so the other ports are listed as detached.
+    The controller adds `switchPorts` to the ports that it has, so the other ports are listed as detached. Raise
+    ControllerError if the network is on the ports of a ToR switch.
     """
     current, has_tor = split_ports(row, fabric.switches.get(serial) or {"serialNumber": serial})
     if has_tor:
@@ -189,7 +193,10 @@ def read_task_id(operation: EntryOperation, reply: Reply) -> str:
 
 
 async def poll_task(api: ControllerApi, task_id: str) -> TaskState:
-    """Read the state of a deployment on its switches."""
+    """Return the state of the made-up task from `read_task_id`.
+
+    For a deployment, read its state on the switches. A refused attachment is `Failed` without a request.
+    """
     if task_id.startswith(_ATTACH_TASK):
         return TaskState("Failed", task_id.removeprefix(_ATTACH_TASK), is_skipped=True)
     kind, goal, fabric, name, *serials = map(unquote, task_id.split(":"))

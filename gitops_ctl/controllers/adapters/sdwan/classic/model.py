@@ -1,4 +1,4 @@
-"""The kinds of classic objects, which are named like the provider's resource types, and their places in the API."""
+"""The entry kinds and API paths of classic SD-WAN templates and policies, named like Terraform's resource types."""
 
 from pathlib import Path
 from typing import Final
@@ -35,9 +35,9 @@ def _rank(kind: str) -> tuple[int, int]:
 
 
 def _build_kind(name: str, section: str, *, follows_needs: bool = False) -> EntryKind:
-    """Return the entry kind of a classic object.
+    """Return the entry kind of a classic template, policy, attachment or activation.
 
-    Any update may reach devices, so a failed one is retried automatically only if the Manager has refused it.
+    Any update may reach devices, so a failed one is retried automatically only if SD-WAN Manager has refused it.
     """
     secret = frozenset({SECRET})
     return EntryKind(
@@ -62,6 +62,6 @@ KIND_NAMES: Final = frozenset(kind.name for kind in KINDS)
 
 
 def get_path(kind: str, option: str = "") -> str:
-    """Return the API path of a kind's collection, or the path in its definition's `option` if it has that."""
+    """Return the API path of a kind's collection, or the path that the resource option named `option` has, if set."""
     resource = RESOURCES[kind]
     return f"/dataservice{resource.options.get(option, resource.endpoint)}".rstrip("/")

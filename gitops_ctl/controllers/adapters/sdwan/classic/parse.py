@@ -54,9 +54,9 @@ class ClassicParser(DocumentReader):
         return self._finish()
 
     def _find_target(self, kind: str, name: str) -> tuple[Key, Located | None]:
-        """Resolve a reference. Return its key, and a placeholder item or None if the name is unknown.
+        """Return the key of the object that a reference names, and an empty placeholder item, or None if it is unknown.
 
-        If the document lacks the whole section, any name is accepted, and the object must exist on the Manager.
+        If the document lacks the whole section, any name is accepted, and the object must exist on SD-WAN Manager.
         """
         key = Key(kind, name)
         is_known = key in self._variables or model.RULES[kind].items.partition(".")[0] not in self._sections
@@ -157,7 +157,11 @@ def _find_false_encapsulations(item: JsonObject, pointer: str) -> Iterator[Inten
 
 
 def _drop_implied_flags(item: JsonObject, known: Collection[str]) -> JsonObject:
-    """Return the item without the flags that its other keys already imply. A contradicting flag stays unsupported."""
+    """Return the item without `adaptive_qos` and `geo_fencing_sms` where its other keys imply the flag's value.
+
+    A flag is dropped only if one of the `known` keys starts with its name. A contradicting flag is kept, and so is
+    reported as unsupported.
+    """
     flags = (flag for flag in _IMPLIED_FLAGS.keys() & item.keys() if any(key.startswith(flag) for key in known))
     implied = {flag: any(map(item.get, _IMPLIED_FLAGS[flag])) for flag in flags}
     return {key: value for key, value in item.items() if key not in implied or value is not implied[key]}

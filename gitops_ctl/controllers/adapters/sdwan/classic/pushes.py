@@ -25,7 +25,10 @@ _TASK_PATHS: Final = (f"{CONFIG_PATH}/attach", f"{_POLICY_PATH}/activate/", f"{_
 
 
 def read_task_id(reply: Reply) -> str:
-    """Return the task id in the reply to a request that reaches devices, and an empty string for any other."""
+    """Return the task id in the reply to an attach, detach, activate or deactivate request; "" for any other.
+
+    Raise ControllerError if such a reply has no id.
+    """
     if not reply.request.path.startswith(_TASK_PATHS):
         return ""
     if task_id := get_str(reply.json_object(), "id"):
@@ -67,7 +70,7 @@ def _activate(policy_id: str, body: Mapping[str, bool]) -> Request:
 def find_open_edit(
     api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
 ) -> OpenEdit | None:
-    """Return how to push the update of an object if the reply says that devices use it, or else None."""
+    """Return how to push an object's update to devices if the reply to it says that devices use it, or else None."""
     try:
         answer: Any = reply.json()
     except ControllerError:
@@ -107,10 +110,10 @@ async def _build_push(
 
 
 def _choose_devices(devices: Sequence[Any], observed: Mapping[Key, Observed]) -> dict[str, Any]:
-    """Return the devices of one template that get an edit first, with their declared variables.
+    """Return the devices of one template that get an edit first, as their declared variables by UUID.
 
-    That is one router, or all devices if they are SD-WAN controllers. A router that is not declared raises
-    ControllerError.
+    That is the first router in the document, preferring reachable ones, or all devices if they are SD-WAN controllers.
+    Raise ControllerError if any of the routers is not declared.
     """
     if all(device["personality"] == "vsmart" for device in devices):
         # Controllers with different policies would give routers different routes.

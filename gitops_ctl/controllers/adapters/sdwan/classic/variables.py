@@ -32,7 +32,10 @@ class VariableTable:
     rows: Mapping[str, Mapping[str, Any]]
 
     def read_values(self, device: str, declared: Mapping[str, Any]) -> dict[str, Any]:
-        """Return a device's current values of the declared variables. One that the template lacks never differs."""
+        """Return a device's current values of the declared variables; None for one that is empty.
+
+        A variable that the template lacks, and a secret that has any value, keep the declared value.
+        """
         values, row = dict(declared), self.rows[device]
         for column, name in self._match_columns(declared).items():
             wanted, found = declared[name], str(row.get(column) or "")
@@ -41,7 +44,10 @@ class VariableTable:
         return values
 
     def build_row(self, device: str, declared: Mapping[str, Any]) -> dict[str, Any]:
-        """Return a device's row with the declared variables, and with its others as they are."""
+        """Return a device's row with the declared variables filled in, and its other cells unchanged.
+
+        Raise ControllerError if the device has no row, or a required variable has no value.
+        """
         if device not in self.rows:
             raise ControllerError("RequestRefused", f"the Manager's device list has no {device}")
         cells = {column: _format_cell(declared[name]) for column, name in self._match_columns(declared).items()}

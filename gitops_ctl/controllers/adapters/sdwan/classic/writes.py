@@ -10,7 +10,7 @@ from gitops_ctl.controllers.adapters.sdwan.values import resolve_values
 
 
 async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the one request that performs an operation."""
+    """Return the request that adds, updates or deletes a classic template, policy, attachment or activation."""
     kind = operation.key.kind
     if kind == model.ATTACHMENT:
         return await pushes.build_attachment(api, operation, observed)

@@ -82,7 +82,7 @@ GROUP_TYPES: Final = (CONFIGURATION, POLICY)
 
 
 def locate_deploy(chassis: str) -> str:
-    """Return the pointer of a router in the values of a deployment."""
+    """Return `/deployed/<chassis>`, the JSON pointer of a router in the values of a deployment entry."""
     return format_pointer(("deployed", chassis))
 
 

@@ -40,7 +40,7 @@ class RouterState:
 
 
 def list_profiles(group: Mapping[str, Any]) -> Iterator[tuple[Key, str]]:
-    """Yield the key and the id of each profile of a group."""
+    """Yield the key and id of each feature profile in a group's API record. An unknown type gets an empty key."""
     for profile in group.get("profiles") or ():
         found = next((item for item in PROFILE_TYPES if item.name == profile["type"]), None)
         yield found.build_key(profile.get("name", "")) if found else Key("", ""), profile["id"]
@@ -82,7 +82,10 @@ class GroupObserver(ProfileObserver):
             await self._read_routers(names, key, path)
 
     async def _read_topology(self, path: str) -> tuple[list[Any], list[Key]]:
-        """Return the tags of a group with the features that each leaves out, and all those features."""
+        """Read a configuration group's device tags, each with the features that it excludes.
+
+        Return those, and the keys of all the excluded features.
+        """
         keys, items, used = self._index_features(), [], []
         for device in get_member((await self._api.get(path)).json(), "topology.devices") or ():
             found = [keys.get(item["parcelId"], Key("", "")) for item in device.get("unsupportedFeatures") or ()]
@@ -115,7 +118,7 @@ class GroupObserver(ProfileObserver):
                 set_values(observed, _format_variables(current, entry.values), entry.values)
 
     def _add_states(self, names: GroupType) -> None:
-        """Add an observed value for each declared status and deployment entry.
+        """Add an observed value for each declared status and deployment entry of the group type `names`.
 
         These entries describe a state and not an object, so they are never missing.
         """

@@ -70,7 +70,10 @@ class GroupParser(ProfileParser):
         self._add(Entry(Key(names.group_status, key.name), pointer, {"routers_up_to_date": True}))
 
     def _parse_topology(self, items: Any, group: Entry, content: DeployContent) -> list[JsonObject]:
-        """Return for each tag the features that its router does not get, because they belong to another tag."""
+        """Parse a group's `device_tags`. Return each tag with the other tags' features, which its router omits.
+
+        The features also become dependencies of the `group` entry.
+        """
         shared = [
             key for key in content.keys if key.kind.startswith(("transport_", "service_")) and key.kind in FEATURES
         ]
@@ -89,7 +92,7 @@ class GroupParser(ProfileParser):
         return [{"name": tag, "features": sorted(others[tag])} for tag in own]
 
     def _read_names(self, item: JsonObject, pointer: str, key: str) -> list[tuple[str, str]]:
-        """Return the names in a list, each with its pointer."""
+        """Return each name in the list `item[key]` with its JSON pointer. Invalid values are reported as problems."""
         names = item.get(key) or []
         if not isinstance(names, list):
             self._report(f"{pointer}/{key}", "must be a list")
@@ -151,9 +154,10 @@ class GroupParser(ProfileParser):
     def _add_deployments(
         self, names: GroupType, group: Key, routers: list[list[Entry]], earlier: dict[str, Key]
     ) -> None:
-        """Add a deployment entry for each wave of a group's routers.
+        """Add a deployment entry for each wave (batch) of a group's routers, and a status entry between the waves.
 
-        `earlier` has the latest deployment of each router, so that its policies are deployed after its configuration.
+        Each wave waits for the one before. `routers` has the entries of each router. `earlier` has the latest
+        deployment of each router and is updated, so that a router's policies are deployed after its configuration.
         """
         content, waves = self.contents.get(group, DeployContent()), list(split_into_waves(routers))
         hold = "" if content.is_complete or SECTION not in self._managed else _HOLD_DEPLOY
@@ -176,9 +180,10 @@ class GroupParser(ProfileParser):
         return content.keys if SECTION in self._managed else []
 
     def _find_content(self, key: Key, pointer: str, section: str) -> DeployContent:
-        """Return the content of the profile or group `key`, and report a problem if its section lacks it.
+        """Return the entries and variables that the profile or group `key` deploys; empty if the document lacks it.
 
-        If the document lacks the whole section, the content is empty, and the object must exist on the Manager.
+        That is reported as a problem, unless the document lacks the whole `section`. Then the object must exist on
+        SD-WAN Manager.
         """
         if key not in self.contents and section in self._sections:
             self._report(pointer, f"{section} has no {key.kind.replace('_', ' ')} of this name")

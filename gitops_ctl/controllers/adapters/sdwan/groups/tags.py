@@ -1,4 +1,4 @@
-"""Tags, by which a group for sites with two routers tells them apart."""
+"""Read and write SD-WAN device tags, by which a configuration group tells the two routers of a site apart."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -33,7 +33,7 @@ async def observe_tags(api: ControllerApi) -> dict[Key, Observed]:
 
 
 def build_write(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the one request that performs an operation."""
+    """Return the request that creates or deletes a tag, or puts a tag on a router or removes it from one."""
     key, is_add = operation.key, operation.change == "Add"
     if key.kind == TAG and is_add:
         return Request("POST", _PATH, {"data": [{"name": key.name, "description": key.name}]})

@@ -24,7 +24,7 @@ _VARIABLE_TYPES: Final[Mapping[str, ValueType]] = {
 
 
 async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the one request that performs an operation."""
+    """Return the request that writes a group, a router's membership or variables, or deploys a group to routers."""
     key, names = operation.key, model.TYPES_BY_KIND[operation.key.kind]
     if key.kind == names.router:
         return _build_association(operation, observed)
@@ -41,9 +41,10 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
 async def _build_group(
     api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
 ) -> dict[str, Any]:
-    """Return the request body that creates or updates a group.
+    """Return the request body that creates or updates a configuration group or a policy group.
 
-    An update replaces the group, so a topology that is not declared and the profiles of other types are sent again.
+    An update replaces the group, so it repeats the current topology unless `device_tags` is declared, and the profiles
+    of types that the entry does not control.
     """
     current: Any = {} if operation.change == "Add" else (await api.get(observed[operation.key].raw)).json_object()
     replaced = {*model.TYPES_BY_KIND[operation.key.kind].exclusive, *(need.kind for need in operation.needs)}
@@ -116,7 +117,10 @@ async def _read_variable_types(api: ControllerApi, path: str) -> dict[str, str]:
 
 
 def _convert_variable(text: Any, type_name: str) -> Any:
-    """Convert a variable's text to the type that the Manager states, or else to the type that it looks like."""
+    """Convert a variable's text, or list of texts, to the JSON schema type `type_name`. Keep the text if that fails.
+
+    For an unknown type, it becomes an integer or a boolean if that does not change its spelling.
+    """
     if isinstance(text, list):
         return [_convert_variable(item, type_name) for item in text]
     for candidate in (type_name,) if type_name in _VARIABLE_TYPES else ("integer", "boolean"):
@@ -129,7 +133,10 @@ def _convert_variable(text: Any, type_name: str) -> Any:
 
 
 def _build_deploy(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the request that deploys a group to the outdated routers of a wave, or only to `operation.part`."""
+    """Return the request that deploys a group to those of the operation's routers that are out of date.
+
+    If `operation.part` is set, it names the only router to deploy to.
+    """
     kind = model.TYPES_BY_KIND[operation.key.kind].router
     routers = [need for need in operation.needs if need.kind == kind and observed[need].raw.needs_deploy]
     if operation.part:

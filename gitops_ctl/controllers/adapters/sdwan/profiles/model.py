@@ -27,7 +27,7 @@ _FIRST_APPLIED: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class FeatureType:
-    """A kind of feature, which the API calls a parcel, or of the association of one with a VPN or an interface.
+    """A kind of SD-WAN feature, which the API calls a parcel, or a kind of link from a VPN or interface to a feature.
 
     Attributes:
         key: its key in the profile or in the parent feature; empty if its keys are among those of the parent.
@@ -62,7 +62,7 @@ class FeatureType:
 
 @dataclass(frozen=True, slots=True)
 class ProfileType:
-    """A kind of feature profile. `name` is its type in the API, and `key` its key in the section."""
+    """A kind of feature profile. `name` is its type in the API, and `key` its key in the section `feature_profiles`."""
 
     kind: str
     name: str
@@ -78,7 +78,10 @@ class ProfileType:
 
 
 def build_kind_name(resource_type: str) -> str:
-    """Return the entry kind of a resource type. Journals store these names."""
+    """Return a Terraform resource type's entry kind: its name without `_feature[_associate]` and `_vpn_interface`.
+
+    Journals store these names.
+    """
     return re.sub(r"_feature(_associate)?|_vpn_interface", "", resource_type)
 
 

@@ -63,7 +63,7 @@ class ProfileObserver(Observer):
                 self.features[key] = await self._read_features(profile_type.features, parcels, key)
 
     async def _read_features(self, types: tuple[FeatureType, ...], parcels: list[Any], parent: Key) -> list[Key]:
-        """Read features and those below them, and return the keys of those whose type the adapter supports."""
+        """Record the features in `parcels` and those below them as observed. Return the keys of the supported ones."""
         keys: list[Key] = []
         for parcel in parcels:
             found = await self._find_type(types, parcel, parent)

@@ -38,7 +38,7 @@ class DeployContent:
 
 @cache
 def _list_known_keys(kind: str) -> tuple[str, ...]:
-    """Return the dotted keys that a profile or feature of this kind may have, including those of its children."""
+    """Return the dotted keys that a profile or feature of this kind may have, including those for its children."""
     feature = model.FEATURES.get(kind)
     keys = ["name", "description", *(feature.rules.keys if feature else ())]
     for child in feature.children if feature else model.PROFILES[kind].features:
@@ -58,10 +58,10 @@ def _list_shared_keys(kind: str) -> tuple[str, ...]:
 
 
 class ProfileParser(DocumentReader):
-    """Parses the profiles of one document.
+    """Parses the feature profiles of one document into entries.
 
     Attributes:
-        contents: by profile.
+        contents: by profile, the entries and variables that a deploy of it involves.
     """
 
     def __init__(self, sections: JsonObject, managed: Collection[str]) -> None:
@@ -151,7 +151,10 @@ class ProfileParser(DocumentReader):
 
 
 def _rename_keys(item: Located, known: Collection[str]) -> tuple[Located, dict[str, str]]:
-    """Return a feature with its old keys renamed as in module 1.4.0, and the new name of each renamed key."""
+    """Return a feature with the keys of data models before 1.4.0 renamed, and a mapping from old to new names.
+
+    An old key with the value `none` is dropped.
+    """
     feature = item.value
     renamed = {old: new for old, new in _EARLIER_KEYS.items() if old in feature and new in known and new not in feature}
     # The earlier modules spell out that an interface has no IPv6 address.

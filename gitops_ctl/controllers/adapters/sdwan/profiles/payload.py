@@ -28,7 +28,7 @@ _NO_ADDRESS: Final = {
 
 
 def parse_release(text: str) -> Release:
-    """Return the numbers of a Manager release. Text without numbers counts as the oldest supported release."""
+    """Return the first three numbers in an SD-WAN Manager version; without any, the oldest supported release."""
     return tuple(map(int, re.findall(r"[0-9]{1,9}", text)[:3])) or (20, 15)
 
 
@@ -38,7 +38,7 @@ def _select_resource(kind: str, release: Release) -> ProviderResource:
 
 
 def list_newer_keys(kind: str, values: Attributes, release: Release) -> list[str]:
-    """Return the pointers of the values that only a later release of the Manager supports."""
+    """Return the JSON pointers of the values that are set, but that SD-WAN Manager's `release` does not support."""
 
     def find(attributes: tuple[ProviderAttribute, ...], item: Attributes, pointer: str) -> Iterator[str]:
         known = {attribute.name: attribute for attribute in attributes}
@@ -86,9 +86,10 @@ def _normalize_addresses(payload: Any) -> Any:
 def compare_feature(
     kind: str, declared: Attributes, reply: Any, ids: Mapping[Key, Observed], release: Release
 ) -> Attributes:
-    """Return `declared` with the Manager's value wherever that differs.
+    """Return a feature's `declared` values, with the value from SD-WAN Manager's `reply` wherever that differs.
 
-    The key `OTHER_SETTINGS` lists the settings that no key describes, and that an update would change too.
+    `ids` has the objects that it refers to. Except for an association, the key `OTHER_SETTINGS` lists the settings that
+    no key describes, and that an update would change too.
     """
     resource = _select_resource(kind, release)
     if FEATURES[kind].is_association:

@@ -11,7 +11,10 @@ from gitops_ctl.controllers.adapters.sdwan.values import resolve_values
 
 
 async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Return the one request that performs an operation."""
+    """Return the request that creates, updates or deletes a feature profile or a feature.
+
+    Raise ControllerError if the feature has a setting that needs a later release of SD-WAN Manager.
+    """
     key = operation.key
     if operation.change == "Delete":
         return Request("DELETE", observed[key].raw)
