@@ -14,7 +14,7 @@ from gitops_ctl.devices.yang.tables.importer import ImportResult
 
 @pause_gc()
 def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> tuple[ImportResult, ImportCoverage]:
-    """Convert a running configuration into data, and measure how much of it is covered.
+    """Convert a running configuration into Network as Code data, and measure how much of it the data covers.
 
     The XML is parsed without limits, so it must be what this program has serialized.
     """

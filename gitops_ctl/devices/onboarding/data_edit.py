@@ -77,7 +77,10 @@ class ProjectEditor:
         return bool(self._list_device_entries(name))
 
     def resolve_device(self, name: str, overrides: FileEdits | None = None) -> ResolvedDevice:
-        """Return a device as the edits leave it. `overrides` are further edits that are only tried."""
+        """Return a device's resolved data with the edits so far. `overrides` are further edits, which are not kept.
+
+        Raises Refused if the project has an error, and NotFound if it does not manage the device.
+        """
         project = self._resolve({name}, overrides)
         for error in (problem for problem in project.problems if problem.is_error):
             raise Refused(error.message, code=error.code, subject=error.file, hint=error.hint)
@@ -86,9 +89,10 @@ class ProjectEditor:
         return project.devices[0]
 
     def remove_device(self, name: str) -> None:
-        """Remove a device and its name in the groups. A file that held nothing else is deleted.
+        """Remove a device from the data and from the groups. A file that held nothing else is deleted.
 
-        The exception is a file with comments around the device, unless it is named after the device.
+        Such a file stays, with an empty device list, if it has comments and is not named after the device, or if the
+        project would otherwise be invalid.
         """
         self._rename_in_groups(name, "")
         for entry in reversed(entries := self._list_device_entries(name)):
@@ -120,7 +124,7 @@ class ProjectEditor:
                 self._edits[path], self._edits[file] = self._read(file), None
 
     def set_profile(self, name: str, profile: Mapping[str, str]) -> None:
-        """Write the release and the platform into a device's `yang_profile`, unless it declares them already."""
+        """Write each non-empty value of `profile` into the device's `yang_profile`, unless it is there already."""
         declared = self.resolve_device(name).declared_profile
         for key, value in profile.items():
             if value and value != declared.get(key):
@@ -137,12 +141,15 @@ class ProjectEditor:
         self._set(device.object_name, ("configuration", *steps), value)
 
     def set_secret(self, device: ResolvedDevice, pointer: str, key: str) -> None:
-        """Make a value of the resolved configuration `!env KEY`, for this device alone."""
+        """Set the value at `pointer` in a device's resolved configuration to `!env KEY`, in its own entry only."""
         self.set_value(device, pointer, build_env_placeholder(key))
         self._edits.update({file: restore_env_tags(text) for file, text in self._edits.items() if text})
 
     def find_group(self, device: ResolvedDevice, group: str) -> str:
-        """Return the name of a group as the data spells it; raises NotFound."""
+        """Return the name of a device group as the data spells it, also matching by its normalized object name.
+
+        Raises NotFound. `device` only selects the product whose groups are searched.
+        """
         groups = self._load_inventory(device).groups
         if found := [name for name in groups if name == group] or [
             name for name in groups if build_object_name(name) == build_object_name(group)
@@ -200,7 +207,7 @@ class ProjectEditor:
         return (self._edits[file] or b"") if file in self._edits else self._files.read_file(file)
 
     def _read_document(self, file: str) -> Any:
-        """Return the data of a file, or None for a template, which is no YAML until it is rendered.
+        """Return the first YAML document of a file, or None if it is a template, invalid YAML, or has a duplicate key.
 
         Any other file that cannot be read is refused. To skip it would take a renamed device out of its groups.
         """
@@ -214,7 +221,7 @@ class ProjectEditor:
             return next(iter(reader.read_documents(keeps_spelling=True)), None)
 
     def _list_entries(self, section: str, name: str) -> Iterator[_Entry]:
-        """Yield the items of a section, from the files in which the name may appear."""
+        """Yield all items of the list `section`, such as `devices`, from each YAML file that may mention `name`."""
         spelling = re.compile(b"[^a-z0-9]+".join(map(str.encode, re.findall("[a-z0-9]+", name))), re.IGNORECASE)
         for file in self.project.input_files:
             if file.endswith((".yaml", ".yml")) and spelling.search(self._read(file)):
@@ -228,7 +235,7 @@ class ProjectEditor:
         return [entry for entry in entries if build_object_name(str(entry.value.get("name"))) == name]
 
     def _rename_in_groups(self, name: str, new: str, *, only: str = "") -> None:
-        """Replace a name in the `devices` of the groups. An empty `new` removes it."""
+        """Replace a device's name in the `devices` of all groups, or of the group `only`. An empty `new` removes it."""
         for entry in list(self._list_entries("device_groups", name)):
             if only in ("", str(entry.value.get("name"))):
                 names = (new if build_object_name(str(x)) == name else x for x in get_list(entry.value, "devices"))
@@ -244,7 +251,10 @@ class ProjectEditor:
         return stripped
 
     def _set_list(self, entry: _Entry, key: str, new: Sequence[Any]) -> None:
-        """Change or remove names of a list, or add one. A list that is an alias is written out."""
+        """Edit the list at `key` of an entry so that it equals `new`, item by item where possible.
+
+        Otherwise, as for a YAML alias, the key is removed and written anew.
+        """
         old = list(get_list(entry.value, key))
         if old == new:
             return
@@ -304,7 +314,7 @@ def _explain_refusal(file: str) -> Iterator[None]:
 
 
 def _keep_comments(text: bytes, product: str) -> bytes | None:
-    """Return a file without its only device; None if no comment would remain."""
+    """Return a file's text with an empty list in place of its only device, or None if no comment would remain."""
     if b"#" not in text:
         return None
     # The editor leaves no mapping empty, so another key holds the place of the list.
@@ -322,7 +332,7 @@ def build_device_tree(device: ResolvedDevice) -> DataNode:
 
 
 def rename_file(path: str, name: str, new: str) -> str:
-    """Return the path of a file after its device is renamed. A file that is not named after it stays."""
+    """Return `path` with the file renamed to `new` if it is a YAML file named after the device `name`; else `path`."""
     directory, file = posixpath.split(path)
     stem, suffix = file[: len(name)], file[len(name) :]
     is_own = build_object_name(stem) == name and re.fullmatch(r"(\.nac)?\.ya?ml", suffix)
@@ -361,7 +371,7 @@ def _list_layers(node: Node) -> Iterator[str]:
 def _list_copies(
     own: DataNode, inherited: DataNode, is_from_group: Callable[[DataNode], bool], *, is_in_entry: bool
 ) -> list[DataNode]:
-    """Return the uppermost nodes of a device's own data that the group sets too.
+    """Return the uppermost nodes of a device's own data that a group sets too, so that they can be removed.
 
     An entry, such as a port, keeps the values that the group lacks. An entry inside an entry, such as a line of an
     ACL, goes as a whole. A secret with a value stays with its type if the group only says `(on device)`.

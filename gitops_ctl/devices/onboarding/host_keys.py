@@ -62,7 +62,10 @@ class KnownHosts:
 def scan_host_keys(
     servers: Sequence[SshEndpoint], *, parallel: int, progress: ProgressDisplay
 ) -> list[HostKey | GitopsError]:
-    """Return the key that each server presents, or why it presents none. The types of its pinned keys go first."""
+    """Return, in order, the host key that each SSH server presents, or the error that prevented reading it.
+
+    Each server is asked for the types of its pinned keys first.
+    """
     silence_library_logs()
     results: list[HostKey | GitopsError] = []
     pool = ThreadPoolExecutor(parallel)

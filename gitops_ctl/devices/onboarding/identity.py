@@ -34,7 +34,10 @@ def get_address(spec: JsonObject) -> tuple[str, int]:
 
 
 def choose_login_name(device: str, taken: Collection[str]) -> str:
-    """Return a name for the Secret with a device's login. A renamed device keeps its Secret, so the usual one may be taken."""
+    """Return a name for the Secret with a device's login: `NAME-login`, or `NAME-login-2` and so on if it is taken.
+
+    A renamed device keeps its Secret, so the usual name may be in use.
+    """
     names = (f"{device}-login" + (f"-{number}" if number > 1 else "") for number in count(1))
     return next(name for name in names if name not in taken)
 
@@ -43,7 +46,8 @@ def match_devices(listed: Sequence[ListedDevice], declared: Mapping[str, Documen
     """Return an OnboardedDevice for each listed device, with the spec of its CiscoDevice if the repository has one.
 
     Raises:
-        Refused: the repository has the name at another address, or the address under another name.
+        Refused: the repository has the name at another address or the address under another name, or a new name is too
+            long.
     """
     known = {device.name: device for device in list_declared_devices(declared).devices}
     owners = {(device.host.lower(), device.port): device for device in known.values()}

@@ -25,7 +25,10 @@ def is_onboarded(device: Document) -> bool:
 
 
 def find_half_removed(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[Diagnostic]:
-    """Yield a warning for each onboarded device without data, and for each device with data but no address."""
+    """Yield a warning for each onboarded CiscoDevice without data, and for each device with data but no CiscoDevice.
+
+    Nothing is reported unless the repository has both Network as Code data and an onboarded device.
+    """
     devices = {item.id.name: item for item in documents if item.id.kind == "CiscoDevice"}
     configs = [item for item in documents if item.id.kind in DRIVER_BY_CONFIG_KIND]
     by_device = {view_as(IOSXEConfig, item.tree).spec.device_ref.name: item for item in configs}

@@ -42,7 +42,7 @@ class AccessOptions:
 
     @property
     def uses_stored_login(self) -> bool:
-        """True if a new chassis is to be tried with the login of the old one."""
+        """True if a replacement chassis is to be tried with the old one's login, because no other was given."""
         return self.is_replacement and not (self.username or self.password_file or self.private_key)
 
 
@@ -65,7 +65,7 @@ class DeviceFacts:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The worker's first result for a device: the number of differences, or why there is none."""
+    """The result of a worker's first comparison of a device with its data: the number of differences, or a problem."""
 
     differences: int = 0
     problem: str = ""

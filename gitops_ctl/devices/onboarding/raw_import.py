@@ -25,9 +25,10 @@ _XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `sh
 def convert_read(
     read: DeviceRead, profile: DeviceProfile, origins: SecretOrigins, *, env_secrets: bool
 ) -> tuple[ImportResult, ImportCoverage]:
-    """Convert a running configuration into data, and measure how much of it is covered.
+    """Convert a running configuration into Network as Code data, and measure how much of it the data covers.
 
-    Keys that hold the value of a Secret are left out, and the value is masked in the report of what is left out.
+    Values that `origins` traces to a Secret are left out of the data, and are masked in the report and in
+    `read.running`. With `env_secrets`, the device's secrets become `!env` references.
     """
     importer = load_importer(read.driver)
     mask = origins.build_mask(b"", read.running, read.driver, profile) if origins.places else None

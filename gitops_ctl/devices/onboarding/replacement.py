@@ -39,9 +39,10 @@ class KeptSecret:
     declared_type: str = ""
 
     def choose_type(self, value: str) -> str:
-        """Return the encryption type to declare for a new value: that of its hash, or else clear text.
+        """Return the encryption type to declare for a new value of this secret.
 
-        A declared type that is no number stays. A value counts as a hash only if the declared type is that of a hash.
+        If the declared type is that of a hash and the value has a hash prefix such as `$9$`, it is that prefix's type.
+        Otherwise it is `0`, clear text. A declared type that is no number stays.
         """
         if not self.declared_type.isdecimal():
             return self.declared_type
@@ -78,7 +79,7 @@ def _build_key(*words: str) -> str:
 
 
 def sets_password(device: ResolvedDevice, username: str) -> bool:
-    """Return True if the data gives a local user a secret with a value."""
+    """Return True if the device's data sets a secret of the local user `username` to an actual value."""
     tree = build_device_tree(device)
     keys = (tree.find_by_pointer(pointer).key for pointer in device.secret_pointers)
     return any(step.text == f"usernames[name={username}]" for key in keys for step in key)
@@ -99,7 +100,10 @@ def list_address_changes(declared: DataNode, chassis: DataNode, address: str) ->
 
 
 def list_missing_ports(declared: DataNode, chassis: DataNode) -> list[str]:
-    """Return the ports of the data that a chassis lacks; none if it shows no front port at all."""
+    """Return the Ethernet ports in the `declared` data that the new chassis lacks.
+
+    Management ports and subinterfaces are ignored. The list is empty if the chassis shows no other port at all.
+    """
     present = {port for port in _list_ports(chassis) if not is_management_port(port)}
     wanted = (port for port in _list_ports(declared) if not is_management_port(port) and "." not in port)
     return [port for port in wanted if port not in present] if present else []

@@ -1,6 +1,7 @@
-"""Makes NETCONF messages and JSON fit for a public issue. No I/O.
+"""Anonymizes NETCONF messages and JSON, so that they can be posted in a public issue. No I/O.
 
-A value is a name unless something shows that it is harmless: its type in the YANG facts, or a rule of this module.
+A value is replaced like a name, unless its YANG type or a rule of this module shows it to be harmless, a secret or
+another kind of text.
 """
 
 import re
@@ -100,10 +101,11 @@ class Anonymizer:
         harmless: Container[str] = (),
         fields: Container[str] = (),
     ) -> JsonValue:
-        """Return an anonymized copy of a JSON value.
+        """Return an anonymized copy of a JSON value. `key` is the name of the field that holds it.
 
-        A text is treated as the kind `default`, unless it is `harmless` or its key says what it is. A key can be a
-        user's name too, so only those in `fields` are sure to stay.
+        A text is treated as the kind `default`, unless its key says what it is. Timestamps stay, and so do the texts in
+        `harmless`, except under the key `name`. A key can be a user's name too, so only those in `fields` are sure to
+        stay.
         """
         replace = partial(self.replace_json, default=default, harmless=harmless, fields=fields)
         if isinstance(value, Mapping):

@@ -41,13 +41,13 @@ class RecordedExchange(msgspec.Struct, rename="camel", omit_defaults=True):
 
 
 class Recording(msgspec.Struct, rename="camel", kw_only=True):
-    """What one device said, without its names, addresses and secrets.
+    """The anonymized NETCONF exchanges, configuration and state of one device.
 
     Attributes:
         origin: `simulator` if the hello is that of one of ours.
         gaps: what could not be recorded.
         configuration: the `data` of running; empty if it could not be read.
-        state: the requests of the readers of state.
+        state: the exchanges that read the operational state.
     """
 
     format: str = FORMAT
@@ -81,7 +81,7 @@ def parse_lines(lines: list[str]) -> etree._Element:
 
 
 def require_writable(path: Path) -> None:
-    """Raise Refused before any work is done, if `write_report` would fail or replace something else."""
+    """Raise Refused if `path` cannot be written, or is a non-empty file other than an earlier recording or bundle."""
     if path.exists() and not path.is_file():
         problem = "it is not a regular file"
     elif not os.access(path.parent, os.W_OK | os.X_OK) or not path.parent.is_dir():
@@ -116,7 +116,10 @@ def write_report(path: Path, content: object) -> int:
 
 
 def describe_report(path: Path, size: int, held: str, counts: dict[str, int], gaps: list[str]) -> list[str]:
-    """Return the lines that tell the user what a recording or a bundle holds."""
+    """Return the lines that tell the user what a recording or a diagnostic bundle holds, and what was anonymized.
+
+    `held` names its contents, `counts` has the numbers of replaced values, and `gaps` says what is missing.
+    """
     return [
         f"wrote {path} ({-(-size // 1000):,} kB). Nothing was sent; read the file before you post it.",
         f"  holds:    {held}",
@@ -130,7 +133,7 @@ def describe_report(path: Path, size: int, held: str, counts: dict[str, int], ga
 
 
 def read_recording(path: Path) -> Recording:
-    """Return a recording in which each exchange has its reply. Raises Refused."""
+    """Read and validate a recording file, and fill in the replies that it stores only once. Raises Refused."""
 
     def refuse(problem: str, hint: str = _HINT) -> Refused:
         return Refused(problem, code=ErrorCode.USAGE, subject=str(path), hint=hint)

@@ -33,7 +33,10 @@ _TYPE_7: Final = re.compile(r"[0-9]{2}(?:[0-9A-F]{2}){2,}")
 
 
 class Pseudonyms:
-    """The replacements of one file. Equal values get equal ones, and different values different ones."""
+    """The random replacements for one file.
+
+    Equal values get equal ones. Different values get different ones, unless they are so short that the choices run out.
+    """
 
     def __init__(self, random: Random) -> None:
         self._random = random
@@ -53,9 +56,10 @@ class Pseudonyms:
         return {"secrets": len(self._secrets), "addresses": len(self._addresses), "words": len(self._words)}
 
     def replace_word(self, word: str) -> str:
-        """Return a random word with the same kind of character at each place.
+        """Return a word's random replacement, with the same kind of character at each place.
 
-        Words that differ only in case get replacements that differ only in case.
+        Words that differ only in case get replacements that differ only in case. A number stays in its range, such as
+        that of VLANs, and a word of zeros is unchanged.
         """
         if word.isascii() and word.isdecimal() and word[0] != "0" and len(word) <= 10:
             band = bisect_right(_BANDS, int(word))

@@ -64,7 +64,7 @@ class _RawExchange(NamedTuple):
 
 
 def list_state_readers(driver: str) -> list[StateRead]:
-    """Return the driver's readers of state that need no further argument."""
+    """Return the driver's functions that read operational and install state, and need only a NETCONF session."""
     readers: list[StateRead] = []
     if supports(driver, STATE.name):
         state = load_capability(driver, STATE)
@@ -124,11 +124,11 @@ class DeviceRecorder:
         results: JsonValue,
         public_texts: Container[str] = (),
     ) -> list[str]:
-        """Read the configuration and the state, write the file, and return the lines that tell the user what it holds.
+        """Read the device's configuration and state, write the anonymized recording, and return a summary for the user.
 
-        What cannot be read is named in the file. A device that has admitted no login is not asked again.
-
-        The `public_texts` of the results stay whole. A gap in a known sentence would show the name that was replaced.
+        What cannot be read is named in the file. A device with which no session was recorded is not contacted. Texts of
+        `results` that are in `public_texts` stay whole, because a gap in a known sentence would show the name that was
+        replaced.
 
         Raises:
             Refused: the file could not be written.

@@ -89,7 +89,10 @@ _DEVICE_WORDS: Final = (
 
 @cache
 def load_vocabulary() -> frozenset[str]:
-    """Return the words of this program's own sources, tables and YANG facts. They are public, and make up its messages."""
+    """Return the lowercase words that may stay in an anonymized message.
+
+    They are those of this program's own sources, tables and YANG facts, which are public, and some that devices use.
+    """
     root, words = Path(gitops_ctl.__file__).parent, set(_DEVICE_WORDS.encode().split())
     files = [*root.rglob("*.py"), *root.glob("devices/drivers/**/*.json"), *root.glob("devices/drivers/**/*.yaml")]
     separators = bytes(code if code < 128 and chr(code).isalnum() else 32 for code in range(256))
@@ -115,7 +118,11 @@ class TextAnonymizer:
         """By a first word, how many words such texts have."""
 
     def replace(self, text: str, kind: TextKind, is_valid: Callable[[str], bool] = lambda _: True) -> str:
-        """Return what the file holds in place of a text. Blanks at both ends stay, and it stays valid if it can."""
+        """Return the anonymized form of a text of the given kind. Blanks at both ends stay.
+
+        Of several possible replacements, the first that passes `is_valid` is preferred. In the learning pass, the text
+        is only learned, and returned unchanged.
+        """
         value = text.strip()
         if not value or kind is TextKind.HARMLESS or (kind is not TextKind.SECRET and _BUILT_IN.fullmatch(value)):
             return text
@@ -268,5 +275,5 @@ def _is_harmless(word: str) -> bool:
 
 
 def _find_groups(pattern: re.Pattern[str], text: str) -> Iterator[tuple[int, int]]:
-    """Yield the place of the one group that each match has."""
+    """Yield, for each match of `pattern`, the start and end of the capturing group that matched."""
     return (found.span(found.lastindex or 0) for found in pattern.finditer(text))

@@ -33,7 +33,7 @@ _CONNECT_WAITS_S: Final = (2.0, 4.0)
 
 
 class DeviceUnderTest:
-    """One device. The checks that only read fill in its driver, its profile and the other attributes."""
+    """The device of a selftest: it opens the sessions, and holds the report and what the read checks have learned."""
 
     def __init__(self, client: NetconfClient, endpoint: SshEndpoint, *, clock: Clock) -> None:
         self.client = client
@@ -59,7 +59,10 @@ class DeviceUnderTest:
 
     @asynccontextmanager
     async def session(self, endpoint: SshEndpoint) -> AsyncIterator[NetconfSession]:
-        """Open a session as the client does. A connection that fails is repeated, and a login never is."""
+        """Open a NETCONF session, with up to two more tries if the device is unreachable, and report those tries.
+
+        A rejected login is never repeated. An error while closing the session is only logged.
+        """
         is_finished = False
         try:
             async with AsyncExitStack() as stack:
@@ -95,7 +98,7 @@ class DeviceUnderTest:
         return session
 
     def connect(self) -> AbstractAsyncContextManager[ConfigSession]:
-        """Log in through the driver."""
+        """Return a context manager that opens a configuration session with the device, through its driver."""
         return self.driver.connect(self, self.endpoint, lambda: self.mask.values)
 
     def allow_refusal(self, action: str) -> log_and_suppress:
@@ -116,5 +119,5 @@ class DeviceUnderTest:
         return self.driver.build_filter(desired, Ownership(), self.profile)
 
     def plan(self, desired: DesiredConfig, payload: Payload | None) -> ConfigPlan:
-        """Plan as for a new configuration, which owns nothing and so removes nothing."""
+        """Plan the changes from the configuration `payload` to `desired`, as if nothing were owned yet."""
         return compute_plan(desired, self.parse(payload), Ownership())

@@ -19,7 +19,7 @@ NUMBERS: Final = range(59001, 59033)
 
 
 class ScratchLoopback:
-    """One loopback of `NUMBERS`, which need not exist.
+    """The loopback interface that a selftest writes, with a number from `NUMBERS`. It need not exist on the device.
 
     Attributes:
         created, changed: the two configurations that a selftest gives it.
@@ -38,7 +38,7 @@ class ScratchLoopback:
         self._line_start = line[: next(self._number.finditer(line)).end()]
 
     def list_mentions(self, config: Payload | None) -> list[str]:
-        """Return the lines of a configuration that have the number, in any meaning. They may hold secrets."""
+        """Return the configuration's lines that contain the loopback's number, in any role. They may hold secrets."""
         return list(filter(self._number.search, list_lines(self._device, config)))
 
     def owns_line(self, line: str) -> bool:
@@ -57,7 +57,11 @@ class ScratchLoopback:
         return any(self.owns_line(line) and line.endswith(endings) for line in self.list_mentions(config))
 
     def find_use(self, config: Payload | None, *, is_of_this_run: bool) -> str:
-        """Return why a marked loopback may be in use, or "". The defaults that a device adds to it do not count."""
+        """Return why this selftest loopback may be in use by someone else, or "".
+
+        It may have been changed, or have an address. Unless this run created it, another line with its number counts
+        too. The defaults that a device adds to it do not count.
+        """
         lines = self.list_mentions(config)
         if not self.shows(self.created, config) and not self.shows(self.changed, config):
             return "it was enabled or changed"
@@ -68,7 +72,7 @@ class ScratchLoopback:
         return ""
 
     def build_removal(self) -> Payload:
-        """Return an edit that removes this entry. It depends on no read, so it cannot remove anything else."""
+        """Return an edit that removes this loopback. It depends on no read, so it cannot remove anything else."""
         edit = EditNode("remove", None, self._trail[-1])
         for parent in reversed(self._trail[:-1]):
             edit = EditNode("merge", parent, parent, [edit])
@@ -84,7 +88,7 @@ def list_lines(device: DeviceUnderTest, config: Payload | None) -> list[str]:
 
 
 def choose_loopback(device: DeviceUnderTest, guide: SelftestGuide, config: Payload) -> ScratchLoopback | None:
-    """Return the first loopback whose number is nowhere in the configuration, and in no interface of the state."""
+    """Return the first test loopback whose number is in neither the configuration nor an interface name, or None."""
     text = "\n".join((*list_lines(device, config), *device.interface_names))
     number = next((number for number in NUMBERS if not _compile_number(number).search(text)), None)
     return None if number is None else ScratchLoopback(device, guide, number)

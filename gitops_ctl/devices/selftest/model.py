@@ -28,7 +28,7 @@ class Assumption:
 
     @property
     def skip_reason(self) -> str:
-        """Why a check that builds on this one is not tried."""
+        """The reason to report for a check that is skipped because this assumption does not hold."""
         return f'it needs "{self.text}"'
 
 
@@ -185,7 +185,7 @@ class SelftestResult:
 
 @dataclass(slots=True)
 class SelftestReport:
-    """The results by the id of their assumption."""
+    """The report of a selftest: the device, its driver, release and transaction mode, and each assumption's result."""
 
     device: str
     driver: str = ""
@@ -198,7 +198,7 @@ class SelftestReport:
         self.results[assumption.id] = SelftestResult(assumption, verdict, seen, tuple(items))
 
     def skip(self, assumptions: Iterable[Assumption], why: str) -> None:
-        """Say why these assumptions are not tried. Those that have a verdict or a reason keep it."""
+        """Mark these assumptions as not tried, with the reason `why`. Those that already have a result keep it."""
         for assumption in assumptions:
             if assumption.id not in self.results:
                 self.add(assumption, SelftestVerdict.NOT_TRIED, why)
@@ -212,7 +212,10 @@ class SelftestReport:
         return result.verdict if result else SelftestVerdict.NOT_TRIED
 
     def list_results(self) -> list[SelftestResult]:
-        """Return a result for every assumption, in order. Those of single tables come just before the last one."""
+        """Return a result for every assumption, in report order, with `NotTried` for those that have none.
+
+        The results of single mapping tables come just before the last one, which says whether the device was restored.
+        """
         known = {
             item.id: SelftestResult(item, SelftestVerdict.NOT_TRIED, "the run ended before")
             for item in (*READS, *ALL_WRITES)

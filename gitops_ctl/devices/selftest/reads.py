@@ -31,7 +31,11 @@ _ANY_FILE: Final = "flash:packages.conf"
 
 
 async def check_reads(device: DeviceUnderTest, *, driver: str = "", allows_unconfirmed: bool = False) -> None:
-    """Add the results of `model.READS` to the report. Without a `driver`, the hello selects one."""
+    """Run the checks that only read, such as login, state, configuration and import, and add them to the report.
+
+    Without a `driver`, the device's hello selects one. With `allows_unconfirmed`, a missing rollback timer is a
+    difference instead of a failure.
+    """
     report, current = device.report, model.LOGIN
     try:
         device.progress.update("logging in")
@@ -55,7 +59,7 @@ async def check_reads(device: DeviceUnderTest, *, driver: str = "", allows_uncon
 
 
 def describe_error(error: GitopsError) -> str:
-    """Return the cause and the fix, for the row of a check that this error has ended."""
+    """Return an error's message and hint for the selftest report, or a fixed text if the login was rejected."""
     if error.code is ErrorCode.DEVICE_CREDENTIAL_REFUSED:
         # The client's own text names the Secret of a worker.
         return model.LOGIN_REJECTED
@@ -170,7 +174,10 @@ def _list_readers(driver: str) -> Mapping[Assumption, _StateRead]:
 
 
 async def _check_state(device: DeviceUnderTest, session: NetconfSession) -> None:
-    """Call each reader of the driver. One that loses the session does not keep the others from being tried."""
+    """Call each of the driver's readers of operational state, and report each result and the slowest time.
+
+    After a reader loses the session, a new one is opened for the others.
+    """
     report, readers = device.report, _list_readers(device.report.driver)
     report.skip((item for item in model.STATE_READS if item not in readers), "the driver has no such reader")
     slowest_s: float | None = None

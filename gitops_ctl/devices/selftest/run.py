@@ -21,7 +21,11 @@ _TABLES_NOTICE: Final = "  - ON A LAB DEVICE ONLY: put test values for {} into e
 
 
 def plan_writes(device: DeviceUnderTest, timers: SelftestTimers, *, allows_unconfirmed: bool) -> TrialWriter | None:
-    """Choose the loopback, after the reads. If nothing can be written, say why in the report and return None."""
+    """Return a writer for the selftest's writes, with an unused loopback chosen. Call it after the read checks.
+
+    If nothing can be written, say why in the report and return None. `allows_unconfirmed` permits a device without a
+    rollback timer.
+    """
     report = device.report
     for needed in (model.LOGIN, model.READ, model.SECOND_SESSION):
         if report.get_verdict(needed) is not SelftestVerdict.HOLDS:
@@ -74,7 +78,10 @@ def describe_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> list[str
 
 
 async def check_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> None:
-    """Try `model.WRITES`, and then the tables. Call `restore_device` afterwards, also after an interruption."""
+    """Run the checks that write a loopback, then those of the mapping `tables` if cancel and rollback timer worked.
+
+    Call `restore_device` afterwards, also after an interruption.
+    """
     report = writer.device.report
     await WriteChecks(writer).run()
     if not tables:
@@ -86,7 +93,7 @@ async def check_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> None:
 
 
 async def restore_device(writer: TrialWriter) -> None:
-    """Take back what is left, and compare the whole configuration with the one that was found."""
+    """Remove what the selftest has left on the device, and report whether the configuration is as it was found."""
     device, report = writer.device, writer.device.report
     if writer.found is None:
         report.skip((model.RESTORED,), "the checks that write did not start")

@@ -42,7 +42,7 @@ _SAMPLE_NETWORKS: Final = ("192.0.2.", "203.0.113.", "2001:db8:")
 
 @dataclass(slots=True)
 class _TableFindings:
-    """Numbers of rows, and the keys that did not come back as they were sent."""
+    """The outcome of testing one mapping table: counts of its rows, and the keys that were lost, changed or refused."""
 
     written: int = 0
     left_out: int = 0
@@ -55,12 +55,12 @@ class _TableFindings:
 
 
 def list_tables(guide: SelftestGuide) -> list[str]:
-    """Return the top-level keys of which `--tables` writes rows."""
+    """Return the sorted top-level data keys of the mapping tables that `selftest --tables` writes test values for."""
     return sorted({key.partition(".")[0] for key in guide.tables} | {key for data in guide.samples for key in data})
 
 
 class RowSelector:
-    """Decides which rows may be sent to a device that has the configuration `found`. No I/O."""
+    """Decides which test values of the mapping tables are safe to send, given the device's configuration. No I/O."""
 
     def __init__(self, writer: TrialWriter) -> None:
         device = self._device = writer.device
@@ -75,7 +75,7 @@ class RowSelector:
         self._used_networks = [network for network in _SAMPLE_NETWORKS if network in text]
 
     def list_batches(self, table: str) -> tuple[list[list[RowCase]], int]:
-        """Return the rows that may be sent, grouped into commits, and the number of the others."""
+        """Return a mapping table's safe test cases, grouped into commits, and the number of those left out."""
         profile = self._device.profile
         cases = generate_cases(table, partial(find_prerequisites, prerequisites=self._prerequisites), profile)
         batches: list[tuple[RowCase, list[RowCase]]] = []
@@ -118,7 +118,7 @@ class RowSelector:
         return plan if plan.changes and is_safe and is_one_commit and is_writable and _only_adds(plan.edit) else None
 
     def _is_allowed(self, case: RowCase) -> bool:
-        """Return True if the driver lists every key of a generated row, also those of its prerequisites."""
+        """Return True if a generated case has no problem, and the driver's selftest guide permits all of its keys."""
         listed = tuple(f"{table}." for table in self._guide.tables)
         return not case.problem and all(
             f"{key}.".startswith(listed) and not key.startswith(self._guide.left_out)
@@ -140,13 +140,13 @@ def _list_keys(data: Any, path: str = "") -> Iterator[str]:
 
 
 def _only_adds(edit: EditNode) -> bool:
-    """Return False for an edit that reaches into a list entry of the device, or displaces a node."""
+    """Return True unless an edit reaches into a list entry that the device has, or displaces an existing node."""
     is_existing_entry = edit.observed is not None and bool(edit.observed.keys)
     return not is_existing_entry and not edit.displaced and all(map(_only_adds, edit.children))
 
 
 class TableChecks:
-    """Adds a row to the report for each table."""
+    """Writes each mapping table's test values under the rollback timer, reads them back, cancels, and reports."""
 
     def __init__(self, writer: TrialWriter) -> None:
         self._writer, self._device = writer, writer.device
@@ -174,7 +174,10 @@ class TableChecks:
         report.add(model.TABLES, SelftestVerdict.HOLDS, f"{len(others)} other tables were left out", others)
 
     async def _try_batch(self, batch: list[RowCase], findings: _TableFindings) -> None:
-        """Send some rows. If they are refused, halve them until the refusal names its row."""
+        """Commit a batch of test cases and count the outcome. A refused batch is halved to find the refused cases.
+
+        After `MAX_REFUSALS` refusals for the table, the batch is only counted as not tried.
+        """
         if findings.refusals >= MAX_REFUSALS:
             findings.untried += len(batch)
             return

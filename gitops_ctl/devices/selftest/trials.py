@@ -68,7 +68,7 @@ class PendingTrial:
 
 
 class TrialWriter:
-    """Writes to one device, and knows what it may have left there.
+    """Makes a selftest's trial writes to one device, and tracks what it may have left there in order to remove it.
 
     Attributes:
         found: the whole configuration at the first lock, without the leftovers of an earlier run.
@@ -92,7 +92,10 @@ class TrialWriter:
     # Locks and commits
 
     async def lock(self, session: ConfigSession) -> Payload:
-        """Lock as the worker does, and return the whole configuration; raises DeviceBusy."""
+        """Take the datastore locks as the worker does, and return the whole running configuration.
+
+        Raises DeviceBusy if someone else holds a lock, has a commit pending, or has changed the candidate.
+        """
         state = self._build_state()
         await lock_device(state, session)
         if not state.running_locked:
@@ -119,7 +122,7 @@ class TrialWriter:
 
     @asynccontextmanager
     async def open_locked(self) -> AsyncIterator[ConfigSession]:
-        """Yield a session with the locks, in which the number of the loopback is still unused."""
+        """Yield a session that holds the locks. Raise DeviceBusy if the test loopback's number is now in use."""
         async with self.device.connect() as session:
             if self.loopback.list_mentions(await self.lock(session)):
                 raise DeviceBusy(TransactionReason.LOCK_HELD, f"someone else now uses {self.loopback.name}")
@@ -128,7 +131,11 @@ class TrialWriter:
     async def commit(
         self, session: ConfigSession, edit: Payload, timer_s: int, *, follows: bool = False, has_marker: bool = True
     ) -> float:
-        """Send an edit as a confirmed commit. Return the earliest `boot_s` time at which its timer ends."""
+        """Send an edit as a confirmed commit. Return the earliest `boot_s` time at which its timer ends.
+
+        `follows` adds it to our pending commit. Without `has_marker`, the edit has no marked loopback, so the candidate
+        is saved to recognize it later as ours.
+        """
         clock, has_token = self.device.clock, session.mode is TransactionMode.CONFIRMED_COMMIT
         token = self._pending.token if follows and self._pending else secrets.token_hex() if has_token else ""
         self.device.mask.remember(token)
@@ -151,7 +158,7 @@ class TrialWriter:
         return started_s + timer_s
 
     async def cancel(self, session: ConfigSession) -> None:
-        """Cancel our commit as the worker does, without the locks; raises NetconfRefused."""
+        """Release the locks, and cancel our pending commit if it has a token. Raises NetconfRefused."""
         await session.unlock()
         if self._pending is not None and self._pending.token:
             await session.cancel_commit(persist_id=self._pending.token)
@@ -208,7 +215,10 @@ class TrialWriter:
         return not self.loopback.is_in(await self.read_loopback(session))
 
     def compute_timer_left_s(self) -> float:
-        """Return the time until the timer of the last commit would end. A transaction may have extended it."""
+        """Return the seconds until the rollback timer of our last commit would end, or 0 if none is tracked.
+
+        A transaction may have extended the timer.
+        """
         return self._pending.deadline_s - self.device.clock.boot_s() if self._pending else 0.0
 
     async def wait_until(self, condition: Callable[[], Awaitable[bool]], end_s: float) -> bool:
@@ -222,10 +232,12 @@ class TrialWriter:
     # Restoring the device
 
     async def clear(self) -> Payload:
-        """Cancel our pending commit, remove the marked loopbacks, and return the resulting configuration.
+        """Cancel our pending commit, remove the selftest's loopbacks, and return the resulting configuration.
+
+        A loopback that seems to be in use is kept. The first result is stored as `found`.
 
         Raises:
-            DeviceBusy: someone else has the device for longer than a selftest waits.
+            DeviceBusy: someone else has changed the candidate, or has the device for longer than a selftest waits.
         """
         device, timers = self.device, self.timers
         async with device.connect() as session:

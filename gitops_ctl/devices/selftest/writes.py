@@ -52,7 +52,10 @@ class _FailingCheck:
 
 
 class WriteChecks:
-    """The checks on one device. A check that raises fails the assumption that it was trying."""
+    """Tries locks, confirmed commits, rollback and the worker's transaction on one device, with a test loopback.
+
+    A check that raises fails the assumption that it was trying.
+    """
 
     def __init__(self, writer: TrialWriter) -> None:
         self._writer = writer
@@ -62,7 +65,10 @@ class WriteChecks:
         self._lateness_s = 0.0
 
     async def run(self) -> None:
-        """Try all that the device's mode allows. The caller clears the device afterwards, whatever happened."""
+        """Run every write check that the device's transaction mode allows, and add the results to the report.
+
+        The caller must restore the device afterwards, whatever happened.
+        """
         try:
             self._begin(model.AVAILABLE)
             await self._writer.clear()
@@ -85,7 +91,10 @@ class WriteChecks:
 
     @property
     def _is_locked_out(self) -> bool:
-        """True if our own commit keeps other sessions from reading. The device then only looks busy."""
+        """True if the selftest found that a second session cannot read the change while our commit is pending.
+
+        The device then only looks busy.
+        """
         return self._report.get_verdict(model.READ_UNDER_TIMER) in (SelftestVerdict.DIFFERS, SelftestVerdict.FAILS)
 
     def _begin(self, assumption: Assumption) -> None:
@@ -97,7 +106,10 @@ class WriteChecks:
         self._report.add(self._current, verdict, seen)
 
     async def _try(self, check: Callable[[], Awaitable[None]], *, clears: bool = True) -> None:
-        """Run a check, and record an error as its failure. Repeat it if the device is busy, as the worker would."""
+        """Run a check, and record an error as its failure. If the device is busy, try up to three times, then raise.
+
+        With `clears`, our pending commit and the test loopback are removed after each try.
+        """
         for tries_left in reversed(range(_BUSY_TRIES)):
             busy = None
             try:
@@ -164,7 +176,10 @@ class WriteChecks:
     async def _commit(
         self, session: ConfigSession, desired: DesiredConfig, timer_s: int, *, follows: bool = False
     ) -> float:
-        """Commit under the timer and read back. Returns the earliest end of the timer."""
+        """Commit `desired` under the rollback timer, and return the earliest `boot_s` time at which the timer ends.
+
+        Raise Refused if a read-back lacks the change. `follows` adds it to our pending commit.
+        """
         plan = self._device.plan(desired, await self._writer.read_loopback(session))
         deadline_s = await self._writer.commit(
             session, self._device.driver.build_edit(plan.edit), timer_s, follows=follows
@@ -269,7 +284,10 @@ class WriteChecks:
                 self._conclude()
 
     async def _retry(self, attempt: Callable[[], Awaitable[bool]]) -> bool:
-        """Repeat a refused request until the device notices that the other session is gone. False on timeout."""
+        """Repeat `attempt` while it is refused or returns False. Return False if it has not worked within the margin.
+
+        A device takes a moment to notice that another session is gone.
+        """
 
         async def has_worked() -> bool:
             with self._device.allow_refusal("take over from a closed session"):

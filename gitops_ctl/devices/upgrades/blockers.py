@@ -1,8 +1,8 @@
 """Blockers: values, not exceptions, that explain why a rollout step cannot run now.
 
-A blocker gives the numbers and the other party, as in "3 of 3 transfers in use in zone a: prod/spring-edge-2-1f0c…". A
-full budget, an unhealthy device or another owner marks only that target as Blocked. Any other blocker ends the
-reconcile.
+A blocker gives the numbers and the other party, as in "3 of 3 transfers in use in zone a: prod/spring-edge-2-1f0c…".
+One with a reason in `BLOCKS_TARGET`, such as a full budget or an unhealthy device, marks only that target as Blocked.
+Any other blocker ends the reconcile.
 """
 
 import enum
@@ -89,7 +89,7 @@ class Blocker:
 
     @property
     def target_reason(self) -> str:
-        """The reason shown in the target's status."""
+        """The reason for the target's status: a specific one where the user needs it, or else `AdmissionBlocked`."""
         if self.reason in {
             RolloutBlockReason.PREPARED_OWNERSHIP,
             RolloutBlockReason.WINDOW_NOT_OPEN,

@@ -147,7 +147,10 @@ class RolloutController(ManagedController):
             await self.fleet.close()
 
     async def _reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile a rollout and then its Proposals."""
+        """Reconcile a rollout, then its Proposals, and return the shorter delay until the next run, or None.
+
+        If the rollout asks to run again at once, the Proposals are skipped.
+        """
         step_s = await self.reconciler.reconcile(key)
         if step_s == 0.0:
             return step_s
@@ -254,7 +257,10 @@ class RolloutController(ManagedController):
             self.queue.add(rollout)
 
     def _on_evidence(self, key: NamespacedName) -> None:
-        """Enqueue the rollouts that wait for a target's health, with a delay: one may have a hundred targets."""
+        """Enqueue the rollouts that target this device and wait for its health.
+
+        They are enqueued with a delay that merges updates, because one rollout may have a hundred targets.
+        """
         self.fleet.note_change()
         for rollout in self.rollouts.cache.by_index(BY_DEVICE, str(key)):
             cached = self.rollouts.cache.get(rollout)
@@ -277,9 +283,10 @@ class RolloutController(ManagedController):
 
 
 def _index_by_device(key: NamespacedName, cached: CachedRollout) -> Iterable[str]:
-    """Return a rollout's index keys: its targets once it is frozen, and its namespace until then.
+    """Return a rollout's index keys: `namespace/name` of each target once its plan is frozen, or else its namespace.
 
-    An ended rollout stays indexed by its targets, so that a lock that is taken late is noticed.
+    An ended rollout stays indexed by its targets, so that a lock that is taken late is noticed. One that ended without
+    a plan has no keys.
     """
     if cached.is_ended and not cached.is_planned:
         return ()

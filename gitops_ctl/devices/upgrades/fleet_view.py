@@ -64,7 +64,10 @@ class FleetSource(Protocol):
 
 
 class FleetView:
-    """Scans the fleet incrementally. Not thread-safe."""
+    """Evaluates the health and labels of the fleet's devices for rollouts, repeating only those that have changed.
+
+    Not thread-safe.
+    """
 
     def __init__(
         self, source: FleetSource, *, clock: Clock, on_ready: Callable[[], None], list_busy: ListBusy = frozenset
@@ -78,7 +81,11 @@ class FleetView:
         self._changes = self._size = 0
 
     def scan(self, policy: FleetPolicy, ages: EvidenceLimits | None = None) -> FleetScan | None:
-        """Scan the fleet, or return None until it is synced and evaluated."""
+        """Return the evaluated fleet, with each device's availability now. `ages` limits the age of health evidence.
+
+        None until the caches have synced, the devices are evaluated, and those busy with configuration writes are
+        known.
+        """
         versions = self._refresh(policy, max_inline=MAX_INLINE, ignore_evidence=False)
         if versions is None or (busy := self._list_busy()) is None:
             return None
@@ -99,14 +106,18 @@ class FleetView:
             self._scan_structure(policy, max_inline=BATCH_SIZE)
 
     def _scan_structure(self, policy: FleetPolicy, *, max_inline: int) -> FleetScan | None:
-        """Scan the fleet like `scan`, but leave out the members, which planning does not need."""
+        """Scan the fleet like `scan`, without the devices' health, which planning does not need. None if not ready."""
         versions = self._refresh(policy, max_inline=max_inline, ignore_evidence=True)
         return None if versions is None else self._scanner.scan_structure(versions)
 
     def _refresh(
         self, policy: FleetPolicy, *, max_inline: int, ignore_evidence: bool
     ) -> tuple[DeviceVersions, ...] | None:
-        """Evaluate changed devices. If there are more than `max_inline`, start a warm-up and return None."""
+        """Evaluate the changed devices, and return the versions of all devices.
+
+        Return None while the source is not synced or a background evaluation runs. One is started if more than
+        `max_inline` devices have changed.
+        """
         if not self._source.usable or self._is_warming_up:
             return None
         versions = tuple(self._source.list_versions())

@@ -89,7 +89,7 @@ class ReconcileResult:
 
 
 class RolloutPipeline:
-    """Runs one reconcile. Create a new instance from each freshly read rollout."""
+    """Runs one reconcile of a software rollout whose plan is frozen. Create one from each freshly read rollout."""
 
     def __init__(self, deps: StepDependencies, rollout: FrozenRollout, authorization: RolloutAuthorization) -> None:
         self._deps = deps
@@ -109,11 +109,11 @@ class RolloutPipeline:
         self._resumes = is_resume(rollout.obj, self._control.control)
 
     async def run(self) -> ReconcileResult:
-        """Advance the rollout by one step.
+        """Take one step, such as a cancellation, a policy change or one admission, and return the status to write.
 
         Raises:
             TransientError, Conflict: the next reconcile repeats the same steps.
-            Refused: the ledger is not the bound one.
+            Refused: the ledger is not the one that the plan was frozen with.
         """
         self._upgrades = await self._list_upgrades()
         self._stage = select_stage(self._rollout, self._auth.activation, self._upgrades, now=self._deps.clock.wall())
@@ -156,7 +156,7 @@ class RolloutPipeline:
         return None
 
     def _should_halt(self) -> bool | None:
-        """Return whether to block new claims, even just before a fence. None leaves the upgrades as they are."""
+        """Return True if upgrades must start no step for lack of approval in Git. None if unknown or cancelled."""
         if not self._auth.approval.known or self._rollout.control.cancel:
             return None
         return (
@@ -165,7 +165,7 @@ class RolloutPipeline:
         )
 
     async def _handle_policy(self, decision: EpochDecision) -> ReconcileResult:
-        """Handle a policy change. Nothing else runs until it is dealt with."""
+        """Stop the rollout or renew its policy epoch if the fleet policy changed; else go on to the approval."""
         match decision:
             case FenceRollout(reason, message):
                 await self._fence_all(RevocationCause.POLICY)
@@ -184,7 +184,7 @@ class RolloutPipeline:
                 return await self._handle_approval()
 
     async def _recover(self) -> None:
-        """Process `spec.recovery`. Runs before the policy is read, because the policy may be gone."""
+        """Apply the upgrade outcomes attested in `spec.recovery`. Runs before the policy is read, as it may be gone."""
         entries = await reconcile_recovery(self._deps, self._rollout, self._auth.recovery, self._upgrades)
         if entries is not None:
             self._status_fields["recoveries"] = entries
@@ -193,7 +193,7 @@ class RolloutPipeline:
     # ---- control ----
 
     async def _cancel(self) -> ReconcileResult:
-        """Fence every target, and observe claimed work until its outcome is proven and the device is healthy."""
+        """Revoke each target's admission, and report `Cancelling` until started work has a proven, healthy outcome."""
         await self._fence_all(RevocationCause.CANCELLED)
         self._upgrades = await self._list_upgrades()
         steps = self._build_steps(may_start=False)
@@ -239,7 +239,7 @@ class RolloutPipeline:
         return {"epoch": epoch.number, "policy": epoch.policy.to_json(), time: to_rfc3339(self._deps.clock.wall())}
 
     async def _fence_all(self, revocation: RevocationCause, *, skip_uid: str = "") -> bool:
-        """Fence every target except the device `skip_uid`. Return True if all are fully fenced."""
+        """Revoke the admission of every target except the device `skip_uid`. Return True if that is complete."""
         if not self._account and revocation is not RevocationCause.CANCELLED:
             return True  # no policy and no upgrades, so nothing was ever admitted
         plans = [
@@ -289,7 +289,7 @@ class RolloutPipeline:
         return await self._execute()
 
     async def _await_approval(self, decision: ApprovalDecision) -> ReconcileResult:
-        """Start nothing, and fence what started under an approval that was since revoked."""
+        """Report `AwaitingApproval` with the preflight results, and revoke admissions whose approval is gone."""
         results: Mapping[str, TargetStepResult] = {}
         if self._upgrades and decision.state is ApprovalState.REQUIRED:
             if decision.reason == REVOKED or not self._auth.halt_message:  # a fence is permanent, a halt is not
@@ -305,7 +305,7 @@ class RolloutPipeline:
         return self._build_result(progress, results.values())
 
     async def _observe_upgrades(self) -> dict[str, TargetStepResult]:
-        """Observe, settle and release accepted work. This runs even when nothing may start."""
+        """Follow, settle and release the existing upgrades without starting any. Return the results by device UID."""
         self._upgrades = await self._list_upgrades()
         return await self._step_targets(self._build_steps(may_start=False))
 
@@ -320,7 +320,7 @@ class RolloutPipeline:
     # ---- execution ----
 
     async def _check_waits(self) -> ReconcileResult | None:
-        """Stop for a changed source, a closed window or an unapproved activation. Return None to continue."""
+        """Return the status to stop with if an image source changed or the activation must wait; None to continue."""
         changed = await self._check_sources()
         if changed is not None:
             return await self._stop(changed, {})
@@ -339,7 +339,7 @@ class RolloutPipeline:
         )
 
     async def _check_upgrades(self) -> ReconcileResult | None:
-        """Stop for a failed target or an unplanned upgrade. Return None to continue."""
+        """Fail the rollout for a failed or recovered upgrade, or pause it for an unplanned one. None to continue."""
         if (failed := self._find_failure()) is not None:
             return await self._fail(failed)
         unplanned = find_unplanned(self._rollout, self._upgrades)
@@ -382,7 +382,10 @@ class RolloutPipeline:
         return self._build_result(replace(outcome, canary_resume=resume), results.values())
 
     async def _check_sources(self) -> Blocker | None:
-        """Check that the sources are the frozen ones. This runs even while nothing is being admitted."""
+        """Return a blocker if the image sources are no longer those of the frozen plan, or None.
+
+        This runs even while nothing is being admitted.
+        """
         record = self._policy.record if self._policy is not None else None
         if record is None:
             return None
@@ -390,9 +393,9 @@ class RolloutPipeline:
         return sources if isinstance(sources, Blocker) else None
 
     async def _fail(self, failed: Upgrade) -> ReconcileResult:
-        """Fail the rollout after a failed upgrade: fence the other targets, then observe accepted work.
+        """Fail the rollout after a failed upgrade: revoke the other targets' admissions, then watch started work.
 
-        The fence comes first, so that nothing is granted or re-armed after a failure.
+        The revocation comes first, so that nothing is granted or admitted again after a failure.
         """
         # A recovery may have ended an upgrade that was never admitted. Fencing gives it an admission to settle.
         await self._fence_all(RevocationCause.SIBLING, skip_uid=failed.binding.device_uid if failed.admission else "")
@@ -407,7 +410,7 @@ class RolloutPipeline:
         )
 
     async def _stop(self, blocker: Blocker, results: Mapping[str, TargetStepResult]) -> ReconcileResult:
-        """Handle a blocker that affects the whole rollout."""
+        """Pause the whole rollout for a blocker. If an image source changed, also revoke all admissions for good."""
         if blocker.reason is RolloutBlockReason.SOURCE_CHANGED:
             await self._fence_all(RevocationCause.SOURCE)
             return await self._report_fence(RolloutFence(SOURCE_CHANGED, "SourceIdentityChanged", blocker.message))
@@ -429,7 +432,7 @@ class RolloutPipeline:
         return {upgrade.name: upgrade for upgrade in map(decode_upgrade, page.items)}
 
     def _get_username(self, service_account: str) -> str:
-        """Return the network worker's user name. Existing upgrades take precedence over a changed policy."""
+        """Return the network worker's user name: that of an existing upgrade, else that of `service_account`, or ""."""
         for target in self._rollout.targets:
             if target.child_name in self._upgrades:
                 return self._upgrades[target.child_name].binding.network_worker_username
@@ -462,7 +465,7 @@ class RolloutPipeline:
         return self._build_result(progress, results.values(), requeue=requeue)
 
     async def _report_fence(self, fence: RolloutFence) -> ReconcileResult:
-        """Observe claimed work until its outcome is known. A fenced rollout does nothing else."""
+        """Report as Paused a rollout that a changed policy or source has stopped for good, and watch started work."""
         approved = self._rollout.approved and self._approval.reason != REVOKED
         if self._approval.reason == REVOKED and self._approval.is_new:
             self._status_fields["approval"] = self._approval.to_json(now=self._deps.clock.wall())

@@ -95,7 +95,7 @@ class RolloutCounts:
     waits: Counter[str] = field(default_factory=Counter)
 
     def add(self, before: JsonObject, progress: RolloutProgress, *, wrote: bool) -> None:
-        """Count one reconcile."""
+        """Count one reconcile, its blocked targets and, if it `wrote` the status, the targets that changed phase."""
         self.reconciles[progress.phase.value] += 1
         known = {uid: target.phase for uid, target in parse_target_progress(before).items()}
         for target in progress.targets:
@@ -212,7 +212,11 @@ class RolloutReconciler:
         return self._get_requeue_delay(result)
 
     async def _authorize(self, obj: JsonObject) -> RolloutAuthorization:
-        """Read the authorization from Git. A pause, cancel or deletion proceeds even if that fails."""
+        """Read a rollout's approvals and controls from Git.
+
+        If that fails while the rollout is paused, cancelled or deleted, return them as unknown, so that it can still
+        stop. Otherwise the error is raised.
+        """
         try:
             return await self._deps.authorize(obj)
         except (BlockedError, TransientError):
@@ -223,7 +227,10 @@ class RolloutReconciler:
             return RolloutAuthorization(unknown, unknown, unknown, unknown, unknown)
 
     def _get_requeue_delay(self, result: ReconcileResult) -> float:
-        """Return the resync interval, shortened to the end of a soak or the opening of a window."""
+        """Return the seconds until the next reconcile: the resync interval, or less if a soak or a wait ends sooner.
+
+        While a target waits for its activation window, `activation_recheck_s` replaces the resync interval.
+        """
         awaits_window = any(target.reason == RolloutBlockReason.WINDOW_NOT_OPEN for target in result.progress.targets)
         intervals = self._deps.intervals
         latest_s = intervals.activation_recheck_s if awaits_window else intervals.resync_s
@@ -259,7 +266,7 @@ class RolloutReconciler:
         return None
 
     async def _has_retained_receipts(self, obj: JsonObject) -> bool:
-        """Return True if a device still has a receipt from this rollout, neither consumed nor invalidated."""
+        """Return True if an existing device has an image that this rollout prepared, neither used nor invalidated."""
         namespace, uid = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
         page = await self._client.list_all(UPGRADE.path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
         for upgrade in find_retained(tuple(map(decode_upgrade, page.items))):
@@ -299,7 +306,10 @@ def _get_ready_reason(rollout: JsonObject) -> str:
 
 
 def _is_mismatched(rollout: JsonObject) -> bool:
-    """Return True if another plan was approved. An approval is immutable, so only deletion can follow."""
+    """Return True if the rollout has failed because its approval names another plan hash.
+
+    An approval is immutable, so only deletion can follow.
+    """
     return get_str(rollout, "status", "phase") == RolloutPhase.FAILED and _get_ready_reason(rollout) == HASH_MISMATCH
 
 

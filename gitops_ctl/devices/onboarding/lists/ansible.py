@@ -1,4 +1,4 @@
-"""Reads the IOS devices of an Ansible inventory."""
+"""Reads the IOS-XE and IOS-XR devices of an Ansible inventory."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -62,7 +62,11 @@ def read_ansible_inventory(path: Path) -> DeviceList:
 
 
 def read_hosts(path: Path, notes: list[str]) -> dict[str, tuple[dict[str, str], list[str], str]]:
-    """Return by host name: its variables, its groups from the widest to the narrowest, and its file and line."""
+    """Read an Ansible inventory, and return each host's variables, groups and `file:line`, by host name.
+
+    The groups go from the widest to the narrowest. A note is appended to `notes` for each encrypted file that is
+    skipped.
+    """
     inventory = AnsibleInventory()
     for file in _list_files(path) if path.is_dir() else (path,):
         add_inventory_file(inventory, file)
@@ -115,7 +119,10 @@ def _read_variable_files(directory: Path, name: str, notes: list[str]) -> dict[s
 
 
 def _list_groups(inventory: AnsibleInventory, direct: set[str], place: str) -> list[str]:
-    """Return the groups in the order in which their variables apply: by depth, priority and name."""
+    """Return a host's `direct` groups and their ancestors, in the order in which their variables apply.
+
+    That is by depth, priority and name. A group that contains itself is refused.
+    """
     depths = {"all": 0}
 
     def find_depth(group: str, below: tuple[str, ...]) -> int:
@@ -136,7 +143,10 @@ def _list_groups(inventory: AnsibleInventory, direct: set[str], place: str) -> l
 
 
 def _get_setting(variables: Mapping[str, str], name: str) -> str:
-    """Return `ansible_NAME`, with templates that only name another variable filled in."""
+    """Return the variable `ansible_NAME`, or else `ansible_ssh_NAME`, or "".
+
+    Templates that only name another variable are filled in.
+    """
     value = variables.get(f"ansible_{name}") or variables.get(f"ansible_ssh_{name}", "")
     for _ in range(3):
         value = re.sub(r"\{\{\s*(\w+)\s*\}\}", lambda match: variables.get(match[1], match[0]), value[:1000])
@@ -146,7 +156,8 @@ def _get_setting(variables: Mapping[str, str], name: str) -> str:
 def _find_jump_host(variables: Mapping[str, str]) -> str:
     """Return the jump host that a host's SSH options name, or "" if there is none.
 
-    A proxy command gives UNKNOWN_JUMP_HOST. Its text is never returned, because it may hold a password.
+    A proxy command, or a jump option that is not one plain host, gives UNKNOWN_JUMP_HOST. Its text is never returned,
+    because it may hold a password.
     """
     options = " ".join(_get_setting(variables, f"ssh_{name}") for name in ("args", "common_args", "extra_args"))
     if (found := _PROXY_OPTION.search(options)) and found[2] != "none":

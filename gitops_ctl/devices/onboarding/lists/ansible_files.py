@@ -48,7 +48,10 @@ class AnsibleInventory:
     mentions: int = 0
 
     def count_mentions(self, count: int, place: str) -> None:
-        """Refuse an inventory that would take too long to read, although it may have few hosts."""
+        """Add `count` to the number of hosts and groups named so far, and refuse the inventory if it exceeds the limit.
+
+        Ranges and aliases can make an inventory with few hosts take too long to read.
+        """
         self.mentions += count
         if self.mentions > _MAX_MENTIONS:
             message = f"the inventory names hosts and groups more than {_MAX_MENTIONS:,} times"
@@ -71,7 +74,10 @@ class AnsibleInventory:
 
 
 def add_inventory_file(inventory: AnsibleInventory, path: Path) -> None:
-    """Add an INI or YAML file. As in Ansible, a file without a suffix may be either."""
+    """Add the hosts and groups of an INI or YAML file. Without a YAML suffix, the content decides which it is.
+
+    A script, an encrypted file and a dynamic inventory are refused.
+    """
     text = read_list_text(path)
     if text.startswith(("#!", "$ANSIBLE_VAULT")):
         raise build_refusal("the inventory is a script, or is encrypted", str(path), _EXPORT_HINT)
@@ -86,7 +92,7 @@ def add_inventory_file(inventory: AnsibleInventory, path: Path) -> None:
 
 
 def is_yaml_inventory(text: str) -> bool:
-    """Return True if the first line with content is a YAML key."""
+    """Return True if the first line that is neither blank nor a comment starts with a YAML key, `---` or `{`."""
     return re.match(r"(?:[ \t]*(?:#.*)?\n)*[ \t]*(?:---|\{|[\w.-]+:(?:\s|$))", text) is not None
 
 

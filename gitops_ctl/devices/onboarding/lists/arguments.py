@@ -8,7 +8,7 @@ _FILE_SUFFIXES = (".csv", ".tsv", ".txt", ".xls", ".xlsx", ".ini", ".yml", ".yam
 
 
 def read_arguments(arguments: Sequence[str]) -> DeviceList:
-    """Read `NAME=HOST[:PORT]` and `HOST[:PORT]`."""
+    """Read a device from each argument, `NAME=HOST[:PORT]` or `HOST[:PORT]`. A bare file name is refused."""
     devices = []
     for number, argument in enumerate(arguments, 1):
         name, _, address = (part.strip() for part in argument.strip(", ").rpartition("="))

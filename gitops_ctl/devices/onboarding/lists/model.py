@@ -94,9 +94,10 @@ def is_ip_address(text: str) -> bool:
 
 
 def is_other_system(platform: str) -> bool:
-    """Return True if a platform is named, and is not known to be IOS-XE or IOS-XR.
+    """Return True if a platform text names something that is not known to be IOS-XE or IOS-XR.
 
-    A listed device is offered the password of the switches, so an unknown name counts as another system.
+    A listed device is offered the password of the switches, so an unknown name counts as another system. An empty text,
+    or one of only generic words such as `cisco` or `switch`, gives False.
     """
     text = platform.lower().replace("_", " ")
     is_ours = names_ios(text) or _CISCO_MODEL.match(text) or all(map(_NO_SYSTEM.fullmatch, re.findall(r"\w+", text)))
@@ -104,7 +105,7 @@ def is_other_system(platform: str) -> bool:
 
 
 def names_ios(platform: str) -> bool:
-    """Return True for a name such as `cisco_xe` or `IOS XR 7`."""
+    """Return True if a platform text mentions IOS, IOS-XE or IOS-XR, as `cisco_xe` and `IOS XR 7` do."""
     return _IOS.search(platform.lower()) is not None
 
 
@@ -116,7 +117,10 @@ def require_within_limit(count: int, place: str) -> None:
 
 
 def _parse_address(text: str, place: str) -> tuple[str, str]:
-    """Return the host in its usual spelling, and the text of the port."""
+    """Split `HOST[:PORT]` into the normalized IP address or host name, and the port's text, which may be empty.
+
+    An invalid host is refused.
+    """
     host, port = text, ""
     if match := re.fullmatch(r"\[([^\]]*)\](?::(.*))?", text) or re.fullmatch(r"([^:]*):([^:]+)", text):
         host, port = match[1], match[2] or ""
@@ -149,10 +153,10 @@ def describe_skipped(names_by_reason: Mapping[str, Sequence[str]]) -> tuple[str,
 
 
 def combine_lists(lists: Iterable[DeviceList], *, default_port: int = NETCONF_PORT) -> DeviceList:
-    """Join lists, and give every device a port.
+    """Join device lists and their notes, and give `default_port` to each device that has no port.
 
     Raises:
-        Refused: two devices have the same name or address, or there is no device.
+        Refused: two devices have the same name, or the same address and port, or there is no device.
     """
     by_name: dict[str, ListedDevice] = {}
     by_address: dict[tuple[str, int | None], ListedDevice] = {}

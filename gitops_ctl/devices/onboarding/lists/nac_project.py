@@ -13,7 +13,10 @@ from gitops_ctl.documents.nac.secrets import contains_secret
 
 
 def read_project_hosts(files: ProjectFiles, root: str) -> DeviceList:
-    """Read `host`, or the older `url`, of each managed device of the project at `root`."""
+    """List the managed devices of the project at `root`, with the address in their `host` or the older `url`.
+
+    A device that is unmanaged or has no plain address is skipped with a note.
+    """
     try:
         inventories = [load_inventory(files, inputs, key) for key, inputs in find_device_inputs(files, root).items()]
     except NacError as error:

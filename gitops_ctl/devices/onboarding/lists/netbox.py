@@ -64,7 +64,11 @@ class _NetBoxSession(requests.Session):
 def read_netbox(
     url: str, filters: Sequence[str], environ: Mapping[str, str], *, clock: Clock | None = None
 ) -> DeviceList:
-    """Read the devices that match `filters`, such as `site=ams`, and the filters in the query of `url`."""
+    """Read from NetBox the devices that match `filters`, such as `site=ams`, and the filters in the query of `url`.
+
+    The token is `NETBOX_TOKEN` of `environ`. Devices of other systems or without a primary IP address are skipped with
+    a note, and so are inactive ones unless a filter names a status.
+    """
     base, query = _parse_query(url, filters)
     token = environ.get(TOKEN_VARIABLE, "").strip()
     if not re.fullmatch(r"[!-~]*", token):
@@ -93,7 +97,7 @@ def read_netbox(
 
 
 def _read_stable_list(endpoint: Any, query: Mapping[str, list[str]], base: str) -> list[dict[str, Any]]:
-    """Read all pages, and start again if a device was added or removed meanwhile."""
+    """Read all pages of NetBox's device list, and start again if it changed meanwhile. Refuse after three tries."""
     for _ in range(_MAX_READS):
         if (records := _read_pages(endpoint, query, base)) is not None:
             return records

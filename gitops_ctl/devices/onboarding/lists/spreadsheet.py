@@ -106,7 +106,7 @@ def _count_split_rows(rows: list[_Row]) -> int:
 
 
 def _find_header(rows: list[_Row]) -> int | None:
-    """Return the position of the header row. A title or comments may come before it, but no device."""
+    """Return the position of the header row, or None. A title or comments may come before it, but no device."""
     for position, row in enumerate(rows):
         if not row.is_comment and any(map(is_ip_address, row.cells)):
             break

@@ -12,7 +12,10 @@ _INVISIBLE: Final = str.maketrans({"\ufeff": "", "\u200b": "", "\x1a": "", "\xa0
 
 
 def read_list_text(path: Path) -> str:
-    """Return the text with LF line ends, and without the invisible characters that pasting leaves."""
+    """Read a device list file as text, with LF line ends and without the invisible characters that pasting leaves.
+
+    The encoding is detected. A file that is unreadable, binary or over 16 MiB is refused.
+    """
     try:
         with path.open("rb") as stream:
             data = stream.read(_MAX_BYTES + 1)

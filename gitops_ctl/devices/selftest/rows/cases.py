@@ -32,7 +32,10 @@ _USUAL_INTERFACE = "GigabitEthernet"
 
 @dataclass(frozen=True)
 class _Link:
-    """One variant on the way from the top of a table to a row. `scopes` are the mappings that it can refer to."""
+    """One list, group or row on the path from the top of a mapping table down to a row, with its data key.
+
+    `scopes` are the keys of the enclosing mappings, to which its placeholders can refer.
+    """
 
     key: Key
     variant: TableRow | TableGroup
@@ -51,7 +54,10 @@ class _Link:
 
 @dataclass(frozen=True)
 class _Slot:
-    """A template whose text has to be valid for a leaf, or for no type if `leaf` is None."""
+    """A template of a mapping table for which values must be generated.
+
+    Its text must be valid for the YANG `leaf`. If that is None, any text is.
+    """
 
     link: _Link
     template: TableTemplate
@@ -62,7 +68,10 @@ class _Slot:
         return [self.link.resolve(placeholder.variable) for placeholder in self.template.placeholders]
 
     def accepts(self, values: Mapping[Key, Any]) -> bool:
-        """Return False only if the values are known to be wrong; the engine judges converted ones."""
+        """Return False if the template, filled in with `values`, is known to be invalid.
+
+        True if a value is still missing or passes through a converter: rendering judges those.
+        """
         text = ""
         for part in self.template.parts:
             if isinstance(part, str):
@@ -97,7 +106,10 @@ class _Slot:
 
 @dataclass(frozen=True)
 class _Target:
-    """A YANG node that a chain of links reaches, with the values that select it and the slots on the way."""
+    """A YANG node that a mapping table's row can write, with the data values that select it.
+
+    `slots` are the templates on its path that still need valid values.
+    """
 
     profile: DeviceProfile
     nodes: tuple[tuple[str, YangNode], ...] = ()
@@ -114,9 +126,11 @@ class _Target:
 def generate_cases(
     key: str, find_prerequisites: Callable[[str], Mapping[Key, Any]], profile: DeviceProfile
 ) -> list[RowCase]:
-    """Return a case for each row, list and variant of a table, and for each node or value that it can select.
+    """Generate a minimal test configuration for each row, list and variant of the mapping table `key`.
 
-    `find_prerequisites` gives the other values that a case needs, by its name. Rows that the profile lacks get no case.
+    Each YANG node or option that a row can select gets a case of its own. `find_prerequisites` gives the other values
+    that a case needs, by its name. Rows that the release lacks get no case. A case for which no valid values were found
+    has a `problem`.
     """
     cases: list[RowCase] = []
     names: Counter[str] = Counter()
@@ -156,14 +170,14 @@ def _list_chains(
 
 
 def _is_excluded(chain: tuple[_Link, ...]) -> bool:
-    """Return True for a row of a shared block that needs a key which its variant forbids."""
+    """Return True if a mapping table's row cannot apply: a condition on its path forbids a key that the path needs."""
     conditions = [(link.resolve(item.variable), item) for link in chain for item in link.variant.when]
     needed = {*(link.key for link in chain), *(key for key, item in conditions if not item.negated)}
     return any(key in needed for key, item in conditions if item.negated and not item.operator)
 
 
 def _is_available(chain: tuple[_Link, ...], base: tuple[ConfigNode, ...]) -> bool:
-    """Return True if the release supports a row: its variants are the chosen forms, and its path reaches a node."""
+    """Return True if a mapping table's row applies to the release: its variants are chosen and its path exists."""
     variant = chain[0].variant
     cursors = [base[:1] if variant.path.absolute else base[: len(base) - variant.path.up]]
     for step in variant.path.steps:
@@ -317,7 +331,7 @@ def _assign(
     conditions: tuple[tuple[Key, TableCondition], ...],
     values: Mapping[Key, Any],
 ) -> Iterator[Mapping[Key, Any]]:
-    """Yield the assignments that fit the types and conditions, by backtracking."""
+    """Yield `values` extended by each choice of one candidate per key that fits the YANG types and conditions."""
     if not candidates:
         yield values
         return

@@ -16,7 +16,7 @@ Key: TypeAlias = tuple[str, ...]
 
 @dataclass(frozen=True)
 class RowCase:
-    """The configuration for one row, or for several after `merge`.
+    """A generated test configuration for one row of a mapping table, or for several after `merge`.
 
     Attributes:
         name: the upstream key and the YANG path.
@@ -32,7 +32,7 @@ class RowCase:
     problem: str = ""
 
     def render(self, configuration: dict[str, Any] | None = None) -> DesiredConfig:
-        """Render the case, or other data, for the case's profile."""
+        """Render the case's data, or the given `configuration`, into a YANG tree for the case's release."""
         data = self.build_configuration() if configuration is None else configuration
         return render_configuration(data, self.profile)
 

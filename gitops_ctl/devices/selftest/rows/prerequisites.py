@@ -14,18 +14,24 @@ Prerequisites: TypeAlias = Mapping[str, Mapping[str, Any]]
 
 
 def read_prerequisites(file: Path) -> Prerequisites:
-    """Read a file of this package, which uses YAML's anchors."""
+    """Read a driver's YAML file of the extra values that generated test cases need. It may use anchors."""
     prerequisites: Prerequisites = yaml.load(file.read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
     return prerequisites
 
 
 def matches(name: str, pattern: str) -> bool:
-    """Return True if a pattern selects the case `upstream.key /yang/path`. One without a space is for the key alone."""
+    """Return True if a pattern fully matches a test case's name, which has the form `data.key /yang/path`.
+
+    A pattern without a space is matched against the data key alone. It is a regular expression with literal dots.
+    """
     return _compile_pattern(pattern).fullmatch(name if " " in pattern else name.partition(" ")[0]) is not None
 
 
 def find_prerequisites(name: str, prerequisites: Prerequisites) -> dict[Key, Any]:
-    """Return the other values that a case needs."""
+    """Return the extra data values, by key path, that the test case `name` needs: those of each matching pattern.
+
+    A key with leading dots is relative to the case's own key. `$NODE` in a value stands for its YANG node's name.
+    """
     row = name.partition(" ")[0].partition("=")[0].split(".")
     values: dict[Key, Any] = {}
     for pattern, needed in prerequisites.items():

@@ -35,7 +35,10 @@ _CATEGORIES = {"DIGIT": r"\d", "WORD": r"\w", "SPACE": r"\s", "NOT_DIGIT": r"\D"
 
 @cache
 def list_samples(leaf: YangNode) -> tuple[str, ...]:
-    """Return valid values. The default comes last, because a device leaves it out and that would prove little."""
+    """Return sample values that are valid for a YANG leaf.
+
+    Its default comes last, because a device leaves that out, and so it would prove little.
+    """
     candidates = dict.fromkeys([*COMMON_VALUES, *(text for member in leaf.type for text in _derive_values(member))])
     default = None if leaf.default is None else normalize_value(leaf, leaf.default)
     valid = [text for text in candidates if is_valid_value(leaf, text)]

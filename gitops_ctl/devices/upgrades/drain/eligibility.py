@@ -48,7 +48,10 @@ class DrainCandidate:
 
 
 def check_allowed(asked: WorkloadDrain, allowed: WorkloadDrain | None) -> str:
-    """Return how a plan's drain exceeds the fleet policy, or ""."""
+    """Return how the drain settings that a plan `asked` for exceed those that the fleet policy has `allowed`, or "".
+
+    An `allowed` of None means that the policy permits no drain.
+    """
     if allowed is None:
         return "workloads.policy is Drain, but the fleet policy does not enable workloadDrain"
     if extra := sorted({*asked.allowed_namespaces} - {*allowed.allowed_namespaces}):

@@ -33,7 +33,10 @@ class DrainWait:
 
 @dataclass(frozen=True, slots=True)
 class DrainRecord:
-    """One drain session. The CRD guarantees its required fields."""
+    """A typed view of an upgrade's `status.managerDrain`: one drain of the Pods from a device's Node.
+
+    The CRD guarantees its required fields.
+    """
 
     obj: JsonObject
 
@@ -59,7 +62,7 @@ class DrainRecord:
         return self.state not in {"Recovering", "Settled"}
 
     def build_recovery(self, *, now: datetime, revision: int) -> JsonObject:
-        """Return the fields that start the recovery."""
+        """Return the status fields that move the drain to `Recovering`, with its deadline and the control revision."""
         return {
             "state": "Recovering",
             "recoveryDeadline": to_rfc3339(now + self._recovery_span),

@@ -35,7 +35,7 @@ class RecordPhase:
 def plan_pod(  # noqa: C901, PLR0911  one table
     phase: str, pod: JsonObject | None, *, is_recovering: bool, is_attested: bool
 ) -> PodAction | RecordPhase:
-    """Return the next step for a Pod that is not Complete.
+    """Return the next step in draining one Pod, from its recorded `phase`: an action, or the next phase to record.
 
     Args:
         pod: None if no Pod with the recorded UID exists.

@@ -94,9 +94,10 @@ def _format_time(obj: JsonObject, name: str) -> str:
 def evaluate_activation(
     rollout: FrozenRollout, block: GitBlock, prepared: Mapping[str, Upgrade], *, now: datetime, has_begun: bool = False
 ) -> ActivationDecision:
-    """Evaluate `spec.activationApproval`.
+    """Decide whether `spec.activationApproval` authorizes the activation of the rollout's prepared devices.
 
-    An accepted approval is recorded with its approver and commit. Neither a later commit nor time undoes it.
+    It must come from Git, name the plan and every receipt, and be seen before its window closes. An accepted approval
+    is recorded with its approver and commit. A revocation undoes it, but neither a later commit nor time does.
 
     Args:
         block: `/spec/activationApproval` in Git.
@@ -135,7 +136,7 @@ def evaluate_activation(
 
 
 def is_activation_accepted(rollout: FrozenRollout) -> bool:
-    """Return True if the status records the spec's approval as accepted."""
+    """Return True if the rollout's status records the activation approval in its spec as valid."""
     recorded = _get_record(rollout)
     return get_bool(recorded, "valid") and get_str(recorded, "authorizationHash") == _try_hash(rollout)
 
@@ -149,7 +150,7 @@ def _get_record(rollout: FrozenRollout) -> JsonObject:
 
 
 def _try_hash(rollout: FrozenRollout) -> str:
-    """Return the approval's hash, or "" if it has no window."""
+    """Return the hash of the rollout's activation approval, or "" if one of its timestamps is missing or invalid."""
     try:
         return authorization_hash(_get_approval(rollout), campaign_uid=rollout.uid)
     except ValueError:
@@ -202,7 +203,7 @@ def _validate_window(approval: JsonObject, now: datetime | None) -> Iterator[str
 def _validate_reference(
     rollout: FrozenRollout, target: FrozenTarget, reference: JsonObject, upgrade: Upgrade | None
 ) -> str:
-    """Return a message unless the reference matches what was prepared on the target."""
+    """Return why an activation approval's receipt entry does not match what was prepared on the target, or ""."""
     if upgrade is None or upgrade.receipt is None or upgrade.phase != "Prepared":
         return (
             f"it is not prepared: upgrade {target.child_name} is {upgrade.phase if upgrade is not None else 'missing'}"

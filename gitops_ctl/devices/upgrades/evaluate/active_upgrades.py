@@ -35,7 +35,7 @@ WINDOW_POLL_S: Final = 60
 
 @dataclass(frozen=True, slots=True)
 class StageWait:
-    """A wait that ends the reconcile.
+    """The status to report while a rollout's activation waits, which ends the reconcile.
 
     Attributes:
         requeue: reconcile again immediately.
@@ -56,7 +56,7 @@ class ActivationRejection(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class RolloutStage:
-    """The stage that a reconcile works on.
+    """The stage of a rollout that a reconcile works on: installing the image, or activating a prepared one.
 
     Attributes:
         activations: by device UID; empty in the first stage.
@@ -89,7 +89,10 @@ class RolloutStage:
     def check_wait(
         self, rollout: FrozenRollout, before: Mapping[str, TargetProgress], *, now: datetime
     ) -> StageWait | None:
-        """Return what the stage waits for, or None if it can proceed."""
+        """Return the status to report if the activation is rejected or its window is not open yet; None to proceed.
+
+        When the window has just opened, it returns one more status, which announces that.
+        """
         reason, message = self.rejection
         if reason:
             targets = [before.get(target.device_uid, initial_progress(target)) for target in rollout.targets]
@@ -131,7 +134,7 @@ def has_work_after_prepare(rollout: JsonObject) -> bool:
 
 
 def _shows_activation(status: JsonObject) -> bool:
-    """Return True if the status lists the targets of the second stage."""
+    """Return True if a rollout's status lists the activation upgrade, not the installing one, for any target."""
     second = {
         activation_child_name(get_str(item, "childName")) for item in get_objects(status, "frozenPlan", "targets")
     }
@@ -141,7 +144,9 @@ def _shows_activation(status: JsonObject) -> bool:
 def select_stage(
     rollout: FrozenRollout, block: GitBlock, upgrades: Mapping[str, Upgrade], *, now: datetime
 ) -> RolloutStage:
-    """Return the stage for this reconcile.
+    """Return the stage that this reconcile works on: installing, or activating what a PrepareOnly rollout prepared.
+
+    The activation approval is evaluated only once every target's first upgrade is released.
 
     Args:
         block: `/spec/activationApproval` in Git.

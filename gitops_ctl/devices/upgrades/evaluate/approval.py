@@ -64,7 +64,11 @@ class ApprovalDecision:
 
 
 def evaluate_approval(rollout: JsonObject, block: GitBlock) -> ApprovalDecision:
-    """Evaluate `spec.approval` of a frozen rollout. `block` is `/spec/approval` in Git."""
+    """Decide whether `spec.approval` approves a rollout's frozen plan. `block` is `/spec/approval` in Git.
+
+    It must name the plan's hash, and come from a commit by an authorized person. Once it is recorded as valid, only a
+    revocation ends it.
+    """
     frozen = get_str(rollout, "status", "frozenPlan", "hash")
     live, recorded = get_object(rollout, "spec", "approval"), get_object(rollout, "status", "approval")
     if _is_recorded(recorded, frozen):

@@ -54,7 +54,7 @@ class RolloutAuthorization:
 
     @property
     def halt_message(self) -> str:
-        """A message if nothing new may start regardless of approvals, else ""."""
+        """Why nothing new may start if no accepted Git revision contains the rollout, or else ""."""
         messages = (block.message for block in (self.approval, self.activation) if block.halted)
         return next(
             (f"nothing new starts until an accepted revision contains the rollout: {message}" for message in messages),

@@ -23,7 +23,7 @@ _FULL: Final = frozenset(
 
 
 def try_reserve(ledger: Ledger, valid: ValidTarget) -> Blocker | None:
-    """Return what would block a new reservation, or None."""
+    """Return what would block a ledger reservation for the target, or None. Nothing is reserved."""
     rollout, target = valid.rollout, valid.target
     acquisition = Acquisition(rollout.get_reservation_id(target), rollout.effective.number, _NO_LOCK)
     result = reserve(
@@ -39,13 +39,19 @@ class BudgetPrecheck:
     _last: tuple[Ledger, ValidTarget] | None = None
 
     def check(self, ledger: Ledger, valid: ValidTarget) -> Blocker | None:
-        """Return the exhausted budget that blocks this target, if any."""
+        """Return the blocker if a full budget or ledger keeps this target waiting, or None.
+
+        The ledger and the fleet are remembered for `recheck`.
+        """
         self._last = ledger, valid
         blocker = try_reserve(ledger, valid)
         return blocker if blocker is not None and blocker.reason in _FULL else None
 
     def recheck(self, target: FrozenTarget, before: TargetProgress | None) -> Blocker | None:
-        """Return the target's previous budget blocker if its holders are unchanged. Needs no reads."""
+        """Check another target against the remembered ledger, and return the blocker if its status already shows it.
+
+        None means that a full check is needed. Needs no reads.
+        """
         if self._last is None or before is None:
             return None
         ledger, valid = self._last

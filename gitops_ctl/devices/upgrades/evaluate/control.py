@@ -21,7 +21,7 @@ _ACKNOWLEDGES_CANCEL: Final = frozenset({"Cancelled", "Settled"})
 
 @dataclass(frozen=True, slots=True)
 class ControlDecision:
-    """The decision on a control.
+    """Which pause, resume or cancel request is in effect for a rollout.
 
     Attributes:
         control: the control that is now in effect.
@@ -45,7 +45,7 @@ RESUMED: Final = CanaryResume("False", "ResumeAuthorized")
 
 
 def get_effective_control(rollout: JsonObject) -> RolloutControl:
-    """Return the last accepted control, from the status."""
+    """Return the revision and the pause and cancel flags that the rollout's status records as last accepted."""
     status = get_object(rollout, "status", "control")
     return RolloutControl(
         revision=get_int(status, "requestedRevision"),
@@ -55,7 +55,10 @@ def get_effective_control(rollout: JsonObject) -> RolloutControl:
 
 
 def evaluate_control(rollout: JsonObject, block: GitBlock) -> ControlDecision:
-    """Accept the live control if Git authorizes it or it is stricter. Otherwise keep the current one.
+    """Decide whether the pause, resume or cancel in a rollout's `spec.control` takes effect.
+
+    It does if its revision is higher, and either Git authorizes it or it only stops work. Otherwise the last accepted
+    control stays.
 
     Args:
         block: `/spec/control` in Git.
@@ -77,12 +80,12 @@ def evaluate_control(rollout: JsonObject, block: GitBlock) -> ControlDecision:
 
 
 def _normalize(obj: JsonObject) -> JsonObject:
-    """Return the deciding fields with their defaults."""
+    """Return a control's `revision`, `pause` and `cancel`, with 0 or False for missing ones."""
     return {"revision": get_int(obj, "revision"), "pause": get_bool(obj, "pause"), "cancel": get_bool(obj, "cancel")}
 
 
 def is_stricter(later: RolloutControl, before: RolloutControl) -> bool:
-    """Return True if a newer control stops at least as much as the previous one. Cancel includes pause.
+    """Return True if `later` has a higher revision, and cancels, or pauses a rollout that is not cancelled.
 
     Admission allows one revision step at a time, but the status may have missed some, and a resume in between may
     already have reached the upgrades. Any higher revision is therefore accepted, including a pause after a pause.
@@ -107,7 +110,10 @@ def control_status(control: RolloutControl, upgrades: Iterable[Upgrade]) -> Json
 
 
 def has_acknowledged(upgrade: Upgrade, control: RolloutControl) -> bool:
-    """Return True if the upgrade's worker has seen the control and obeys it."""
+    """Return True if the upgrade's worker has seen the rollout's pause, resume or cancel, and obeys it.
+
+    Also True if there is nothing to acknowledge: the revision is 0, or the upgrade can start nothing more.
+    """
     if _needs_no_acknowledgement(upgrade):
         return True
     worker = upgrade.worker_control
@@ -134,7 +140,7 @@ def deletion_control(control: RolloutControl, upgrades: Iterable[Upgrade]) -> Ro
 
 
 def is_resume(rollout: JsonObject, control: RolloutControl) -> bool:
-    """Return True if the control was issued after the canaries passed, and so starts the second wave.
+    """Return True if the rollout waits after its canaries, and `control` is a newer one that lets it go on.
 
     Args:
         control: the effective control, before the status records its revision.
@@ -149,7 +155,7 @@ def is_resume(rollout: JsonObject, control: RolloutControl) -> bool:
 
 
 def is_resume_authorized(rollout: JsonObject) -> bool:
-    """Return True if a resume was accepted earlier. That is permanent."""
+    """Return True if the rollout's status records an accepted resume after its canaries. That is permanent."""
     condition = get_condition(get_object(rollout, "status"), CANARY_RESUME) or {}
     return (get_str(condition, "status"), get_str(condition, "reason")) == RESUMED
 
@@ -157,7 +163,9 @@ def is_resume_authorized(rollout: JsonObject) -> bool:
 def evaluate_canary_pause(
     rollout: JsonObject, control: RolloutControl, *, waves: Mapping[str, int], settled: frozenset[str], pauses: bool
 ) -> CanaryResume | None:
-    """Return the CanaryResumeRequired condition, or None if it does not apply.
+    """Return whether the rollout awaits a resume after its canaries or has had one, as `CanaryResumeRequired`.
+
+    None if the plan does not pause, has no second wave, or its canaries have not all succeeded yet.
 
     Args:
         waves: each target's wave, by device UID.

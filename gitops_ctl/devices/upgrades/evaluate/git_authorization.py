@@ -1,4 +1,4 @@
-"""Reads a rollout's authorizing blocks from the accepted revision."""
+"""Reads a rollout's approvals, control, recovery and invalidation from the accepted Git revision."""
 
 import asyncio
 from collections.abc import Callable
@@ -27,7 +27,7 @@ _RECORDS: Final = {APPROVAL: "approval", ACTIVATION: "activation"}
 
 
 class GitAuthorizer:
-    """Determines from Git, never from the cluster, who authorized a block."""
+    """Determines from Git who authorized each part of a rollout's spec, such as its approval or its pause."""
 
     def __init__(self, reader: DeclarationReader, *, withdrawn: RevocationCheck | None = None) -> None:
         self._reader, self._is_revoked = reader, withdrawn
@@ -35,7 +35,7 @@ class GitAuthorizer:
         """The last revocation query and its result, by rollout UID and spec field."""
 
     async def authorize(self, rollout: JsonObject) -> RolloutAuthorization:
-        """Return the Git state of a live rollout's blocks.
+        """Return what Git declares for a rollout's control, approvals, recovery and invalidation, and its Sync's holds.
 
         Raises:
             TransientError, BlockedError: its Sync cannot be read.
@@ -51,7 +51,10 @@ class GitAuthorizer:
         )
 
     async def _get_approval(self, rollout: JsonObject, declared: GitDeclaration, key: str) -> GitBlock:
-        """Read an approval block. If the recorded one comes from an older commit, check that for revocation."""
+        """Read the approval block `key` from Git, and check whether the approval in the status has been revoked since.
+
+        The check is needed only if that one comes from an older commit. If it fails, the block is marked as halted.
+        """
         block, recorded = read_block(declared, key), get_recorded_approval(rollout, key)
         revision = declared.revision
         is_verified = (
@@ -87,7 +90,7 @@ def get_recorded_approval(rollout: JsonObject, key: str = APPROVAL) -> RecordedA
 
 
 def read_block(declared: GitDeclaration, key: str) -> GitBlock:
-    """Return one block of `spec` with its provenance."""
+    """Return the field `key` of a rollout's spec as Git declares it, with its author and whether that is revoked."""
     document, revision = declared.document, declared.revision
     if document is None or revision is None:
         return GitBlock(known=declared.is_known, message=declared.message, halted=declared.is_known)

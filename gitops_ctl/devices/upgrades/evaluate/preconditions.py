@@ -106,7 +106,9 @@ class ValidTarget:
 
 
 def validate_target(inputs: TargetInputs, *, initial: FrozenRollout, target: FrozenTarget) -> ValidTarget | Blocker:
-    """Run the checks in order and return the first blocker, or the valid target.
+    """Check that a rollout, its policy and sources, one target device and the fleet still match the frozen plan.
+
+    Return the first blocker, or the valid target if the device is also healthy.
 
     Args:
         initial: the rollout as read at the start of the reconcile. The live one must still match it.
@@ -148,7 +150,10 @@ def validate_target(inputs: TargetInputs, *, initial: FrozenRollout, target: Fro
 
 
 def validate_admission(inputs: TargetInputs, *, initial: FrozenRollout, target: FrozenTarget) -> ValidTarget | Blocker:
-    """Run `validate_target`, then require a passed preflight and, unless the plan drains, an empty Node."""
+    """Return the valid target if it may be admitted, or the first blocker.
+
+    Beyond `validate_target`, it needs a passed preflight and, unless the plan drains, a Node without Pods.
+    """
     valid = validate_target(inputs, initial=initial, target=target)
     if isinstance(valid, Blocker):
         return valid
@@ -177,7 +182,7 @@ def check_workloads(inputs: TargetInputs, target: FrozenTarget) -> Blocker | Non
 
 
 def list_active_pods(pods: Sequence[JsonObject]) -> tuple[str, ...]:
-    """Return the names of Pods that are terminating or have not finished."""
+    """Return the sorted `namespace/name` of the Pods that are terminating or have not finished."""
     return tuple(sorted(format_name(get_object(pod, "metadata")) for pod in pods if is_active_pod(pod)))
 
 
@@ -188,7 +193,10 @@ def is_active_pod(pod: JsonObject) -> bool:
 
 
 def build_reserve_request(valid: ValidTarget, acquisition: Acquisition, *, child_name: str) -> ReserveRequest:
-    """Build the reservation request. `child_name` is the upgrade of the current stage."""
+    """Build the request to reserve a target in the ledger, with the plan's budget limits.
+
+    `acquisition` identifies the reservation and its device lock. `child_name` is the upgrade of the current stage.
+    """
     rollout, target, plan = valid.rollout, valid.target, valid.rollout.plan
     keys = {*valid.policy.domains, *(domain.key for domain in plan.domains)}
     record = Reservation(
@@ -290,7 +298,10 @@ def _check_prepared_owner(inputs: TargetInputs, initial: FrozenRollout, target: 
 def check_sources(
     initial: FrozenRollout, record: PolicyRecord, secrets: Mapping[str, SourceSecret]
 ) -> SourceSet | Blocker:
-    """Return the sources if all are unchanged: the same Secret UID, which still allows the endpoint."""
+    """Return the plan's image sources, resolved anew, or a blocker if one is unusable or differs from the frozen one.
+
+    A source's Secret must have the same UID, and must still allow the endpoint.
+    """
     keys = frozenset(record.policy.required_keys)
     sources = freeze_sources(initial.plan, required_keys=keys, secrets=secrets, namespace=initial.namespace)
     if sources.problems:
@@ -365,7 +376,10 @@ def _check_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRec
 
 
 def _build_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRecord) -> Fleet | Blocker:
-    """Merge the fleet members, using the freshly read target instead of its cached entry."""
+    """Return the fleet as the budgets count it, with the freshly read target in place of its cached entry.
+
+    Return a blocker instead if the target is malformed or unavailable.
+    """
     assert inputs.device is not None
     assert inputs.fleet is not None
     own = evaluate_member(inputs.device, inputs.node, record.policy, inputs.now, freshness_s=rollout.freshness_s)

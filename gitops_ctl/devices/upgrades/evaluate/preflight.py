@@ -50,7 +50,10 @@ def _get_reason(check: PreflightCheck) -> str:
 
 
 def add_preflight_result(progress: TargetProgress, device: Device | None, rollout: FrozenRollout) -> TargetProgress:
-    """Add the preflight result to the progress of a target that has not started."""
+    """Return a waiting target's progress as `Planned`, with its preflight result as the reason and message.
+
+    The progress of a target in any other phase is returned unchanged.
+    """
     if progress.phase not in {TargetPhase.PLANNED, TargetPhase.WAITING}:
         return progress
     blocker = check_preflight(device, rollout, progress.device_name)

@@ -132,7 +132,7 @@ def parse_target_progress(rollout: JsonObject) -> Mapping[str, TargetProgress]:
 
 
 def get_soak_start(progress: TargetProgress | None) -> datetime | None:
-    """Return since when a target has been Soaking without interruption, if it is."""
+    """Return when a target entered the phase `Soaking`, or None if it is not in it or the time is not stored."""
     if progress is None or progress.phase is not TargetPhase.SOAKING or not progress.since:
         return None
     return from_rfc3339(progress.since)
@@ -260,7 +260,7 @@ def _keep_generation(condition: dict[str, JsonValue], status: JsonObject) -> Jso
 
 @dataclass(frozen=True, slots=True)
 class RolloutFence:
-    """A fence around a whole rollout. It is permanent: restoring the policy or source does not resume the rollout.
+    """The permanent stop of a rollout whose fleet policy or image source changed. Restoring them does not resume it.
 
     Attributes:
         kind: the type of its condition.
@@ -273,7 +273,7 @@ class RolloutFence:
 
 
 def get_recorded_fence(rollout: JsonObject) -> RolloutFence | None:
-    """Return the fence recorded in a rollout's status, if any."""
+    """Return the permanent stop for a changed policy or image source that a rollout's status records, or None."""
     status = get_object(rollout, "status")
     for kind, default in _FENCE_REASONS.items():
         condition = get_condition(status, kind)

@@ -115,7 +115,7 @@ class UpgradePlan:
         return UPGRADE.path(self.rollout.namespace, self.name)
 
     def to_manifest(self, *, device: Device | None = None, node: DeviceNode | None = None) -> JsonObject:
-        """Build the object to create. Without a device or Node, as for a tombstone, it names no worker Pod."""
+        """Build the IOSXESoftwareUpgrade to create. It names the worker Pods only if both device and Node are given."""
         rollout = self.rollout
         inherited = extract_trace_context(get_str_map(rollout.obj, "metadata", "annotations"))
         owner: JsonObject = {
@@ -171,7 +171,7 @@ class UpgradePlan:
         }
 
     def spec(self) -> dict[str, JsonValue]:
-        """Return the spec, without the fields that the API server defaults."""
+        """Return the upgrade's spec, from the frozen plan and target. The API server adds defaults for other fields."""
         plan, target, activation = self.rollout.plan, self.target, self.activation
         obj: dict[str, JsonValue] = {
             "deviceRef": {"name": target.device_name},
@@ -252,7 +252,10 @@ class UpgradePlan:
 
 
 def worker_binding(device: Device | None, node: DeviceNode | None) -> dict[str, str]:
-    """Return the annotations for the Node's current worker Pods and their proven configuration."""
+    """Return the annotations that name a device's current worker Pods and the node worker's confirmed revision.
+
+    Empty without the device or its Node.
+    """
     if device is None or node is None:
         return {}
     annotations = {key: node.annotations.get(key, "") for key in _WORKER_BINDING}
@@ -263,7 +266,7 @@ def worker_binding(device: Device | None, node: DeviceNode | None) -> dict[str, 
 
 
 def control_to_json(control: RolloutControl, *, now: datetime, reason: str = CONTROL_REASON) -> dict[str, JsonValue]:
-    """Build `managerControl` for a rollout control."""
+    """Build an upgrade's `status.managerControl` from a rollout's control. With a cancel, `pause` is omitted."""
     obj: dict[str, JsonValue] = {"revision": control.revision, "updatedAt": to_rfc3339(now), "reason": reason}
     if control.pause and not control.cancel:  # invalidating a receipt requires cancel without pause
         obj["pause"] = True
@@ -288,7 +291,7 @@ NETWORK_FIELDS: Final = (
 
 
 def authorization_to_json(authorization: NetworkAuthorization) -> dict[str, JsonValue]:
-    """Return the values of `NETWORK_FIELDS`, with the expiry in whole seconds."""
+    """Return the admission fields that identify the network sample behind a grant, with the expiry in whole seconds."""
     assert authorization.not_after is not None
     values: tuple[JsonValue, ...] = (
         authorization.evidence_hash,
@@ -301,7 +304,7 @@ def authorization_to_json(authorization: NetworkAuthorization) -> dict[str, Json
 
 
 def get_admitted_acquisition(upgrade: Upgrade) -> Acquisition | None:
-    """Return the acquisition that the upgrade was admitted with, if its admission names one."""
+    """Return the reservation ID, policy epoch and lock ID in an upgrade's admission, or None if an ID is missing."""
     admission = upgrade.admission
     if admission is None or not admission.topology_lock_id or not admission.reservation_id:
         return None

@@ -110,6 +110,9 @@ class ExplainInputs:
 
 
 def assume_unblocked(rollout: FrozenRollout) -> FrozenRollout:
-    """Return the rollout without rollout-wide blockers, so that checks report only on the target."""
+    """Return a copy of the rollout that is approved, and not paused, cancelled, deleted or changing its policy epoch.
+
+    Checks that are run on it then report only on the target.
+    """
     free = RolloutControl(rollout.control.revision)
     return replace(rollout, approved=True, deleting=False, transition=None, control=free, live_control=free)

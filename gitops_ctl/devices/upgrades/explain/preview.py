@@ -45,7 +45,9 @@ class RolloutPreview:
 
 
 def preview_rollout(document: JsonObject, inputs: PreviewInputs, *, now: datetime) -> RolloutPreview:
-    """Compute the forecast for a rollout document.
+    """Forecast the plan of a rollout document: which devices it would upgrade, and what would block it.
+
+    If the cluster already has a rollout of that name, the forecast is for that one.
 
     Raises:
         Refused: the document or the policy is invalid.
@@ -77,10 +79,10 @@ def preview_rollout(document: JsonObject, inputs: PreviewInputs, *, now: datetim
 
 
 def apply_defaults(document: JsonObject, *, now: datetime) -> JsonObject:
-    """Return the document with the defaults that the API server would apply.
+    """Return a rollout document with the API server's defaults in its `spec.plan`, and a placeholder requester.
 
     Raises:
-        Refused: it does not match the schema.
+        Refused: the plan does not match the schema.
     """
     requester = {"requestedBy": _UNKNOWN_USER, "requestedAt": to_rfc3339(now)}
     plain = {**document, "spec": {"plan": {**requester, **_get_plan(document)}}, "status": None}
@@ -93,7 +95,7 @@ def _get_plan(obj: JsonObject) -> JsonObject:
 
 
 def format_forecast(rollout: JsonObject, forecast: PlanForecast) -> Iterator[str]:
-    """Yield the lines printed below the table."""
+    """Yield the summary lines of a rollout's preview: blockers or the device order, budgets, warnings and hashes."""
     plan = get_object(rollout, "spec", "plan")
     first = forecast.first_problem
     if first is not None:

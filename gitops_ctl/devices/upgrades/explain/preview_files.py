@@ -30,10 +30,10 @@ class InputFiles:
 
 
 def load_from_files(files: InputFiles, *, near: Path, namespace: str) -> PreviewInputs:
-    """Load the given files. Devices and policy default to the checkout that contains `near`.
+    """Load the inputs of a rollout's preview from files. Devices and policy default to the checkout around `near`.
 
     Args:
-        namespace: the default for documents that have none.
+        namespace: the default for devices that have none.
 
     Raises:
         Refused: a file is unusable, or there is not exactly one policy.

@@ -50,13 +50,13 @@ def require_one_policy(objects: Iterable[JsonObject], hint: str) -> JsonObject:
 
 
 def parse_secrets(objects: Iterable[JsonObject]) -> Mapping[str, SourceSecret]:
-    """Return the image source Secrets by name."""
+    """Parse each Secret as the Secret of an image source, and return the results by name."""
     read = (parse_source_secret(obj) for obj in objects)
     return {secret.name: secret for secret in read}
 
 
 def load_from_documents(objects: Iterable[JsonObject], *, namespace: str) -> PreviewInputs:
-    """Load the inputs from a checkout's documents alone.
+    """Take the fleet policy and the devices for a rollout's preview from a checkout's documents, without a cluster.
 
     Args:
         namespace: the default for devices that have none.
@@ -82,7 +82,10 @@ def set_default_namespace(obj: JsonObject, namespace: str) -> JsonObject:
 
 @dataclass(slots=True)
 class ClusterReader:
-    """Reads with the user's permissions, noting and skipping optional inputs that are forbidden."""
+    """Reads the inputs of a rollout's preview from a cluster, with the user's permissions.
+
+    Secrets and the devices of other namespaces are skipped if reading them is forbidden.
+    """
 
     client: "KubeClient"
     namespace: str

@@ -133,7 +133,10 @@ def format_wave(number: int, devices: Sequence[DeviceUpgradeProgress]) -> str:
 
 
 def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> JsonObject:
-    """Build a rollout's entry for `status`: its phase, waves and devices."""
+    """Build a rollout's entry for `gitops-ctl status`: its readiness, phase, waves and devices.
+
+    `upgrades` are the IOSXESoftwareUpgrades by name.
+    """
     status, devices = get_object(rollout, "status"), list_device_progress(rollout, upgrades)
     phase = get_str(status, "phase")
     waves = group_by_wave(devices)
@@ -164,9 +167,9 @@ def _get_condition(status: JsonObject, kind: str) -> JsonObject:
 
 
 def _get_ready(status: JsonObject, phase: str) -> str:
-    """Return the rollout's readiness: "True", "False" or "Unknown".
+    """Return a rollout's readiness: "True" if it succeeded or was cancelled, "False" if waiting cannot help.
 
-    It is "False" only if waiting cannot help: the rollout failed, cannot be planned, or is fenced.
+    That is if it failed, cannot be planned, or was stopped by a changed policy or source. Otherwise it is "Unknown".
     """
     if _get_reason(status, phase) == "PlanningFailed":
         return "False"
@@ -176,7 +179,10 @@ def _get_ready(status: JsonObject, phase: str) -> str:
 
 
 def _get_reason(status: JsonObject, phase: str) -> str:
-    """Return the phase, or the more specific reason when Paused or Failed."""
+    """Return the reason to show for a rollout: its phase, or `Planning` if it has none.
+
+    If it is Paused, Failed or has no phase, the more specific reason of a condition is preferred.
+    """
     resume = _get_condition(status, "CanaryResumeRequired")
     if phase == "Paused" and get_str(resume, "status") == "True":
         return get_str(resume, "reason")
@@ -190,7 +196,10 @@ def _get_since(status: JsonObject) -> str:
 
 
 def detail_lines(summary: JsonObject) -> Iterator[str]:
-    """Yield the lines below the `status` table for an unfinished rollout: its devices, by wave."""
+    """Yield the lines below the `status` table that list a rollout's devices by wave.
+
+    There are none if it has succeeded or was cancelled.
+    """
     if get_str(summary, "phase") in ("Succeeded", "Cancelled"):
         return
     for wave in get_objects(summary, "waves"):

@@ -51,7 +51,9 @@ class RolloutReader:
         return tuple(self._unseen)
 
     async def read(self, namespace: str, name: str) -> ExplainInputs:
-        """Read the rollout and its inputs.
+        """Read a rollout and all that is needed to explain it. With an empty `namespace`, all are searched.
+
+        Optional inputs that the user may not read are left out, and listed in `unseen`.
 
         Raises:
             NotFound: the rollout is neither in the cluster nor held by a Sync.
@@ -104,7 +106,10 @@ class RolloutReader:
     # ---- Git ----
 
     async def _read_git_state(self, obj: JsonObject, namespace: str, name: str) -> tuple[SyncHold | None, str]:
-        """Return the Sync's hold on the document, if any, and its GitSource's accepted revision."""
+        """Return the hold by which a Sync keeps the rollout from being applied, or None, and the accepted Git revision.
+
+        The revision is that of the holding or owning Sync's GitSource, or "" if it is unknown.
+        """
         desired = ObjectId(OPERATIONS_GROUP, ROLLOUT_KIND, get_str(obj, "metadata", "namespace") or namespace, name)
         for sync in await self._if_allowed("the Syncs", self._list(SYNC.path())) or ():
             for held in get_objects(sync, "status", "held"):
@@ -121,7 +126,7 @@ class RolloutReader:
         return get_str(source or EMPTY, "status", "accepted", "revision")
 
     async def _read_pull_requests(self) -> Mapping[str, str]:
-        """Return the URL of each open pull request, by purpose."""
+        """Return the URL of each open Proposal's pull request, keyed by the Proposal's `spec.reason`."""
         result = await self._list(PROPOSAL.path())
         pending = (obj for obj in result if get_str(obj, "status", "phase") == "Open")
         return {get_str(obj, "spec", "reason"): get_str(obj, "status", "url") for obj in pending}
@@ -151,7 +156,7 @@ class RolloutReader:
         return FleetScanner().scan_objects(devices, nodes, policy=policy.record.policy, now=now, max_ages=max_ages)
 
     async def _read_policy(self, rollout: FrozenRollout | None, namespace: str) -> ObservedFleetPolicy | None:
-        """Read the frozen plan's policy, or the one that planning would use."""
+        """Read the frozen plan's fleet policy, or the one that planning would use. None if reading it is forbidden."""
         if rollout is None:
             try:
                 result = await self._if_allowed(
@@ -199,7 +204,10 @@ class RolloutReader:
         return tuple((await self._client.list_all(path)).items)
 
     async def _if_allowed(self, what: str, request: Awaitable[T]) -> T | None:
-        """Await a read. Return None if the kind is not served or the read is forbidden, noting the latter."""
+        """Await a read. Return None if it is forbidden, or if the kind or object does not exist.
+
+        A forbidden read is noted in `unseen`, under the description `what`.
+        """
         try:
             return await request
         except Forbidden:

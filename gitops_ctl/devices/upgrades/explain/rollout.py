@@ -34,7 +34,7 @@ _JOURNAL_WARNING: Final = (
 
 @dataclass(frozen=True, slots=True)
 class TargetExplanation:
-    """The explanation for one target. `unmet` is None if it has succeeded."""
+    """What one device of a rollout waits for. `unmet` is None if it has succeeded or its upgrade is settled."""
 
     device: str
     wave: int
@@ -173,7 +173,7 @@ def _explain_policy(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[U
 
 
 def _explain_transition(inputs: ExplainInputs, rollout: FrozenRollout, number: int) -> UnmetCondition:
-    """Explain that policy epoch `number` waits until the upgrades of the previous one are fenced."""
+    """Explain that the policy epoch `number` starts once the previous one's upgrades have lost their admission."""
     upgrades = inputs.list_upgrades(rollout)
     live = [upgrade.name for upgrade in upgrades if upgrade.is_admitted]
     waits = f"; {len(live)} of {len(upgrades)} upgrades are not fenced yet: {format_list(live)}" if live else ""
@@ -189,7 +189,10 @@ _SELF_EXPLANATORY = frozenset(
 
 
 def _explain_stop(inputs: ExplainInputs) -> Iterator[UnmetCondition]:
-    """Report rollout-wide problems from the status, which cannot be recomputed here."""
+    """Yield the problems in a rollout's status that stop all of it, such as a changed source or a revoked approval.
+
+    They cannot be recomputed here.
+    """
     status = get_object(inputs.rollout, "status")
     fence = get_recorded_fence(inputs.rollout)
     if fence is not None:
@@ -226,7 +229,7 @@ def _explain_approval(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator
 
 
 def _describe_pending_approval(inputs: ExplainInputs, rollout: FrozenRollout) -> str:
-    """Name the plan hash and the progress of the preflight."""
+    """Return a message that the plan, named by its hash, is not approved, and how far the preflight has come."""
     preflights = [
         (target, device.get_preflight(rollout.uid) if device is not None else None)
         for target in rollout.targets
@@ -266,7 +269,10 @@ def _explain_pause(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[Un
 
 
 def _explain_progress(targets: tuple[TargetExplanation, ...]) -> Iterator[UnmetCondition]:
-    """Yield what each target waits for: first blocked and soaking ones, which stop all others, then the rest."""
+    """Yield what each target waits for: first blocked and soaking ones, which stop all others, then the rest.
+
+    The last item always says that the next reconcile continues.
+    """
     pending = [target for target in targets if target.unmet is not None]
     ranked = sorted(pending, key=lambda item: _RANK.get(item.phase, len(_RANK)))
     for item in ranked:

@@ -54,10 +54,10 @@ class LiveRollout:
 
 
 def build_pause(live: LiveRollout, declared: JsonObject, *, reason: str) -> JsonObject:
-    """Build a control that pauses, or copy the live control if it already does.
+    """Build the `spec.control` that pauses a rollout, or copy the live one if it already does.
 
     Args:
-        declared: the document's `spec` in the checkout.
+        declared: the document's `spec` in the checkout. The new revision is above its revision too.
 
     Raises:
         Refused: the rollout has finished or is cancelled.
@@ -168,7 +168,7 @@ def _require_prepared_plan(live: LiveRollout) -> None:
 
 
 def _get_receipts(live: LiveRollout) -> Mapping[str, JsonObject]:
-    """Return references to the unused receipts by device UID, in plan order."""
+    """Return a reference to each prepared image that is not yet activated, by device UID, in plan order."""
     by_device = {
         upgrade.binding.device_uid: upgrade for upgrade in find_unused(live.upgrades) if upgrade.receipt is not None
     }
@@ -177,7 +177,7 @@ def _get_receipts(live: LiveRollout) -> Mapping[str, JsonObject]:
 
 
 def build_recovery(live: LiveRollout, *, device: str, outcome: str, reason: str) -> JsonObject:
-    """Build the recovery block for a device's open upgrade, with its current claims.
+    """Build the `spec.recovery` that attests the `outcome` of a device's unsettled upgrade, and quotes its claims.
 
     Raises:
         Refused: the device has no open upgrade.

@@ -52,7 +52,9 @@ def explain_target(
     stopping: str,
     waits: str,
 ) -> UnmetCondition | None:
-    """Return the first condition that the target waits for, or None if it has succeeded.
+    """Return the first condition that a rollout's target waits for, or why it failed.
+
+    None if its upgrade is settled and did not fail.
 
     Args:
         progress: its stored progress, if any.
@@ -89,7 +91,7 @@ def _explain_unadmitted(
 
 
 def _try_admission(inputs: ExplainInputs, rollout: FrozenRollout, target: FrozenTarget) -> Blocker | None:
-    """Return what would block an admission now. None also means that some input could not be read."""
+    """Return what would block the target's admission now. None if nothing would, or an input could not be read."""
     target_inputs = inputs.to_target_inputs(rollout, target)
     if target_inputs is None:
         return None
@@ -237,7 +239,10 @@ def _explain_revoked(inputs: ExplainInputs, upgrade: Upgrade) -> UnmetCondition:
 
 
 def is_attested(inputs: ExplainInputs) -> bool:
-    """Return True if an outcome was verified by hand, so a missing claim may not mean a missing call."""
+    """Return True if the rollout records a recovery whose outcome was verified by hand.
+
+    A device may then have been changed although its upgrade has no claim.
+    """
     return any(
         get_str(item, "outcome") == VERIFIED_BY_HAND for item in get_objects(inputs.rollout, "status", "recoveries")
     )

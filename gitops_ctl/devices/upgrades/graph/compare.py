@@ -59,7 +59,10 @@ class GraphReport:
 
 
 def compare_graph(graph: DeclaredGraph, devices: Iterable[Device], *, now: datetime, freshness_s: int) -> GraphReport:
-    """Compare the graph with the samples of the fleet's devices."""
+    """Compare the declared links and peer mappings with the neighbors that the devices report.
+
+    A device whose sample is missing, incomplete or older than `freshness_s` gives an `Unknown` finding.
+    """
     fleet = _Fleet(graph)
     findings = [item for device in devices for item in fleet.add(device, now=now, freshness_s=freshness_s)]
     findings += (item for link in graph.links for item in fleet.check_link(link))
@@ -106,7 +109,7 @@ class _Fleet:
             ]
 
     def is_observed(self, link: DeclaredLink) -> bool:
-        """Return True if the local device reports the peer on the declared interface."""
+        """Return True if a link's local device reports the peer on the declared interface, or the session as up."""
         if link.protocol:
             return FULL in self._list_states(link)
         return any(item.leads_to(link.peer) for item in self._list_on(link.local, link.interface))
@@ -160,7 +163,10 @@ class _Fleet:
         ]
 
     def check_neighbors(self) -> Iterator[GraphFinding]:
-        """Yield the neighbors that are not mapped, or not on a declared link."""
+        """Yield a warning for each CDP or LLDP neighbor that has no peer mapping, or is on no declared cable.
+
+        The second check is made only if the graph declares any cable.
+        """
         for identity, adjacencies in self._adjacencies.items():
             for item in adjacencies:
                 where = self._names[identity], item.interface
@@ -175,7 +181,10 @@ class _Fleet:
                     )
 
     def check_mappings(self) -> Iterator[GraphFinding]:
-        """Yield the mappings that name the wrong kind of peer, or that no device needs."""
+        """Yield a finding for each peer mapping that is wrong about whether its peer is in the fleet, or is unused.
+
+        A mapping counts as unused only if every device has a usable sample.
+        """
         used = {item.mapping for adjacencies in self._adjacencies.values() for item in adjacencies}
         used |= {mapping for sessions in self._sessions.values() for _, mapping in sessions}
         for mapping in self._graph.mappings.values():

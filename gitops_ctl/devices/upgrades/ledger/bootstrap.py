@@ -34,7 +34,7 @@ class BoundPolicy:
 
 
 def parse_policy_record(obj: JsonObject) -> PolicyRecord:
-    """Parse a policy ConfigMap.
+    """Parse a fleet policy ConfigMap into the policy, the ConfigMap's identity and the UID of its ledger.
 
     Raises:
         Refused: it is not marked as a policy, its annotations contradict the policy, or the policy is invalid.

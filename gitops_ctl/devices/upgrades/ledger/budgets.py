@@ -80,7 +80,7 @@ class ReserveRequest:
 
 @dataclass(frozen=True, slots=True)
 class Fleet:
-    """All members by physical identity. Built once per fleet scan.
+    """The fleet's devices as the budgets count them, by physical identity, and those that are unavailable.
 
     Attributes:
         conflict: set if two differing members claim one chassis, which blocks every reservation.
@@ -92,7 +92,10 @@ class Fleet:
 
 
 def merge_members(members: Iterable[FleetMember]) -> Fleet:
-    """Keep one member per chassis. Of otherwise equal duplicates, the unavailable one wins."""
+    """Build a `Fleet` with one member per chassis. Of otherwise equal duplicates, the unavailable one wins.
+
+    Duplicates that differ in anything else set its `conflict`.
+    """
     by_chassis: dict[str, FleetMember] = {}
     conflict: Blocker | None = None
     for member in members:
@@ -116,7 +119,10 @@ def _ambiguous_chassis(first: FleetMember, second: FleetMember) -> Blocker:
 
 
 def reserve(ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: ReserveRequest) -> Ledger | Blocker:
-    """Return the ledger with the record added, or the first blocker. An identical record is a no-op."""
+    """Return the ledger with the requested reservation added, or the first blocker, such as a full budget.
+
+    If the ledger already has the same reservation, it is returned unchanged. Nothing is stored.
+    """
     record = request.record
     blocker = _check_identity(policy, request) or _check_release_fence(ledger, record)
     if blocker is not None:
@@ -131,14 +137,17 @@ def reserve(ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: Rese
 def recount_unavailable(
     ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, record: Reservation, *, exclude: Collection[str] = ()
 ) -> Blocker | None:
-    """Recheck the unavailability budgets for an existing record, ignoring its chassis and `exclude`."""
+    """Return a blocker if a policy limit on unavailable devices has no room left for an existing reservation, or None.
+
+    Its own chassis, and the physical identities in `exclude`, are not counted.
+    """
     request, excluded = ReserveRequest(record, BudgetLimits()), {record.physical_id, *exclude}
     blockers = _list_exhausted(ledger, policy, fleet, request, excluded)
     return next((blocker for blocker in blockers if blocker.reason is RolloutBlockReason.UNAVAILABLE_BUDGET), None)
 
 
 def _check_identity(policy: EffectivePolicy, request: ReserveRequest) -> Blocker | None:
-    """Check that the request is complete and matches the effective policy."""
+    """Return a blocker if a reservation request is incomplete, malformed, or not for the policy in effect."""
     record = request.record
     if (record.policy_uid, record.policy_version, record.policy_epoch) != (policy.uid, policy.version, policy.epoch):
         return Blocker(
@@ -176,7 +185,7 @@ _REQUIRED: Final = (
 
 
 def _check_release_fence(ledger: Ledger, record: Reservation) -> Blocker | None:
-    """Reject the acquisition that was released last."""
+    """Return a blocker if the requested reservation, with the same epoch and lock, is the one released last."""
     fence = ledger.last_release_fence
     if fence is None or (fence.reservation_id, fence.policy_epoch, fence.topology_lock_id) != (
         record.id,
@@ -221,7 +230,7 @@ def _already_reserved(existing: Reservation, requested: Reservation) -> Blocker:
 
 
 def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest) -> Blocker | None:
-    """Check that the target is an available member with the requested domains and risk groups."""
+    """Return a blocker unless the device is an available fleet member with the requested labels and risk groups."""
     record = request.record
     member = fleet.members.get(record.physical_id)
     if member is None or (member.device_uid, member.node_uid) != (record.device_uid, record.node_uid):
@@ -252,7 +261,7 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
 
 
 def _check_capacity(ledger: Ledger, policy: EffectivePolicy, record: Reservation) -> Blocker | None:
-    """Check that the chassis is not reserved and the ledger is not full."""
+    """Return a blocker if the chassis is already reserved or the ledger has its maximum of reservations; else None."""
     for existing in ledger.reservations:
         if existing.physical_id == record.physical_id:
             return _already_reserved(existing, record)
@@ -271,7 +280,10 @@ def _check_capacity(ledger: Ledger, policy: EffectivePolicy, record: Reservation
 def _list_exhausted(
     ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: ReserveRequest, exclude: Collection[str] = ()
 ) -> Iterator[Blocker]:
-    """Yield each budget that has no room for the request. Those of the rollout count only its own records."""
+    """Yield a blocker for each budget that has no room for the request, not counting the chassis in `exclude`.
+
+    The rollout's own budgets count only its own reservations.
+    """
     record, unlimited = request.record, BudgetLimits()
     records = [item for item in ledger.reservations if item.physical_id not in exclude]
     reserved = [_to_occupant(item, fleet) for item in records]
@@ -324,7 +336,7 @@ def _describe_exhausted(reason: RolloutBlockReason, budget: _BudgetName, limit: 
 
 
 def _insert(ledger: Ledger, policy: EffectivePolicy, record: Reservation) -> Ledger | Blocker:
-    """Insert the record if the encoded ledger stays within the policy's size limit."""
+    """Return the ledger with the reservation added, or a blocker if the result is invalid or over the size limit."""
     records = tuple(sorted((*ledger.reservations, record), key=lambda item: item.id))
     after = dataclasses.replace(ledger, reservations=records)
     try:
@@ -343,5 +355,5 @@ def _insert(ledger: Ledger, policy: EffectivePolicy, record: Reservation) -> Led
 
 
 def format_holder(record: Reservation) -> str:
-    """Name a record by its upgrade, whose name includes the rollout and the device."""
+    """Return `namespace/name` of a reservation's upgrade, which includes the names of the rollout and the device."""
     return f"{record.child_namespace}/{record.child_name}"

@@ -27,7 +27,7 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 @dataclass(frozen=True, slots=True)
 class LockClaim:
-    """The contents of a lock, except its acquisition ID and time."""
+    """The lock that a rollout wants on a device: all of its contents except the acquisition ID and the time."""
 
     device_namespace: str
     device_name: str
@@ -49,7 +49,10 @@ class LockClaim:
 
 @dataclass(frozen=True, slots=True)
 class ReleaseFirst:
-    """This rollout's lock is partly released. Finish that, and lock again in a later reconcile."""
+    """The result for a device whose lock is this rollout's, and is partly released.
+
+    Finish the release, and lock it again in a later reconcile.
+    """
 
     acquisition: Acquisition
 
@@ -60,7 +63,11 @@ class Unlocked:
 
 
 def evaluate_lock(device: Device, claim: LockClaim) -> Acquisition | Unlocked | ReleaseFirst | Blocker:
-    """Classify a device's lock for this claim: adoptable, absent, partly released, or blocking."""
+    """Compare a device's lock with the one that a rollout wants.
+
+    Return `Unlocked` if it has none, its `Acquisition` if it is this rollout's and matches, and `ReleaseFirst` if it is
+    this rollout's and being released. Return a blocker for any other lock, or if the device has changed since the plan.
+    """
     changed = _describe_change(device, claim)
     if changed:
         return Blocker(RolloutBlockReason.TARGET_CHANGED, f"device {claim.device_name} {changed}")
@@ -111,7 +118,7 @@ def check_held(device: Device, claim: LockClaim, acquisition: Acquisition) -> Bl
 
 
 def get_lock_acquisition(lock: TopologyLock) -> Acquisition:
-    """Return the acquisition that a lock belongs to."""
+    """Return the reservation ID, policy epoch and acquisition ID that identify a device's lock."""
     return Acquisition(lock.reservation_id, lock.policy_epoch, lock.acquisition_id)
 
 
@@ -139,7 +146,10 @@ class DeviceLocks:
         self._new_id = new_id
 
     async def acquire(self, claim: LockClaim) -> Acquisition | ReleaseFirst | Blocker:
-        """Take the lock, or adopt an identical one. After a lost response, the next call adopts it.
+        """Lock a device for a rollout, or adopt its identical lock, and return the acquisition.
+
+        Return `ReleaseFirst` if its own lock is being released, and a blocker if the device has changed or has another
+        lock. After a lost response, the next call adopts the lock.
 
         Raises:
             Conflict: every attempt conflicted with another write.
@@ -181,7 +191,11 @@ class DeviceLocks:
         return await retry_on_conflict(self._client, attempt)
 
     async def clear(self, claim: LockClaim, acquisition: Acquisition, *, store: LedgerStore) -> Blocker | None:
-        """Clear this acquisition's lock if a fresh read of the ledger has no record for the device."""
+        """Remove this acquisition's lock from the device. Return None if that is done or it holds no lock.
+
+        Return a blocker if the lock is not in the state Releasing, or a fresh read of the ledger still has a record for
+        the device.
+        """
 
         async def attempt() -> Blocker | None:
             obj = await self._client.find(claim.path)

@@ -25,14 +25,17 @@ _UNCLAIMED: Final = frozenset({ReservationState.BOUND, ReservationState.GRANTED,
 
 
 class Acquisition(NamedTuple):
-    """One acquisition of a device. `lock_id` is shared by the ledger, the lock and the upgrade."""
+    """Identifies one time that a rollout locked and reserved a device.
+
+    `lock_id` is shared by the ledger, the lock and the upgrade.
+    """
 
     reservation_id: str
     policy_epoch: int
     lock_id: str
 
     def owns(self, record: Reservation) -> bool:
-        """Return True if exactly this acquisition created the record."""
+        """Return True if the reservation has this acquisition's policy epoch and lock ID."""
         return (record.policy_epoch, record.topology_lock_id) == (self.policy_epoch, self.lock_id)
 
 
@@ -63,7 +66,10 @@ def get_record_acquisition(record: Reservation) -> Acquisition:
 
 
 def bind_child(ledger: Ledger, acquisition: Acquisition, *, child_uid: str) -> Ledger | Blocker:
-    """Move Reserved to Bound once the upgrade exists. Repeating it for the same upgrade is a no-op."""
+    """Return the ledger with the reservation moved from Reserved to Bound to the upgrade `child_uid`, or a blocker.
+
+    Repeating it for the same upgrade changes nothing.
+    """
     record = _get_record(ledger, acquisition)
     if isinstance(record, Blocker):
         return record
@@ -89,7 +95,10 @@ def _check_child_unique(ledger: Ledger, record: Reservation, child_uid: str) -> 
 def grant(
     ledger: Ledger, acquisition: Acquisition, *, ledger_uid: str, child_uid: str, revision: int
 ) -> Ledger | Blocker:
-    """Move Bound to Granted. Repeating it may raise the control revision."""
+    """Return the ledger with the reservation moved from Bound to Granted at the control `revision`, or a blocker.
+
+    The ledger and the upgrade must have the given UIDs. Repeating it may raise the revision.
+    """
     record = _get_for_grant(ledger, acquisition, ledger_uid=ledger_uid, child_uid=child_uid, revision=revision)
     if isinstance(record, Blocker):
         return record
@@ -101,9 +110,10 @@ def grant(
 
 
 def revoke(ledger: Ledger, acquisition: Acquisition, *, child_uid: str, revision: int) -> Ledger | Blocker:
-    """Revoke a record at a higher control revision. The record stays, because the upgrade may have claims.
+    """Return the ledger with the reservation set to Revoked at a higher control `revision`, or a blocker.
 
-    A Reserved record is bound to the upgrade, because a Revoked record always names one.
+    The record stays, because the upgrade may have claims. A Reserved record is bound to the upgrade `child_uid`,
+    because a Revoked record always names one.
     """
     record = _get_record(ledger, acquisition, child_uid)
     if isinstance(record, Blocker):
@@ -124,7 +134,10 @@ def revoke(ledger: Ledger, acquisition: Acquisition, *, child_uid: str, revision
 def revoke_unclaimed_at_epoch(
     ledger: Ledger, acquisition: Acquisition, *, proof: UnclaimedProof, revision: int
 ) -> Ledger | Blocker:
-    """Revoke a record whose upgrade the caller proved unclaimed inside this compare-and-swap."""
+    """Return the ledger with a reservation set to Revoked, or a blocker. The `revision` may be equal, but not lower.
+
+    The caller must have proved inside this compare-and-swap that its upgrade has claimed no step.
+    """
     record = _get_record(ledger, acquisition, proof.child_uid)
     if isinstance(record, Blocker):
         return record
@@ -138,7 +151,9 @@ def revoke_unclaimed_at_epoch(
 def release_unclaimed_at_epoch(
     ledger: Ledger, acquisition: Acquisition, *, proof: UnclaimedProof | None
 ) -> Ledger | Blocker:
-    """Remove a Reserved or Revoked record. If it is already gone, only set the fence.
+    """Return the ledger without a Reserved or Revoked reservation whose upgrade claimed no step, or a blocker.
+
+    The acquisition is recorded as released last, even if the reservation is already gone.
 
     Args:
         proof: may be None only if the record has no upgrade.
@@ -158,7 +173,10 @@ def release_unclaimed_at_epoch(
 
 
 def fence_unbound_acquisition(ledger: Ledger, acquisition: Acquisition) -> Ledger | Blocker:
-    """Remove a Reserved record that has no upgrade, if it exists, and set the fence."""
+    """Return the ledger without a reservation that has no upgrade yet, or a blocker if it has one or is another's.
+
+    The acquisition is recorded as released last, even if there is no reservation, so that a late one is rejected.
+    """
     if ledger.get(acquisition.reservation_id) is None:
         return _set_fence(ledger, acquisition)
     record = _get_record(ledger, acquisition)
@@ -170,7 +188,10 @@ def fence_unbound_acquisition(ledger: Ledger, acquisition: Acquisition) -> Ledge
 
 
 def settle(ledger: Ledger, acquisition: Acquisition, *, proof: SettledProof) -> Ledger | Blocker:
-    """Remove the record of a settled upgrade. If it is already gone, only set the fence."""
+    """Return the ledger without the Granted or Revoked reservation of a settled upgrade, or a blocker.
+
+    The acquisition is recorded as released last, even if the reservation is already gone.
+    """
     if ledger.get(acquisition.reservation_id) is None:
         return _set_fence(ledger, acquisition)
     record = _get_record(ledger, acquisition, proof.child_uid)
@@ -184,7 +205,10 @@ def settle(ledger: Ledger, acquisition: Acquisition, *, proof: SettledProof) -> 
 
 
 def settle_by_attestation(ledger: Ledger, acquisition: Acquisition, *, proof: AttestedProof) -> Ledger | Blocker:
-    """Remove the record of a device retired by two people. If it is already gone, only set the fence."""
+    """Return the ledger without the reservation of a device that two people have retired, or a blocker.
+
+    The acquisition is recorded as released last, even if the reservation is already gone.
+    """
     if ledger.get(acquisition.reservation_id) is None:
         return _set_fence(ledger, acquisition)
     record = _get_record(ledger, acquisition, proof.child_uid)
@@ -198,7 +222,10 @@ def settle_by_attestation(ledger: Ledger, acquisition: Acquisition, *, proof: At
 
 
 def _get_record(ledger: Ledger, acquisition: Acquisition, child_uid: str = "") -> Reservation | Blocker:
-    """Return this acquisition's record, checking its upgrade if one is bound."""
+    """Return this acquisition's reservation, or a blocker if it is missing, another's, or bound to another upgrade.
+
+    The upgrade is compared only if `child_uid` is given.
+    """
     record = ledger.get(acquisition.reservation_id)
     if record is None:
         return Blocker(RolloutBlockReason.STALE, f"there is no reservation {acquisition.reservation_id}")
@@ -216,7 +243,7 @@ def _get_record(ledger: Ledger, acquisition: Acquisition, child_uid: str = "") -
 def _get_for_grant(
     ledger: Ledger, acquisition: Acquisition, *, ledger_uid: str, child_uid: str, revision: int
 ) -> Reservation | Blocker:
-    """Return the record if the ledger and the upgrade match and the control revision is not older."""
+    """Return the reservation to grant, or a blocker if the ledger or the upgrade differs, or `revision` is older."""
     if ledger.uid != ledger_uid:
         return Blocker(
             RolloutBlockReason.IDENTITY, f"the upgrade is bound to ledger {ledger_uid}, but this one is {ledger.uid}"

@@ -23,7 +23,7 @@ class FenceReason(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Epoch:
-    """A set of effective or pending limits, numbered from 1."""
+    """One numbered version of the fleet policy's limits for a rollout, in effect or pending. Numbers start at 1."""
 
     number: int
     policy: PolicySnapshot
@@ -50,7 +50,10 @@ class KeepEpoch:
 
 @dataclass(frozen=True, slots=True)
 class FenceRollout:
-    """Revoke all unclaimed grants and start nothing new."""
+    """The decision to stop a rollout for good, because its policy is gone or has changed incompatibly.
+
+    All unclaimed grants are revoked, and nothing new starts.
+    """
 
     reason: FenceReason
     message: str
@@ -65,14 +68,17 @@ class RecordVersion:
 
 @dataclass(frozen=True, slots=True)
 class BeginEpoch:
-    """Publish this transition. Nothing is admitted until every target is fenced."""
+    """The decision to record `epoch` as pending, because the policy's limits have changed.
+
+    Nothing is admitted until every target's earlier admission is revoked.
+    """
 
     epoch: Epoch
 
 
 @dataclass(frozen=True, slots=True)
 class PublishEpoch:
-    """Fence the targets for the pending transition, then make this epoch effective."""
+    """The decision to revoke the targets' earlier admissions, and then to make the pending `epoch` effective."""
 
     epoch: Epoch
 
@@ -89,7 +95,10 @@ def decide_epoch(
     target_count: int,
     requested_cap: int,
 ) -> EpochDecision:
-    """Decide what one reconcile does about the policy.
+    """Decide how a rollout reacts to the live fleet policy.
+
+    It keeps its limits, records a new resourceVersion, begins or publishes an epoch with the strictest limits, or stops
+    for good if the policy is gone or incompatible.
 
     Args:
         frozen: the policy snapshot in the frozen plan.
@@ -112,7 +121,7 @@ def decide_epoch(
 
 
 def _read_snapshot(observed: ObservedFleetPolicy, frozen: PolicySnapshot) -> PolicySnapshot | FenceRollout:
-    """Snapshot the live policy, checking identity before content. An invalid one counts as missing."""
+    """Return a snapshot of the live policy, or a decision to stop the rollout if it is gone, recreated or invalid."""
     if not observed.uid:
         return FenceRollout(FenceReason.POLICY_UNAVAILABLE, f"policy {frozen.namespace}/{frozen.name} does not exist")
     if observed.uid != frozen.uid:
@@ -131,7 +140,10 @@ def _begin_next(current: PolicySnapshot, effective: Epoch, frozen: PolicySnapsho
 
 
 def merge_strictest(current: PolicySnapshot, others: Iterable[PolicySnapshot]) -> PolicySnapshot | None:
-    """Return `current` with the lowest of each limit, or None if the domains differ."""
+    """Return `current` with each limit lowered to the lowest among it and `others`.
+
+    None if they differ in their topology keys, or in which limits those have.
+    """
     compared = (current, *others)
     shapes = {tuple(_domain_shape(domain) for domain in snapshot.domains) for snapshot in compared}
     if len(shapes) != 1:
@@ -154,7 +166,7 @@ def merge_strictest(current: PolicySnapshot, others: Iterable[PolicySnapshot]) -
 
 
 def is_looser(snapshot: PolicySnapshot, other: PolicySnapshot) -> bool:
-    """Return True if any limit of `snapshot` is higher, or the domains cannot be compared."""
+    """Return True if any limit of `snapshot` is higher than in `other`, or their topology keys cannot be compared."""
     return merge_strictest(snapshot, (other,)) != snapshot
 
 

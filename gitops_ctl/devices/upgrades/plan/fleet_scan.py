@@ -36,7 +36,7 @@ class FleetScan:
 
     @property
     def digest(self) -> str:
-        """A hash of everything in the scan that affects planning."""
+        """A hash of what affects planning in the scan: the risk groups' members, and the malformed devices."""
         problems = [[item.device, item.check] for item in self.problems]
         return sha256_json({"membership": self.membership_hash, "problems": problems})
 
@@ -118,7 +118,7 @@ class FleetScanner:
         now: datetime,
         max_ages: EvidenceLimits | None = None,
     ) -> FleetScan:
-        """Scan the given objects.
+        """Evaluate the given devices and Nodes, and return the fleet's members and malformed devices.
 
         Args:
             devices: from all namespaces. Retired ones and those outside the fleet are skipped.
@@ -139,7 +139,11 @@ class FleetScanner:
         max_ages: EvidenceLimits | None = None,
         busy: Collection[NamespacedName] = (),
     ) -> FleetScan:
-        """Scan the cached fleet, reading only the devices that changed since the last scan. `busy` are unavailable."""
+        """Return the fleet's members and malformed devices, calling `read` only for those whose version has changed.
+
+        A member is unavailable if it is in `busy`, unhealthy or in maintenance, or if its evidence is older than
+        `max_ages`, which defaults to the policy's limit.
+        """
         self._set_policy(policy)
         limits = max_ages or EvidenceLimits(policy.health_freshness_s)
         fleet_cutoff = now - timedelta(seconds=limits.fleet_s)
@@ -170,7 +174,10 @@ class FleetScanner:
         return FleetScan(tuple(members), tuple(problems), self._groups_hash())
 
     def scan_structure(self, versions: Sequence[DeviceVersions]) -> FleetScan:
-        """Scan without members, after refreshing what `find_stale` returned. Planning needs no evidence."""
+        """Return the malformed devices and the risk-group hash from the cache, without members, for planning.
+
+        The caller must first refresh what `find_stale` returned.
+        """
         if len(self._entries) > len(versions):
             self._entries = {item.key: self._entries[item.key] for item in versions if item.key in self._entries}
             self._membership = ""
@@ -180,7 +187,10 @@ class FleetScanner:
     def find_stale(
         self, versions: Iterable[DeviceVersions], policy: FleetPolicy, *, ignore_evidence: bool = False
     ) -> list[DeviceVersions]:
-        """Return the devices that need evaluating. `ignore_evidence` skips those with only new evidence."""
+        """Return the devices that are new or changed since they were evaluated.
+
+        `ignore_evidence` skips those of which only the health evidence was renewed.
+        """
         self._set_policy(policy)
         result = []
         for item in versions:

@@ -86,7 +86,7 @@ class PlanForecast:
 def plan_forecast(
     inputs: FreezeInput, *, observed: bool = True, secrets: bool = True, unseen: tuple[str, ...] = ()
 ) -> PlanForecast:
-    """Compute the forecast for a plan.
+    """Forecast a rollout's plan: which devices are in it, excluded or blocking, with all problems and warnings.
 
     Args:
         observed: False if the devices are documents without live state.

@@ -1,4 +1,4 @@
-"""Freezes a plan, as a pure function of the given objects.
+"""Freezes a rollout's plan: fixes its devices, image sources and limits, and hashes them. No I/O.
 
 Planning fails with the first problem; the others are informational. No decision depends on message text.
 """
@@ -130,7 +130,7 @@ class PlanDraft:
 
 
 def freeze(inputs: FreezeInput) -> FrozenPlan | FreezeProblem:
-    """Freeze a rollout's plan, or return the problems that prevent it."""
+    """Fix a rollout's devices, image sources and limits as a hashed plan, or return the problems that prevent it."""
     draft = draft_plan(inputs)
     if isinstance(draft, PlanProblem):
         return FreezeProblem((draft,))
@@ -148,7 +148,9 @@ def freeze(inputs: FreezeInput) -> FrozenPlan | FreezeProblem:
 
 
 def draft_plan(inputs: FreezeInput, *, observed: bool = True, secrets: bool = True) -> PlanDraft | PlanProblem:
-    """Select devices, choose sources, and collect all problems in deciding order.
+    """Select a rollout's devices, choose their image sources, and collect all problems, the deciding one first.
+
+    A malformed `spec.plan` gives a single `PlanProblem` instead.
 
     Args:
         observed: False if the devices are documents, which skips the checks of live state.
@@ -206,7 +208,10 @@ def _observe(inputs: FreezeInput, device: Device) -> ObservedTarget:
 
 
 def is_history_lost(upgrades: Sequence[Upgrade], device: Device) -> bool:
-    """Return True if an open upgrade of the device reports a lost journal, even if a new one exists."""
+    """Return True if an unresolved upgrade of the device reports that the worker's journal of its steps was lost.
+
+    That holds even if the worker has a new journal.
+    """
     return any(
         upgrade.device_name == device.name
         and not (upgrade.is_outcome_resolved or upgrade.is_released)
@@ -250,7 +255,10 @@ def _check_budgets(plan: PlanSpec, policy: FleetPolicy) -> Iterator[PlanProblem]
 def _choose_sources(
     selection: Selection, sources: SourceSet, namespace: str
 ) -> tuple[Mapping[str, FrozenSource], tuple[PlanProblem, ...]]:
-    """Choose each device's source and report ambiguities. Skipped if the sources themselves are invalid."""
+    """Return each selected device's image source by device name, and the problems of those without a clear one.
+
+    Both are empty if the sources themselves are invalid.
+    """
     chosen: dict[str, FrozenSource] = {}
     problems = []
     for device in () if sources.problems else selection.devices:
@@ -318,7 +326,7 @@ def _build_frozen_plan(
 
 
 def running_versions(devices: Sequence[Device], targets: Sequence[FrozenTarget]) -> Mapping[str, str]:
-    """Return each target's version as its gNOI OS service reported it in a preflight, by device name."""
+    """Return the running version that each target's latest preflight reported, by device name, where there is one."""
     desired = {target.device_uid for target in targets}
     return {
         device.name: last.running_version
@@ -339,9 +347,9 @@ def _fleet_warnings(problems: Sequence[PlanProblem]) -> Iterator[PlanWarning]:
 
 
 def planning_digest(inputs: FreezeInput) -> str:
-    """Hash the inputs of planning: devices, Nodes without heartbeats, policy and sources.
+    """Hash what planning depends on: the rollout's generation, the policy, devices, Nodes, Secrets and upgrades.
 
-    A failed plan is retried only when this digest changes.
+    A Node's heartbeats are left out. A failed plan is retried only when this digest changes.
     """
     # The repr of nested tuples is unambiguous, and much cheaper than JSON for a namespace full of Nodes.
     nodes = sorted({device.node_name for device in inputs.devices} & inputs.nodes.keys())

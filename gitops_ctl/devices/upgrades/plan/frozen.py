@@ -76,7 +76,7 @@ class FrozenRollout:
         return {target.device_uid: target for target in self.targets}
 
     def with_control(self, control: RolloutControl) -> "FrozenRollout":
-        """Return a copy with the effective control, which ignores an unauthorized live control."""
+        """Return a copy whose effective pause and cancel state is `control`. `live_control` stays that of the spec."""
         return replace(self, control=control)
 
     def get_reservation_id(self, target: FrozenTarget) -> str:
@@ -84,7 +84,7 @@ class FrozenRollout:
         return reservation_id(self.uid, target.device_uid)
 
     def decide_epoch(self, policy: ObservedFleetPolicy) -> EpochDecision:
-        """Decide what the live policy means for this rollout."""
+        """Decide whether the live fleet policy keeps this rollout's limits, starts a new epoch of them, or stops it."""
         return decide_epoch(
             policy,
             frozen=self.frozen,

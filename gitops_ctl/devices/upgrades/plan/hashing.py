@@ -130,7 +130,7 @@ def membership_hash(groups: Iterable[tuple[str, tuple[str, ...]]]) -> str:
 
 
 def intent_hash_input(plan: JsonObject, *, semantic_hash: str, devices: Iterable[tuple[str, int]]) -> JsonObject:
-    """Build the hash input: the plan without requester and time, the policy's hash, and the devices.
+    """Build the input of the intent hash: the plan without requester and time, the policy's hash, and the devices.
 
     Args:
         plan: `spec.plan` with its defaults.
@@ -144,5 +144,8 @@ def intent_hash_input(plan: JsonObject, *, semantic_hash: str, devices: Iterable
 
 
 def intent_hash(plan: JsonObject, *, semantic_hash: str, devices: Iterable[tuple[str, int]]) -> str:
-    """Return the `sha256:` hash of the intent."""
+    """Hash a plan without its requester and time, with the policy's hash and its devices' UIDs and generations.
+
+    Unlike the plan hash, it is the same for equivalent rollouts.
+    """
     return sha256_json(intent_hash_input(plan, semantic_hash=semantic_hash, devices=devices))
