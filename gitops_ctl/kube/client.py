@@ -140,13 +140,13 @@ class KubeClient:
         return self._transport.random()
 
     def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> "KubeClient":
-        """Return a client for the same cluster with separate connections. The caller must enter it."""
+        """Return a client for the same cluster with its own connections and no leader check. The caller enters it."""
         return KubeClient(
             self._config, component=component, clock=self.clock, limits=limits, random_fn=self._transport.random
         )
 
     async def get(self, path: str, *, account: str | None = None, accept: str = JSON) -> JsonObject:
-        """Get the object at `path`.
+        """Get the object at `path`. `account` is a ServiceAccount to impersonate.
 
         Raises:
             NotFound: the object does not exist.
@@ -231,7 +231,7 @@ class KubeClient:
         metadata_only: bool = False,
         page_size: int = PAGE_SIZE,
     ) -> ListResult[T]:
-        """List all objects and map each through `keep`, restarting if the snapshot expires.
+        """List all objects at `path`, each mapped through `keep`. Restart if the server's list snapshot expires.
 
         The third attempt disables paging, because a busy store can compact every snapshot before its last page is read.
         With `metadata_only`, the server returns only metadata.
@@ -254,7 +254,7 @@ class KubeClient:
     async def list_all(
         self, path: str, *, label_selector: str | None = None, account: str | None = None
     ) -> ObjectListPage:
-        """List all objects."""
+        """Return all pages of the list at `path` as one. `account` is a ServiceAccount to impersonate."""
         listed = await self.collect(path, keep=lambda obj: obj, label_selector=label_selector, account=account)
         return ObjectListPage(listed.items, listed.resource_version)
 
@@ -325,7 +325,9 @@ class KubeClient:
         dry_run: bool = False,
         account: str | None = None,
     ) -> JsonObject:
-        """Create an object. Never retried: after ReplyLost, read the object and compare.
+        """Create an object in the collection at `path`, and return it.
+
+        It is not sent again if its outcome is unknown: after ReplyLost, read the object and compare.
 
         Raises:
             AlreadyExists: the name is taken.
@@ -392,7 +394,7 @@ class KubeClient:
         account: str | None = None,
         subresource: str = "",
     ) -> JsonObject:
-        """Apply a JSON merge patch: null removes a field, and lists are replaced."""
+        """Send a JSON merge patch and return the resulting object. Null removes a field, and lists are replaced."""
         query = build_write_query(manager, dry_run=dry_run)
         request = ApiRequest("patch", "PATCH", path, query, _encode_body(body), MERGE_PATCH, account=account)
         return await self._write(request, manager, subresource, dry_run=dry_run)

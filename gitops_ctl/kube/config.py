@@ -67,7 +67,10 @@ class ClusterCredentials:
         period_s: float = math.inf,
         due_s: float = math.inf,
     ) -> None:
-        """`read` returns a new header. It is called at `due_s`, then every `period_s`, and after a 401."""
+        """Hold the header `authorization`. `read` returns a new one, or is None if the credential is static.
+
+        A renewal is due at `due_s` on the boot clock, then every `period_s`, and after a 401.
+        """
         self.authorization = authorization
         self.due_s = due_s
         self._read = read
@@ -75,7 +78,10 @@ class ClusterCredentials:
         self._renewing = asyncio.Lock()
 
     async def renew(self, *, now_s: float, used: str) -> bool:
-        """Reload the credential, unless another caller already replaced `used`. Return False if it is static."""
+        """Reload the header, unless another caller has already replaced `used`, the one that this caller sent.
+
+        Returns False if the credential is static and cannot be reloaded, and otherwise True.
+        """
         if self._read is None:
             return False
         async with self._renewing:
@@ -113,10 +119,11 @@ async def load_cluster(
 ) -> ClusterConfig:
     """Load the cluster settings in kubectl's order: `kubeconfig`, `KUBECONFIG`, `~/.kube/config`, in-cluster.
 
-    Without `with_credentials`, they only say where the cluster is and how to verify it.
+    If `with_credentials` is False, they only say where the cluster is and how to verify it.
 
     Raises:
-        Refused: the kubeconfig is invalid or unsupported, or runs a program and `allow_exec` is False.
+        Refused: the kubeconfig is invalid or unsupported, or has an exec plugin or auth provider and `allow_exec` is
+            False.
         BlockedError: there is no kubeconfig, or the exec plugin failed.
     """
     named = str(kubeconfig or os.environ.get("KUBECONFIG", ""))
@@ -140,7 +147,10 @@ async def load_cluster(
 
 
 def _find_existing_paths(names: str) -> list[Path]:
-    """Split a `KUBECONFIG` value. Uses os.path because pathlib raises for a user without a home directory."""
+    """Return the files in a `KUBECONFIG` path list that exist, with `~` expanded.
+
+    It uses os.path because pathlib raises for a user without a home directory.
+    """
     return [Path(name) for name in map(os.path.expanduser, names.split(os.pathsep)) if os.path.isfile(name)]
 
 
@@ -168,9 +178,10 @@ async def load_remote_cluster(kubeconfig: bytes) -> ClusterConfig:
 
 
 async def _load_user_config(context_config: KubeContext, *, allow_exec: bool, clock: Clock) -> ClusterConfig:
-    """Build the cluster settings for a context of a user's kubeconfig.
+    """Build the cluster settings for a context of a user's kubeconfig, with credentials that renew where possible.
 
-    Exec plugins and token files are handled here, and never passed to the client library.
+    Exec plugins and token files are handled here, and never passed to the client library. Unless `allow_exec` is set,
+    an exec plugin or auth provider raises Refused.
     """
     user = dict(context_config.user)
     plugin: JsonObject | None = user.pop("exec", None)
@@ -212,7 +223,7 @@ def _load_token_file(path: Path, clock: Clock) -> ClusterCredentials:
 
 
 def _build_cluster_info(cluster: Section) -> JsonObject:
-    """Build the cluster information for a plugin that sets `provideClusterInfo`."""
+    """Return the description of a kubeconfig's cluster that is passed to an exec plugin with `provideClusterInfo`."""
     keys = ("server", "tls-server-name", "certificate-authority-data", "proxy-url", "disable-compression")
     info: dict[str, JsonValue] = {name: cluster[name] for name in keys if name in cluster}
     if "certificate-authority" in cluster and "certificate-authority-data" not in cluster:
@@ -256,7 +267,10 @@ def _seconds_until(timestamp: str, now: datetime) -> float:
 
 
 async def _build(context_config: KubeContext, *, environment: Mapping[str, str]) -> ClusterConfig:
-    """Build the settings of a context. `environment` supplies the proxy variables."""
+    """Build the URL, TLS settings, proxy and static credentials of a kubeconfig context.
+
+    `environment` supplies the proxy variables.
+    """
     proxy = resolve_proxy(context_config.cluster, environment=environment)
     cluster, user = dict(context_config.cluster), dict(context_config.user)
     with ExitStack() as files:
@@ -286,7 +300,10 @@ async def _load_library_authorization(cluster: Section, user: Section) -> str:
 
 
 def _build_tls_config(cluster: Section, user: Section) -> ClusterConfig:
-    """Return the settings without credentials. Certificates and keys are given as files."""
+    """Return a cluster's URL and TLS settings, with any client certificate but no `Authorization` header.
+
+    The kubeconfig sections `cluster` and `user` must give certificates and keys as file paths.
+    """
     host, server_name = str(cluster["server"]).rstrip("/"), cluster.get("tls-server-name")
     if not host.startswith("https://"):
         return ClusterConfig(host, server_name=server_name)
@@ -322,7 +339,10 @@ def _load_in_cluster(clock: Clock) -> ClusterConfig:
 
 
 def _translate_error(error: Exception, *, source: str) -> Exception:
-    """Convert a library error. Its message may quote a section that holds a token, so cut it before the quote."""
+    """Return an error from loading `source`, a kubeconfig, as Refused or BlockedError. Those two pass unchanged.
+
+    A library's message may quote a section that holds a token, so it is cut before the first `{` and redacted.
+    """
     if isinstance(error, (Refused, BlockedError)):
         return error
     if isinstance(error, TimeoutError):

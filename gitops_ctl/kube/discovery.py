@@ -45,7 +45,10 @@ class Discovery:
 
 
 def build_discovery(resources: Iterable[Resource], *, unavailable: Iterable[tuple[str, str]] = ()) -> Discovery:
-    """Index `resources`. The first version of each kind is the preferred one."""
+    """Index API resources by kind and version. The first version of each kind is the preferred one.
+
+    `unavailable` are the (group, version) pairs whose server did not respond.
+    """
     discovery = Discovery(unavailable=frozenset(unavailable))
     for resource in resources:
         discovery.resources.setdefault(resource.gvk, resource)
@@ -94,7 +97,7 @@ def _parse_verbs(item: JsonObject) -> frozenset[str]:
 
 
 class RestMapper:
-    """Resolves kinds from cached discovery data. A miss refreshes the cache, one caller at a time."""
+    """Maps kinds to REST resources with cached discovery data. An unknown kind causes a rate-limited refresh."""
 
     def __init__(self, client: KubeClient, *, miss_interval_s: float = MISS_INTERVAL_S) -> None:
         self._client = client
@@ -179,7 +182,10 @@ async def _discover(client: KubeClient) -> Discovery:
 
 
 async def _discover_legacy(client: KubeClient, document: JsonObject) -> tuple[list[Resource], list[tuple[str, str]]]:
-    """Discover with one request per group version, for servers without aggregated discovery."""
+    """Discover with one request per group version in `document`, for servers without aggregated discovery.
+
+    Returns the resources, and the (group, version) pairs that did not respond.
+    """
     if get_str(document, "kind") == "APIVersions":
         names = [("", version) for version in get_list(document, "versions") if isinstance(version, str)]
     else:

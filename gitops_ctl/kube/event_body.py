@@ -19,7 +19,7 @@ EventKind = Literal["Normal", "Warning"]
 
 @dataclass(frozen=True, slots=True)
 class EventText:
-    """What an Event says. The note is redacted."""
+    """The type, reason, action, note and annotations of a Kubernetes Event. `build_event` redacts the note."""
 
     type: EventKind
     reason: str
@@ -31,7 +31,10 @@ class EventText:
 def build_event(
     regarding: JsonObject, text: EventText, *, suffix: str, controller: str, instance: str, now: datetime
 ) -> JsonObject:
-    """Return an Event that is named after its object and `suffix`."""
+    """Return the body of a Kubernetes Event about the object `regarding`, named `<object's name>.<suffix>`.
+
+    Secrets in the note are redacted, and texts are cut to the server's limits.
+    """
     name = f"{get_str(regarding, 'metadata', 'name')[: 252 - len(suffix)].rstrip('-.')}.{suffix}"
     namespace = get_str(regarding, "metadata", "namespace")
     return {
@@ -57,12 +60,12 @@ def build_event(
 
 
 def get_events_path(event: JsonObject) -> str:
-    """Return the collection in which to create an Event."""
+    """Return the API path of the Events in the namespace of `event`, to which it is posted."""
     return f"/apis/events.k8s.io/v1/namespaces/{get_str(event, 'metadata', 'namespace')}/events"
 
 
 def _truncate_bytes(text: str, *, limit_bytes: int) -> str:
-    """Truncate to the server's limit, which counts bytes and includes the ellipsis."""
+    """Cut a text to at most `limit_bytes` of UTF-8, including the ellipsis that marks a cut."""
     data = text.encode(errors="replace")
     if len(data) <= limit_bytes:
         return data.decode()

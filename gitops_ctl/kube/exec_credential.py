@@ -28,9 +28,10 @@ OUTPUT_LIMIT_BYTES: Final = 1024 * 1024
 async def run_exec_plugin(
     spec: JsonObject, *, cluster: JsonObject | None = None, limit_s: float | None = None
 ) -> JsonObject:
-    """Run the plugin and return the `status` of its ExecCredential: a token or key pair, and the expiry.
+    """Run a kubeconfig's exec plugin, and return the `status` of its ExecCredential: a token or key pair, and expiry.
 
     Args:
+        spec: the `exec` section of the kubeconfig's user.
         cluster: cluster information to pass to the plugin.
         limit_s: overrides the timeout of 30 s, or five minutes on a terminal.
 
@@ -57,7 +58,10 @@ async def run_exec_plugin(
 async def _run(
     command: list[str], *, environment: dict[str, str], out: int, interactive: bool, limit_s: float | None
 ) -> None:
-    """Run the plugin. On a terminal it shares our session to prompt; otherwise a timeout kills its whole group."""
+    """Run an exec plugin with its stdout on the descriptor `out`. Raise BlockedError if it fails or times out.
+
+    On a terminal it shares our session, so that it can prompt. Otherwise a timeout kills its whole process group.
+    """
     attended = interactive or os.isatty(2)
     limit_s = limit_s or (LOGIN_LIMIT_S if attended else EXEC_LIMIT_S)
     stdin = None if interactive else asyncio.subprocess.DEVNULL

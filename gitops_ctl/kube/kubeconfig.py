@@ -84,7 +84,7 @@ def load_context_from_files(paths: Sequence[Path], *, context: str | None) -> Ku
 
 
 def read_current_context(path: Path) -> str:
-    """Return the name of a file's current context; nothing for a file that cannot be loaded."""
+    """Return the `current-context` of a kubeconfig file, or "" if it has none or is invalid. OSError is not caught."""
     try:
         return str(_parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader).get("current-context") or "")
     except Refused:
@@ -95,7 +95,8 @@ def load_context_from_secret(data: bytes) -> KubeContext:
     """Load the current context from an untrusted kubeconfig, in bounded time and memory.
 
     Raises:
-        Refused: as for files, or an entry runs a program, uses an auth provider or refers to a file.
+        Refused: it is invalid, incomplete or unsupported, or an entry runs a program, uses an auth provider or refers
+            to a file.
     """
     _require_simple_yaml(data)
     config = _parse_kubeconfig(data, loader=_StringLoader)
@@ -114,7 +115,10 @@ def load_context_from_secret(data: bytes) -> KubeContext:
 
 
 def _require_simple_yaml(data: bytes) -> None:
-    """Reject aliases, tags and directives, which can expand enormously, and nesting that overflows the parser."""
+    """Raise Refused for YAML that is invalid, too large or too deep, or that has an alias, a tag or a directive.
+
+    Those can expand enormously, and deep nesting overflows the parser.
+    """
     if len(data) > KUBECONFIG_LIMIT_BYTES:
         raise kubeconfig_error(f"the kubeconfig is larger than {KUBECONFIG_LIMIT_BYTES} bytes")
     hint = "store the output of `kubectl config view --minify --flatten`"
@@ -160,7 +164,10 @@ def _index_sections(config: Section, *, entry_type: str) -> dict[str, Section]:
 
 
 def _resolve_paths(section: Section, *, directory: Path) -> None:
-    """Resolve paths relative to the file's directory. A command without a slash is left to `PATH`."""
+    """Make the file paths in a kubeconfig section absolute, in place, relative to `directory`.
+
+    An exec command without a slash is left to `PATH`.
+    """
     for key in _FILE_FIELDS:
         if section.get(key):
             section[key] = str(directory / section[key])
@@ -202,10 +209,10 @@ def _require_supported(selected: KubeContext) -> None:
 
 
 def resolve_proxy(cluster: Section, *, environment: Mapping[str, str]) -> str | None:
-    """Return the proxy for a cluster: its `proxy-url`, or else the environment's as kubectl reads it.
+    """Return the proxy URL for a cluster: its `proxy-url`, or else the environment's as kubectl reads it, or None.
 
     Raises:
-        Refused: the proxy is not an HTTP proxy.
+        Refused: the proxy is not an HTTP or HTTPS proxy.
         ValueError: a URL is malformed.
     """
     server = URL(cluster["server"])

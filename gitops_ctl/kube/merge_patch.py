@@ -24,7 +24,10 @@ def build_merge_patch(old: JsonObject, new: JsonObject, *, keep: Collection[str]
 
 
 def covers(live: JsonValue, desired: JsonValue) -> bool:
-    """Return True if `live` contains everything in `desired`. Additional fields are ignored."""
+    """Return True if `live` has all the values in `desired`. Its mappings may have more keys, at any depth.
+
+    Lists must have the same length and order.
+    """
     if isinstance(desired, Mapping):
         return isinstance(live, Mapping) and all(covers(live.get(name), value) for name, value in desired.items())
     if isinstance(desired, (list, tuple)):

@@ -14,12 +14,12 @@ _MAX_DECODED_BYTES: Final = 64 << 20
 
 
 def pack_record(record: msgspec.Struct) -> str:
-    """Return the record as compressed JSON. Equal records give equal text."""
+    """Return a record as a version prefix and base64 of compressed JSON. Equal records give equal text."""
     return _FORMAT + base64.b64encode(zlib.compress(msgspec.json.encode(record, order="sorted"))).decode()
 
 
 def unpack_record(text: str, record_type: type[T]) -> T | None:
-    """Read what `pack_record` wrote. Return None if the text is damaged or from a newer version."""
+    """Decode the text from `pack_record` as a `record_type`. Return None if it is damaged or from a newer version."""
     try:
         packed = base64.b64decode(text.removeprefix(_FORMAT), validate=True)
         return msgspec.json.decode(zlib.decompressobj().decompress(packed, _MAX_DECODED_BYTES), type=record_type)

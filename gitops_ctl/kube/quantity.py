@@ -14,7 +14,10 @@ _BINARY: Final = {"Ki": 10, "Mi": 20, "Gi": 30, "Ti": 40, "Pi": 50, "Ei": 60}
 
 
 def parse_quantity(value: JsonValue) -> Fraction | None:
-    """Return the exact value of a quantity, or None if it is invalid. Quotas can exceed the precision of a float."""
+    """Return the value of a Kubernetes quantity, given as a string or an int, or None if it is not a valid one.
+
+    The value is an exact fraction, because quotas can exceed the precision of a float.
+    """
     if isinstance(value, bool):
         return None
     if isinstance(value, int):

@@ -18,12 +18,15 @@ _CONCURRENT_REQUESTS: Final = 8
 
 
 def make_request_token(clock: Clock) -> str:
-    """Return a new value for a request annotation. The controller repeats it in the status when it is done."""
+    """Return a new time-based value for the `requested-at` annotation. The status repeats it once it is handled."""
     return f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
 
 
 async def request_comparisons(client: "KubeClient", paths: Iterable[str], token: str) -> None:
-    """Ask for a reconcile of the object at each path. Its status repeats `token` once the request is handled."""
+    """Request a reconcile of the object at each API path, by setting its `requested-at` annotation to `token`.
+
+    Objects that no longer exist are skipped. An object's status repeats `token` once the request is handled.
+    """
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     pending = iter(paths)
 

@@ -42,7 +42,10 @@ log = structlog.get_logger(__name__)
 
 
 def is_own_status_write(request: ApiRequest) -> bool:
-    """Return True if the request stores the status of one of our kinds, with the client's own account."""
+    """Return True if the request writes the status of one of gitops-ctl's own kinds, without impersonation.
+
+    A dry run and a JSON patch do not count.
+    """
     return (
         request.path.startswith(_OWN_PREFIXES)
         and parse_resource(request.path).endswith("/status")
@@ -53,17 +56,19 @@ def is_own_status_write(request: ApiRequest) -> bool:
 
 
 class StatusWriteGuard:
-    """Sends the status writes of one client, and reports those that are refused."""
+    """Sends the status writes of one client, and reports a refused one on its object, by an Event and in Ready."""
 
     def __init__(self) -> None:
         self._reported_s: dict[str, float] = {}
 
     async def perform(self, transport: HttpTransport, request: ApiRequest, *, manager: str) -> bytes:
-        """Send a status write and return the response body.
+        """Send a status write by the field manager `manager`, and return the response body.
+
+        If it is refused, that is reported on the object, at most once per `REPORT_GAP_S`, before the error is raised.
 
         Raises:
             StatusRefused: the schema or an admission policy does not allow the status.
-            InternalError: it exceeds `STATUS_LIMIT_BYTES`.
+            InternalError: an applied status exceeds `STATUS_LIMIT_BYTES`.
             GitopsError: as for any request.
         """
         try:
@@ -94,7 +99,10 @@ def _require_bounded(request: ApiRequest) -> None:
 
 
 async def _report(transport: HttpTransport, request: ApiRequest, error: GitopsError, *, manager: str) -> None:
-    """Report a refused status write on its object: emit an Event, and set Ready if this writer owns the conditions."""
+    """Report a refused status write on its object with a Warning Event, unless the object has been replaced.
+
+    Ready is also set to False if this writer maintains the conditions and the error is not Forbidden.
+    """
     sent = _decode(request.body or b"")
     live = _decode(await transport.perform(ApiRequest("get", "GET", request.path.removesuffix("/status"))))
     uid, now = get_str(live, "metadata", "uid"), transport.clock.wall()
@@ -118,7 +126,10 @@ async def _report(transport: HttpTransport, request: ApiRequest, error: GitopsEr
 
 
 def _plan_fallback(live: JsonObject, message: str, *, now: datetime) -> JsonObject:
-    """Return the status fields to change. They are empty if the status already reports a refusal."""
+    """Return the status fields that report a refused write: Ready as False, and a replacement for a healthy phase.
+
+    The result is empty if the live status already says so.
+    """
     status, generation = get_object(live, "status"), get_int(live, "metadata", "generation")
     ready = get_condition(status, "Ready") or EMPTY
     change: dict[str, JsonValue] = {}
@@ -155,7 +166,7 @@ def _get_owned_fields(live: JsonObject, *, manager: str, operation: str) -> Json
 
 
 def _select_owned(stored: JsonObject, owned: JsonObject) -> JsonObject:
-    """Return the stored values of the owned fields. Lists and atomic objects have one owner, and are taken whole."""
+    """Return the part of `stored` that the `fieldsV1` tree `owned` covers. Lists and atomic objects are taken whole."""
     selected: dict[str, JsonValue] = {}
     for name, value in stored.items():
         if f"f:{name}" in owned:

@@ -50,7 +50,10 @@ _ACCOUNT = re.compile(r"system:serviceaccount:[a-z0-9.-]+:[a-z0-9.-]+")
 
 @dataclass(slots=True)
 class ApiRequest:
-    """One request. Only an `idempotent` request is retried; `verb` labels metrics and messages."""
+    """One request to the Kubernetes API. Only an `idempotent` one is retried after a transient error.
+
+    `verb` labels metrics and messages, and `account` is a ServiceAccount to impersonate.
+    """
 
     verb: str
     method: str
@@ -81,14 +84,17 @@ class KubeClientLimits:
 
 
 def build_query(**params: str) -> str:
-    """Return a query string with the parameters that are not empty."""
+    """Return a query string with the leading `?` of the parameters that are not empty, or "" if there are none."""
     given = {name: value for name, value in params.items() if value}
     return f"?{urlencode(given)}" if given else ""
 
 
 @lru_cache(maxsize=256)
 def build_write_query(manager: str, *, force: bool = False, dry_run: bool = False, strict: bool = True) -> str:
-    """Return the query string of a write. With `strict`, unknown and duplicate fields are an error."""
+    """Return the query string of a write by the field manager `manager`.
+
+    `force` takes over conflicting fields in an apply. With `strict`, unknown and duplicate fields are an error.
+    """
     return build_query(
         fieldManager=manager,
         force="true" if force else "",
@@ -109,7 +115,7 @@ def retry_delay(attempt: int, *, retry_after_s: float | None, jitter: float) -> 
 
 
 def require_service_account(request: ApiRequest) -> None:
-    """Check that a request impersonates only a ServiceAccount.
+    """Check that a request impersonates either a ServiceAccount or, with `account` None, nobody.
 
     Raises:
         InternalError: the account is another kind of user, or is empty, which would use the client's own permissions.
@@ -130,7 +136,10 @@ def parse_resource(path: str) -> str:
 
 
 class HttpTransport:
-    """The HTTP sessions of one client. Use as an async context manager."""
+    """Sends the requests and watches of one Kubernetes client, with credentials, retries and a concurrency limit.
+
+    Use it as an async context manager.
+    """
 
     def __init__(
         self,
@@ -220,7 +229,7 @@ class HttpTransport:
 
     @contextmanager
     def _translate_errors(self, request: ApiRequest) -> Iterator[None]:
-        """Translate HTTP library errors during one attempt, including those caused by closing the client."""
+        """Raise HTTP library errors in the block as Unavailable or ReplyLost, also those from closing the client."""
         if self._is_closed():
             raise Unavailable("the connection to the cluster was closed", subject=request.subject)
         try:
@@ -259,7 +268,10 @@ class HttpTransport:
         raise build_response_error(response, data, request)
 
     async def open_watch(self, request: ApiRequest) -> aiohttp.ClientResponse:
-        """Open a watch and return its response, which the caller must close. A 401 is retried once."""
+        """Open a watch and return its response, which the caller must close.
+
+        A 401 is retried once, if the credential can be renewed.
+        """
         require_service_account(request)
         used = await self.get_authorization()
         try:
@@ -342,7 +354,10 @@ async def read_capped(response: aiohttp.ClientResponse, *, limit_bytes: int) -> 
 
 
 def build_response_error(response: aiohttp.ClientResponse, data: bytes, request: ApiRequest) -> GitopsError:
-    """Return the error for a non-2xx response. A 5xx to a non-idempotent request becomes ReplyLost."""
+    """Return the typed error for a non-2xx response with the body `data`.
+
+    For a request that is not idempotent, a transient error other than RateLimited or Gone becomes ReplyLost.
+    """
     wait = response.headers.get("Retry-After", "")
     error = classify_response(
         response.status, data, subject=request.subject, retry_after_s=float(wait) if wait.isdecimal() else None
@@ -353,7 +368,10 @@ def build_response_error(response: aiohttp.ClientResponse, data: bytes, request:
 
 
 def translate_client_error(error: BaseException, request: ApiRequest) -> TransientError:
-    """Convert an HTTP library error. Its message is dropped because it may contain URLs and headers."""
+    """Return Unavailable for an HTTP library error, or ReplyLost if a write may have reached the server.
+
+    The library's message is dropped, because it may contain URLs and headers.
+    """
     text = f"no response ({type(error).__name__})"
     if isinstance(error, (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.ClientHttpProxyError)):
         return Unavailable(f"not reachable ({type(error).__name__})", subject=request.subject)

@@ -37,7 +37,7 @@ DEFAULT_RETRY: Final = ConflictRetry((0.01, 0.05, 0.25), jitter=0.1)
 
 
 def with_preconditions(obj: JsonObject, change: JsonObject) -> JsonObject:
-    """Make a merge patch conditional on the UID and resourceVersion of `obj`."""
+    """Return the merge patch `change` with the UID and resourceVersion of `obj`, so that it fails if `obj` changed."""
     metadata = {name: get_str(obj, "metadata", name) for name in ("uid", "resourceVersion")}
     return {**change, "metadata": {**get_object(change, "metadata"), **metadata}}
 
@@ -45,7 +45,9 @@ def with_preconditions(obj: JsonObject, change: JsonObject) -> JsonObject:
 async def retry_on_conflict(
     client: "KubeClient", attempt: Callable[[], Awaitable[T]], policy: ConflictRetry = DEFAULT_RETRY
 ) -> T:
-    """Call `attempt` until it does not conflict. Each call must read the object again before it writes.
+    """Call `attempt` and return its result, retrying on a conflict as often and with the delays that `policy` says.
+
+    Each call must read the object again before it writes. `client` supplies the clock and the jitter.
 
     Raises:
         Conflict: the last attempt conflicted too.

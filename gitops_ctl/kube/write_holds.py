@@ -18,10 +18,11 @@ log = structlog.get_logger(__name__)
 
 
 async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: NamespacedName | None) -> WriteHold | None:
-    """Return the suspension or pause that blocks writes to `target`, or None.
+    """Read `syncs` from the API server, and return the suspension or pause that blocks writes to `target`, or None.
 
-    `syncs` are the Syncs that own `target` and the object that writes to it. A worker with the role of an earlier
-    release may not read Syncs. It then relies on the manager's grants alone.
+    `syncs` are the Syncs that own `target` and the object that writes to it. A Sync that is missing, or that the client
+    may not read, blocks nothing. A worker with the role of an earlier release then relies on the manager's grants
+    alone.
 
     Raises:
         GitopsError: a Sync cannot be read now, so nothing may be written.
@@ -32,7 +33,11 @@ async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: Names
 async def fetch_holds(
     client: "KubeClient", owners: Mapping[NamespacedName, Iterable[NamespacedName | None]]
 ) -> dict[NamespacedName, WriteHold]:
-    """Like `fetch_hold`, for several targets with their Syncs. Each Sync is read once."""
+    """Return the suspension or pause that blocks writes to each target, for those targets that are blocked.
+
+    `owners` maps each target to the Syncs that can block it. Each Sync is read from the API server once. One that is
+    missing or may not be read blocks nothing; other errors are raised.
+    """
     read: dict[NamespacedName, SyncHolds] = {}
     holds = {}
     for target, syncs in owners.items():

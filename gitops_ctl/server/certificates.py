@@ -58,15 +58,18 @@ class CertificateAuthority:
         self._certificate = _read(self.certificate_path, x509.load_pem_x509_certificate)
 
     def issue_server(self, name: str, *, hosts: Sequence[str] = ()) -> tuple[Path, Path]:
-        """Issue a certificate for a server that is also a client of its peers; return it and its key.
+        """Write a new key and certificate for server and client use, and return the paths (`NAME.crt`, `NAME.key`).
 
-        It is valid on loopback, and for the names and addresses in `hosts`.
+        It is valid for loopback, the names and addresses of the `kubernetes` Service, and those in `hosts`.
         """
         names = map(_parse_host, dict.fromkeys((*_SERVER_NAMES, *_SERVER_ADDRESSES, *hosts)))
         return self._issue(name, _build_subject(name, ()), extra=x509.SubjectAlternativeName(names))
 
     def issue_client(self, name: str, *, user: str, groups: tuple[str, ...] = ()) -> tuple[Path, Path]:
-        """Issue a certificate for a Kubernetes user (common name) in groups (organizations); return it and its key."""
+        """Write a new key and client certificate for a Kubernetes user, and return the paths (`NAME.crt`, `NAME.key`).
+
+        `user` is the common name, and `groups` are the organizations.
+        """
         return self._issue(name, _build_subject(user, groups), extra=None)
 
     def _sign_own_certificate(self, name: str) -> None:
@@ -122,7 +125,7 @@ def read_validity(certificate: Path) -> tuple[datetime, datetime]:
 
 
 def is_renewal_due(certificate: Path, now: datetime, *, days: int = _LEAF_RENEWAL_DAYS) -> bool:
-    """Return True if a certificate expires within `days`, or was issued while the clock was ahead."""
+    """Return True if a certificate has expired, expires within `days`, or is not valid yet."""
     begin, end = read_validity(certificate)
     return not begin <= now < end - timedelta(days=days)
 
@@ -150,7 +153,7 @@ def write_kubeconfig(path: Path, *, server: str, ca: Path, certificate: Path, ke
 
 
 def build_kubeconfig(*, server: str, ca: Path, user: str, login: Mapping[str, str]) -> bytes:
-    """Return a kubeconfig with one context."""
+    """Return a kubeconfig as YAML, with the one context `local` and the CA embedded. `login` is its user section."""
     config = {
         "apiVersion": "v1",
         "kind": "Config",
@@ -163,7 +166,7 @@ def build_kubeconfig(*, server: str, ca: Path, user: str, login: Mapping[str, st
 
 
 def write_ssh_key(path: Path) -> None:
-    """Write a new Ed25519 key in OpenSSH format, and its public key as `NAME.pub`."""
+    """Write a new unencrypted Ed25519 key in OpenSSH format to `path`, and its public key with the suffix `.pub`."""
     key = ed25519.Ed25519PrivateKey.generate()
     public = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
     write_private(path.with_suffix(".pub"), public + b"\n")
@@ -172,7 +175,7 @@ def write_ssh_key(path: Path) -> None:
 
 
 def _read(path: Path, parse: Callable[[bytes], _Parsed]) -> _Parsed:
-    """Parse a file that is kept across restarts.
+    """Read a key or certificate file that is kept across restarts, and return the result of `parse`.
 
     Raises:
         BlockedError: LOCAL_SYSTEM, the file is damaged. Replacing it silently would lock out clients that trust it.

@@ -22,13 +22,16 @@ _TOPOLOGY_ARGUMENTS: Final = (
 
 
 def build_manager_objects(image: str) -> list[JsonObject]:
-    """Return the default installation, with a manager that starts device workers."""
+    """Return the manifests of the default installation with `image`, and with a manager that starts device workers."""
     arguments = [argument.format(image=image) for argument in _TOPOLOGY_ARGUMENTS]
     return [with_image(obj, image, more_arguments=arguments) for obj in load_product_objects()]
 
 
 async def install_product(client: KubeClient, *, image: str, namespace: str) -> None:
-    """Install gitops-ctl with device workers. The manager comes last, so that it starts with its permissions."""
+    """Install gitops-ctl from `image` into a cluster, with device workers for `namespace`.
+
+    The manager's Deployment comes last, so that it starts with its permissions.
+    """
     mapper, objects = RestMapper(client), build_manager_objects(image)
     for obj in (obj for obj in objects if obj["kind"] != "Deployment"):
         await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)

@@ -37,7 +37,10 @@ class SystemProblem:
 
 
 async def find_problems(directory: SystemDirectory, *, clock: Clock) -> list[SystemProblem]:
-    """Return the problems in the order of `CHECKS`. A check that cannot be made is a problem too."""
+    """Check a local system's service, processes, certificates, encryption, disk and etcd, and return the problems.
+
+    Checks that do not apply are skipped. A missing or unreadable directory is the only problem that is then returned.
+    """
     if not directory.path.exists():
         return [
             SystemProblem(
@@ -62,7 +65,10 @@ async def find_problems(directory: SystemDirectory, *, clock: Clock) -> list[Sys
 
 
 def check_service(service: Mapping[str, str]) -> Iterator[SystemProblem]:
-    """Yield the problems in what `read_service_state` returned."""
+    """Yield a problem if the systemd service is not active, is not enabled, or was restarted three times or more.
+
+    `service` holds the unit's properties, from `read_service_state`.
+    """
     if service["ActiveState"] != "active":
         fix = f"{JOURNAL_HINT}, and run `systemctl start {SERVICE}`"
         yield SystemProblem("service", True, f"the service is {service['ActiveState']}", fix)

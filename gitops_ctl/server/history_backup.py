@@ -24,7 +24,10 @@ _MAX_PACK_BYTES: Final = MAX_BYTES // 2
 
 
 def add_history(backup: Backup, system: SystemDirectory | None) -> Backup:
-    """Return the backup with the history of the system's workers, or with a gap that says why it lacks one."""
+    """Return the backup with the device configuration history of a local system, or unchanged if `system` is None.
+
+    A history that is unreadable or too large is left out, and the backup's `gaps` say why.
+    """
     if system is None:
         return backup
     packs, gaps = [], []
@@ -42,7 +45,10 @@ def add_history(backup: Backup, system: SystemDirectory | None) -> Backup:
 
 
 def restore_history(backup: Backup, system: SystemDirectory) -> None:
-    """Import the backup's history into the workers' volumes. Call it before they start; raises GitopsError."""
+    """Import a backup's device configuration history into a local system. Call it before the workers start.
+
+    Raises GitopsError if that fails.
+    """
     with _act_as_owner(system.path):
         for pack in backup.history:
             path = system.get_history_path(pack.tips[0][0].namespace)
@@ -58,7 +64,7 @@ def count_devices(backup: Backup) -> int:
 
 @contextmanager
 def _act_as_owner(path: os.PathLike[str]) -> Iterator[None]:
-    """As root, take the rights of the service's user for a block.
+    """If running as root, switch the effective user and group to the owner of `path` for the block.
 
     That user could put links into its own directory, and has to own what is written there.
     """

@@ -55,7 +55,7 @@ class SupervisorJob(SupervisorOptions):
 
     @staticmethod
     def from_json(text: str) -> "SupervisorJob":
-        """Read what `to_json` wrote."""
+        """Rebuild a job from the JSON text of `to_json`."""
         data = json.loads(text)
         paths = data["binaries"]
         binaries = paths and Binaries(

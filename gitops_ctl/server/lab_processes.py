@@ -17,7 +17,10 @@ LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording")
 
 
 class LabProcesses:
-    """The processes of one lab: the server of its switches and, in a rehearsal, a local system."""
+    """The paths of one lab of simulated switches, and a lookup of their server process.
+
+    `system` is the directory of the local system that a lab of the kind `rehearsal` also runs.
+    """
 
     def __init__(self, kind: LabKind) -> None:
         self.kind = kind
@@ -32,9 +35,10 @@ class LabProcesses:
 
 
 async def stop_lab(lab: LabProcesses) -> bool:
-    """Stop a lab, and return False if it was not running. The checkout of a rehearsal is kept.
+    """Stop a lab's simulated switches and its local system, and return False if neither was running.
 
-    Its system is deleted: the switches forget their configuration, so what it recorded about them would be wrong.
+    The system's data is deleted: the switches forget their configuration, so what it recorded about them would be
+    wrong. The Git checkout of a rehearsal is kept.
     """
     was_up = lab.system.is_ours() and await take_down(lab.system, purge=True)
     shutil.rmtree(lab.system.path, ignore_errors=True)
@@ -49,12 +53,12 @@ async def stop_labs() -> list[str]:
 
 
 def get_demo_lock(home: Path) -> Path:
-    """Return the lock of the demo with this directory."""
+    """Return the path of the lock file of the demo in the directory `home`: `NAME.lock` beside it."""
     return home.with_name(f"{home.name}.lock")
 
 
 async def stop_demos(directory: Path) -> list[str]:
-    """Stop the demo in `directory`, or all of them for the default directory, and return their names.
+    """Stop the running demo in `directory`, or all demos if it is the default system's, and return their names.
 
     A demo removes its own files when it ends.
 

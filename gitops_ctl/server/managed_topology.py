@@ -1,4 +1,4 @@
-"""Install managed topology into a local system from pre-rendered chart objects, without Helm."""
+"""Install managed topology, the feature that runs workers for devices, from pre-rendered chart objects."""
 
 import json
 from collections.abc import Iterable
@@ -36,22 +36,22 @@ QUARANTINE_FILE: Final = Path(__file__).with_name("quarantine.yaml")
 
 
 def load_topology_objects(namespace: str) -> list[JsonObject]:
-    """Return the objects that `TOPOLOGY_VALUES` add to the default installation or change in it."""
+    """Return the manifests that enabling managed topology for `namespace` adds to or changes in the installation."""
     return load_rendered_objects(TOPOLOGY_FILE, namespace)
 
 
 def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
-    """Return the objects of a file that was rendered from the chart for the namespace `PLACEHOLDER`."""
+    """Return the manifests in a YAML file rendered from the chart, with `namespace` in place of `PLACEHOLDER`."""
     # Quoted, because `123` and `no` are valid names too.
     text = path.read_text(encoding="utf-8").replace(PLACEHOLDER, json.dumps(namespace))
     return list(yaml.load_all(text, Loader=yaml.CSafeLoader))
 
 
 async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
-    """Install managed topology for a namespace of a local system.
+    """Apply what the device workers of a namespace need in a local system.
 
-    That is the chart's objects, a volume in place of a storage class and, with `create_fleet_policy`, the local default
-    policy.
+    That is the namespace, the chart's objects for managed topology, and a volume in place of a storage class. With
+    `create_fleet_policy`, the local default fleet policy is created unless one exists.
     """
     objects = [
         build_local_policy(obj) if _is_policy(obj) else obj
@@ -62,7 +62,9 @@ async def install_topology(client: KubeClient, namespace: str, *, create_fleet_p
 
 
 async def install_cluster_topology(client: KubeClient, namespace: str) -> None:
-    """Apply the chart's objects for a cluster with real Pods, which include those of `--worker-quarantine`.
+    """Apply the namespace and what its device workers need in a cluster with real Pods.
+
+    That is the chart's objects for managed topology and for `--worker-quarantine`. An existing fleet policy is kept.
 
     Raises:
         GitopsError: the server rejects an object.
@@ -97,7 +99,7 @@ async def _create_fleet_policy(client: KubeClient, policy: JsonObject) -> None:
 
 
 def enable_topology(manager: ProcessSpec, *options: str) -> ProcessSpec:
-    """Return the manager's process with managed topology."""
+    """Return the manager's process spec with `--managed-topology`, the local worker image and `options` appended."""
     return replace(manager, argv=(*manager.argv, "--managed-topology", LOCAL_IMAGE_OPTION, *options))
 
 

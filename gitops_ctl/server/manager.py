@@ -29,7 +29,9 @@ _DIGEST: Final = f"{GROUP}/manifest-digest"
 
 
 async def install_product(client: KubeClient) -> None:
-    """Apply all manifests except the Deployment, since the manager runs as a local process.
+    """Apply gitops-ctl's manifests to a local system, and wait until its CRDs are established.
+
+    The Deployment is left out, since the manager runs as a local process.
 
     Raises:
         GitopsError: the server rejects an object.
@@ -62,7 +64,7 @@ async def install_object(client: KubeClient, mapper: RestMapper, obj: JsonObject
 
 
 def build_manager_process(directory: SystemDirectory, *, url: str, clock: Clock) -> ProcessSpec:
-    """Return the manager process, with a client certificate from the control plane in `directory`."""
+    """Issue a kubeconfig as the manager's ServiceAccount for the API server at `url`, and return its process spec."""
     account = f"system:serviceaccount:{SYSTEM_NAMESPACE}:{MANAGER_ACCOUNT}"
     groups = ("system:serviceaccounts", f"system:serviceaccounts:{SYSTEM_NAMESPACE}", "system:authenticated")
     kubeconfig = issue_kubeconfig(directory, "manager", server=url, user=account, groups=groups, clock=clock)
@@ -70,7 +72,7 @@ def build_manager_process(directory: SystemDirectory, *, url: str, clock: Clock)
 
 
 def build_manager_spec(directory: SystemDirectory, kubeconfig: Path) -> ProcessSpec:
-    """Return the manager process for a kubeconfig. It accepts file:// URLs, since everything is local."""
+    """Return the spec of a local manager process that uses `kubeconfig`. It accepts file:// URLs, as all is local."""
     options = (
         f"--kubeconfig={kubeconfig}",
         f"--cache-dir={directory.path / 'cache'}",

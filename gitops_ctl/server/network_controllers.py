@@ -16,7 +16,7 @@ CONTROLLER_FILE: Final = Path(__file__).with_name("network-controllers.yaml")
 
 
 async def install_controllers(client: KubeClient, namespace: str) -> None:
-    """Apply the namespace and the objects that `CONTROLLER_VALUES` add to the default installation.
+    """Apply `namespace`, and the chart's objects that enable workers for the NetworkControllers in it.
 
     Raises:
         GitopsError: the server rejects an object.
@@ -28,5 +28,5 @@ async def install_controllers(client: KubeClient, namespace: str) -> None:
 
 
 def enable_controllers(manager: ProcessSpec, namespace: str) -> ProcessSpec:
-    """Return the manager's process with workers for the NetworkControllers of a namespace."""
+    """Return the manager's process spec with the options that start workers for a namespace's NetworkControllers."""
     return replace(manager, argv=(*manager.argv, f"--controller-namespace={namespace}", LOCAL_IMAGE_OPTION))

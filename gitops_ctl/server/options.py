@@ -37,7 +37,9 @@ class SystemOptions:
 
     @staticmethod
     def load(directory: SystemDirectory) -> "SystemOptions":
-        """Return the remembered options, or the defaults. Keys of a later release are ignored.
+        """Return the options in a system's `options.json`. Keys of a later release are ignored.
+
+        Without the file, return the defaults, with `devices` set if exactly one namespace has a worker's directory.
 
         Raises:
             BlockedError: LOCAL_SYSTEM, the file is damaged. The defaults would leave devices without their worker.
@@ -59,7 +61,10 @@ class SystemOptions:
         return options
 
     def with_default_history(self, earlier: "SystemOptions") -> "SystemOptions":
-        """Return the options with the local history on, if they serve devices for the first time and do not set it."""
+        """Return the options with the local history on, if `history` is unset and `devices` is new since `earlier`.
+
+        That is, `devices` is set here and was empty there. Otherwise they are returned unchanged.
+        """
         return replace(self, history=HISTORY_LOCAL) if self.devices and not (earlier.devices or self.history) else self
 
     def to_json(self) -> str:
@@ -72,7 +77,10 @@ class SystemOptions:
             write_private(directory.options, self.to_json().encode(), durable=True)
 
     def format_public_url(self, own_url: str) -> str:
-        """Return the API server's URL for other machines, or `own_url` if it has no name or is on loopback."""
+        """Return the API server's URL for other machines, from the first of `names` and the port.
+
+        Returns `own_url` if there is no name, or if the server listens on loopback.
+        """
         return (
             format_url(self.names[0], self.port) if self.names and not ip_address(self.address).is_loopback else own_url
         )

@@ -1,4 +1,4 @@
-"""What the supervisor runs without kind: the control plane, and the forge, manager and workers of its job."""
+"""Runs a local system as plain processes, not in a kind cluster: the control plane, Gitea, manager and workers."""
 
 import asyncio
 import os
@@ -26,7 +26,7 @@ _SERVERS: Final = ("etcd", "kube-apiserver")
 
 
 class ProcessSystem:
-    """Starts all processes, restarts each that exits, and keeps the state file current."""
+    """Starts the processes of a local system, restarts each that exits, and keeps its state file current."""
 
     def __init__(self, job: SupervisorJob, binaries: Binaries, *, clock: Clock, log: Callable[[str], None]) -> None:
         self._job, self._kubectl, self._clock, self._log = job, binaries.kubectl, clock, log
@@ -42,10 +42,10 @@ class ProcessSystem:
         return self._plane.url
 
     async def start(self) -> None:
-        """Start everything and write the state file.
+        """Start the control plane, then Gitea and the manager if the job has them, and write the state file.
 
         Raises:
-            GitopsError: a component failed to start.
+            GitopsError: a component failed to start. The message is also recorded in the system's directory.
         """
         self._directory.clear_state()  # after a kill or a power failure, it names processes that are gone
         self._recorded = None
@@ -80,7 +80,7 @@ class ProcessSystem:
     async def stop(self) -> None:
         """Stop all processes: the workers and the manager first, so that they can release their Leases.
 
-        If the API server is down, nothing gets a grace period.
+        If etcd or the API server is down, the manager, the workers and the control plane get no grace period.
         """
         self._directory.clear_state()
         is_serving = all(status["pid"] for name, status in self._plane.statuses.items() if name in _SERVERS)
@@ -125,7 +125,7 @@ class ProcessSystem:
             self._recorded = state
 
     def _report_change(self, message: str) -> None:
-        """Log the start of a process, and have the state file name it at once."""
+        """Log a message about a started process, and trigger an update of the state file."""
         self._log(message)
         self._changed.set()
 

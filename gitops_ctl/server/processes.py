@@ -75,10 +75,10 @@ class ProcessStatus(TypedDict):
 
 
 def get_timer_slack_environment() -> Mapping[str, str]:
-    """Return the environment that lets a Go server coalesce timers within 50 ms.
+    """Return the environment that lets a Go server coalesce timers within 50 ms; empty unless GOMAXPROCS is 1.
 
-    An idle API server spends most of its CPU waking up for hundreds of timers. Socket reads are not delayed. This is
-    used only when Go is limited to one core; with more, its threads wait for each other in short sleeps.
+    An idle API server spends most of its CPU waking up for hundreds of timers. Socket reads are not delayed. With more
+    than one core, Go's threads wait for each other in short sleeps, which would be delayed.
     """
     return ONE_CORE_ENVIRONMENT if os.environ.get("GOMAXPROCS") == "1" else {}
 
@@ -105,14 +105,14 @@ def rotate_log(path: Path) -> None:
 
 
 async def cancel_task(task: "asyncio.Task[None] | None") -> None:
-    """Cancel a task and wait for its end."""
+    """Cancel a task and wait for its end, without raising its exception. None does nothing."""
     if task is not None:
         task.cancel()
         await asyncio.wait([task])
 
 
 async def keep_task(run: Callable[[], Awaitable[None]], *, clock: Clock) -> None:
-    """Call `run` again after each failure, as a process would be restarted, until cancelled."""
+    """Call `run` again five seconds after each return or exception, until cancelled. Exceptions are printed."""
     while True:
         try:
             await run()
@@ -149,7 +149,7 @@ class ProcessGroup:
         }
 
     async def spawn(self, spec: ProcessSpec) -> None:
-        """Start one process. `first_exit` reports its exit."""
+        """Start one process in the group, with its output in a new log file. The previous log gets the suffix `.1`."""
         spec.log.parent.mkdir(parents=True, exist_ok=True)
         # Start a new log, so that old output is not blamed on this run and the file does not grow forever.
         with suppress(FileNotFoundError):
@@ -171,7 +171,10 @@ class ProcessGroup:
         return next(task.result() for _, _, task in self._running if task in done)
 
     async def keep_running(self, *, clock: Clock, on_restart: Callable[[ProcessExit], None]) -> None:
-        """Restart each process that exits, with backoff, until cancelled. `on_restart` is retried after an OSError."""
+        """Restart each process that exits, with backoff, until cancelled.
+
+        `on_restart` is called with the exit after each restart, and again later if it raises OSError.
+        """
         async with asyncio.TaskGroup() as tasks:
             for index in range(len(self._running)):
                 tasks.create_task(self._keep(index, clock, on_restart))
@@ -207,7 +210,7 @@ class ProcessGroup:
         return True
 
     async def stop(self, *, graceful: bool = True) -> None:
-        """Stop all processes in reverse order, each with its grace period if `graceful`."""
+        """Stop all processes in reverse start order: SIGTERM, then SIGKILL, after a grace period if `graceful`."""
         while self._running:
             spec, process, task = self._running[-1]
             signal_group(process.pid, signal.SIGTERM)
@@ -243,7 +246,7 @@ class RestartingProcess:
         return self._processes.statuses
 
     async def start(self) -> None:
-        """Start the process and monitor it."""
+        """Start the process, call `on_change`, and begin to restart it in the background whenever it exits."""
         await self._processes.spawn(self._spec)
         self._report(None)
         monitor = self._processes.keep_running(clock=self._clock, on_restart=self._report)

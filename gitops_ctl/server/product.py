@@ -20,7 +20,7 @@ from gitops_ctl.server.workers.runner import WorkerRunner
 
 
 class LocalProduct:
-    """Installs gitops-ctl and runs its processes."""
+    """Installs gitops-ctl's manifests into a local system, and runs its manager and workers as local processes."""
 
     def __init__(self, job: SupervisorJob, *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
         self.manager_pid = 0
@@ -43,7 +43,7 @@ class LocalProduct:
         return {**self._manager.statuses, **workers}
 
     async def start(self) -> None:
-        """Apply the manifests of this release, and start the processes.
+        """Start the manager, apply the manifests of this release, and then start the workers.
 
         The manager loads its code meanwhile, which takes almost as long. It sends no request until the caller has
         written the state file, so it never sees the manifests of two releases.
@@ -65,7 +65,7 @@ class LocalProduct:
             worker.start()
 
     async def stop(self, *, graceful: bool = True) -> None:
-        """Stop the processes that run. If `graceful`, the workers get time to finish a write."""
+        """Stop the workers, then the manager. If `graceful`, they get time to finish a write."""
         await asyncio.gather(*(worker.stop(graceful=graceful) for worker in self._workers))
         await self._manager.stop(graceful=graceful)
 

@@ -67,7 +67,7 @@ def default_directory() -> Path:
 
 
 def find_system() -> "SystemDirectory":
-    """Return the directory of the server if one is installed, else the default one."""
+    """Return the state directory of the systemd service if it is installed, else that of the default local system."""
     return SystemDirectory(SERVER_DIRECTORY if SERVER_UNIT.exists() else default_directory())
 
 
@@ -107,7 +107,7 @@ class SystemState:
 
 
 class SystemDirectory:
-    """Provides access to the files in a state directory."""
+    """The paths and files in the state directory of a local system, such as its state file, lock and logs."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -147,7 +147,7 @@ class SystemDirectory:
         return f"gitops-ctl {arguments}{option}"
 
     def create(self) -> None:
-        """Create the directory if needed, and mark it before anything else is written to it."""
+        """Create the directory if needed, and a marker file that lists the entries it had before, which are kept."""
         self.path.mkdir(parents=True, exist_ok=True, mode=0o700)
         result = self.list_names()
         with suppress(FileExistsError), self._marker.open("x") as stream:
@@ -158,7 +158,7 @@ class SystemDirectory:
         return sorted(entry.name for entry in self.path.glob("*"))
 
     def is_ours(self) -> bool:
-        """Return True if a local system was ever created here."""
+        """Return True if the directory has the marker file of a local system, or the state file of a running one."""
         return self._marker.is_file() or self.state() is not None
 
     def ports(self) -> tuple[int, ...]:
@@ -171,9 +171,10 @@ class SystemDirectory:
         write_private(self._ports, json.dumps(ports).encode(), durable=True)
 
     def state(self) -> SystemState | None:
-        """Return the running system, or None.
+        """Return the running system's state file, or None if it is missing, invalid or stale.
 
-        The state file is stale once no supervisor holds the lock, except for an external or a kind cluster.
+        It is stale once no supervisor holds the lock, except for an external or a kind cluster. The latter is then
+        returned without the process ids of supervisor and manager.
         """
         with suppress(OSError, ValueError, TypeError):
             state = SystemState(**json.loads(self.state_file.read_bytes()))
@@ -190,7 +191,7 @@ class SystemDirectory:
         self.state_file.unlink(missing_ok=True)
 
     def last_failure(self) -> str:
-        """Return why the last run ended unexpectedly, or ""."""
+        """Return the recorded reason why the last start failed, or ""."""
         # Root prints the record of the server, whose user could replace it with a link.
         with suppress(OSError), open(os.open(self._failure, os.O_RDONLY | os.O_NOFOLLOW)) as stream:
             return stream.read()
@@ -204,7 +205,10 @@ class SystemDirectory:
             self._failure.unlink(missing_ok=True)
 
     def remove(self) -> None:
-        """Delete the system's files, and the directory if it is then empty. The caller must hold the lock."""
+        """Delete the system's files, and the directory if it is then empty. The caller must hold the lock.
+
+        Entries that were there before the system was created are kept.
+        """
         issued = [f"{certificate.stem}.kubeconfig" for certificate in self.certs.glob("*.crt")]
         for name in {*_OWNED_ENTRIES, *issued} - self._list_preexisting():
             entry = self.path / name
@@ -250,7 +254,7 @@ class SystemDirectory:
 
 
 def find_lock_holder(lock: Path) -> int | None:
-    """Return the id of the process that is in `hold_lock` for this file, or None."""
+    """Return the process id in a lock file while it is held by `hold_lock`, or None if it is missing or free."""
     try:
         stream = lock.open("rb")
     except FileNotFoundError:

@@ -34,7 +34,9 @@ _POLL_S = 0.05
 
 
 async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
-    """Run the system until it is asked to stop.
+    """Run a local system while holding its directory's lock, until SIGTERM, SIGINT or the exit of the job's owner.
+
+    All its processes are stopped before this returns.
 
     Raises:
         GitopsError: it failed to start, or another process is running it.
@@ -79,7 +81,7 @@ def _build_system(job: SupervisorJob, directory: SystemDirectory, clock: Clock) 
 
 
 def _notify_ready(address: str) -> None:
-    """Tell systemd that the start has finished; see sd_notify(3)."""
+    """Tell systemd over its socket `address` that the start has finished, unless that is empty; see sd_notify(3)."""
     if address:
         with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
             connection.sendto(b"READY=1", f"\0{address[1:]}" if address.startswith("@") else address)
@@ -128,7 +130,7 @@ async def stop_supervisor(directory: SystemDirectory, *, timeout_s: float = 60.0
 
 
 async def stop_process(pid: int, *, subject: str, timeout_s: float = 60.0) -> None:
-    """Ask a process to end, and wait for it.
+    """Send SIGTERM to a process, and wait for it to exit. `subject` names it in the error.
 
     Raises:
         TerminalError: LOCAL_SYSTEM, it did not stop in time.
@@ -150,7 +152,10 @@ def is_running(pid: int) -> bool:
 
 
 def spawn_detached(module: str, argument: str, *, log: Path) -> int:
-    """Run a module in the background and return its id. There is no process object, because it outlives the caller."""
+    """Start `python -m module argument` in the background with its output appended to `log`, and return its PID.
+
+    There is no process object, because it outlives the caller.
+    """
     argv = (sys.executable, "-P", "-m", module, argument)
     files = (
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),

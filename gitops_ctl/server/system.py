@@ -67,14 +67,14 @@ class UpRequest(SupervisorOptions):
 
     @property
     def needs_processes(self) -> bool:
-        """True if only the processes provider can satisfy the request."""
+        """True if the request needs a control plane of local processes, and so cannot be met by a kind cluster."""
         options = self.options
         parts = (self.forge, self.devices, self.controllers, self.history, options.audit, options.nodes, options.port)
         return self.provider is Provider.PROCESSES or any(parts)
 
 
 def require_no_server(directory: SystemDirectory) -> None:
-    """Raise if the directory is that of the systemd service and the caller is not the service's user.
+    """Refuse to work on the systemd service's state directory, unless the caller is the user who owns it.
 
     Raises:
         Refused: USAGE. Files of another user would break the service, and systemd would undo a stop.
@@ -85,7 +85,9 @@ def require_no_server(directory: SystemDirectory) -> None:
 
 
 async def bring_up(request: UpRequest, *, progress: ProgressDisplay, clock: Clock) -> SystemState:
-    """Start the system in the background, or reuse a running one, and return its state.
+    """Start a local system in the background, or reuse a running one, and return its state.
+
+    With `request.kubeconfig`, that existing cluster is only contacted and recorded.
 
     Raises:
         GitopsError: a prerequisite is missing or the start failed. Only a kind cluster may be left running.
@@ -116,7 +118,10 @@ async def bring_up(request: UpRequest, *, progress: ProgressDisplay, clock: Cloc
 
 
 def _find_running(request: UpRequest, directory: SystemDirectory, state: SystemState | None) -> SystemState | None:
-    """Return the running system, or None if one must be started. Raise if it does not match the request."""
+    """Return `state` if a supervisor runs it, or None if the system must be started.
+
+    Raises BlockedError if the directory belongs to another provider, or the running system lacks a requested part.
+    """
     if request.needs_processes:
         _require_no_kind(directory)
     if request.provider is Provider.KIND:
@@ -158,10 +163,10 @@ async def _start_with_kind(request: UpRequest, kind: Path, *, progress: Progress
 
 
 async def run_in_foreground(request: UpRequest, *, progress: ProgressDisplay, clock: Clock) -> None:
-    """Run the processes provider in the foreground until it is asked to stop.
+    """Run a local system as child processes of this one, without kind, until it is asked to stop.
 
     Raises:
-        GitopsError: see `bring_up`.
+        GitopsError: a prerequisite is missing, the directory has a kind cluster, or the start failed.
     """
     _require_no_kind(SystemDirectory(request.directory))
     await supervise(await build_job(request, progress=progress), clock=clock)
@@ -226,7 +231,10 @@ async def _wait_until_settled(
 
 
 async def _select_kind(request: UpRequest) -> Path | None:
-    """Return the `kind` program if it should run the cluster. Existing data determines the provider."""
+    """Return the path of `kind` if it is to run the cluster, or None to run the control plane as local processes.
+
+    Existing data in the directory determines the provider. Raises BlockedError if kind is required but not usable.
+    """
     directory = SystemDirectory(request.directory)
     needs_kind = request.provider is Provider.KIND or uses_kind(directory)
     if not needs_kind and (

@@ -8,7 +8,9 @@ from gitops_ctl.kube.client import KubeClient
 async def request_token(
     client: KubeClient, *, account: NamespacedName, lifetime_s: int, bound_to: JsonObject | None = None
 ) -> str:
-    """Request a token. With the object reference `bound_to`, it is valid only while that object exists.
+    """Request a token for the ServiceAccount `account` that lasts `lifetime_s` seconds, and return it.
+
+    With the object reference `bound_to`, it is valid only while that object exists.
 
     Raises:
         GitopsError: the server rejects the request.

@@ -15,7 +15,7 @@ PERIOD_S: Final = 60.0
 
 
 class Upkeep:
-    """Looks after the logs, the store and the certificates of one system."""
+    """The periodic duties of a local system: rotating logs, maintaining etcd, and watching certificate expiry."""
 
     def __init__(self, directory: SystemDirectory, *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
         self._directory, self._url, self._clock, self._log = directory, url, clock, log
@@ -63,7 +63,7 @@ class Upkeep:
         return False
 
     async def _repeat(self, what: str, duty: Callable[[], Awaitable[bool]]) -> None:
-        """Call `duty` once per period until it returns True. A failure is logged, unless it repeats the last one."""
+        """Call `duty` once a minute until it returns True. A failure is logged as "cannot `what`", unless repeated."""
         last_error = ""
         while True:
             try:

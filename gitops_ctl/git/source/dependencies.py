@@ -45,7 +45,10 @@ class GitSourceDependencies:
 
 
 async def add_remote_settings(deps: GitSourceDependencies, source: GitSource, local: FetchRequest) -> FetchRequest:
-    """Return the request with the source's credentials, trust anchors and limits."""
+    """Return the fetch request `local` completed with the GitSource's credentials, CA, known hosts and limits.
+
+    With `spec.trust`, it fetches the history down to the trust root. Without it, the fetch is shallow.
+    """
     spec, client = source.spec, deps.client
     return replace(
         local,
@@ -61,7 +64,10 @@ async def add_remote_settings(deps: GitSourceDependencies, source: GitSource, lo
 async def read_pull_evidence(
     deps: GitSourceDependencies, source: GitSource, local: FetchRequest, merge: str, request: RangeRequest
 ) -> ReviewReading:
-    """Read the reviews of a merge in the clone of `local`, and inspect its pull request."""
+    """Read from the forge the reviews of the pull request that was merged as `merge`, and inspect its commits.
+
+    `local` names the GitSource's clone, and `request` is the verification that needs the evidence.
+    """
     async with connect_forge(deps.client, source, http=deps.http, clock=deps.clock, apps=deps.apps) as adapter:
         remote = await add_remote_settings(deps, source, local)
         return await PullEvidenceReader(adapter, deps.git, deps.clones, remote).read(merge, request=request)

@@ -70,7 +70,7 @@ class FollowerHooks:
 
 @dataclass(slots=True)
 class _Followed:
-    """The state of one followed source: its caches, and the inputs that were last published or given up on."""
+    """The state of one followed GitSource: its caches, failure count, and the version last published or given up on."""
 
     state: GitSourceState | None = None
     published: RevisionInputs | None = None
@@ -79,7 +79,10 @@ class _Followed:
 
 
 class SourceFollower(ManagedController):
-    """Follows sources on request until `stop` is called."""
+    """A controller that fetches, verifies and publishes locally the accepted revisions of other replicas' sources.
+
+    It follows the GitSources that are passed to `follow` or `pin`, until `stop` is called.
+    """
 
     def __init__(
         self,
@@ -100,22 +103,25 @@ class SourceFollower(ManagedController):
         super().__init__(builder.build(self._reconcile))
 
     def follow(self, key: NamespacedName) -> None:
-        """Publish a source's revision, and keep it up to date for as long as it is needed."""
+        """Start to keep a GitSource's accepted revision published in this process, for as long as it is needed.
+
+        The work is queued. Nothing happens if the source is already followed, or if this replica reconciles it itself.
+        """
         if key not in self._followed and not self._hooks.holds(key):
             self._followed[key] = _Followed()
             self.queue.add(key)
 
     def pin(self, key: NamespacedName) -> bool:
-        """Follow a source from now on whenever another replica holds it.
+        """Follow a GitSource whenever another replica reconciles it, even while no Sync needs it.
 
-        Return True if this replica holds the source, or has published its current revision.
+        Return True if this replica reconciles the source itself, or has published its current state.
         """
         self._pinned.add(key)
         self.follow(key)
         return self._hooks.holds(key) or self._followed[key].published == self._get_record(key)
 
     def is_read(self, key: NamespacedName) -> bool:
-        """Return True if the source's current revision was published here, or the follower has given up on it."""
+        """Return True if the source is followed, and its current revision or absence was published or given up on."""
         followed = self._followed.get(key)
         return followed is not None and self._get_record(key) in (followed.published, followed.abandoned)
 
@@ -123,7 +129,7 @@ class SourceFollower(ManagedController):
         return list(self._followed)
 
     def resume_pinned(self) -> None:
-        """Follow the pinned sources that this replica has released."""
+        """Start to follow each GitSource that was passed to `pin` and that this replica no longer reconciles itself."""
         for key in self._pinned:
             self.follow(key)
 
@@ -135,9 +141,10 @@ class SourceFollower(ManagedController):
     def _withdraw(
         self, key: NamespacedName, followed: _Followed, *, reason: str = "", record: RevisionInputs | None = None
     ) -> None:
-        """Withdraw the source's published revision, and release its clone.
+        """Withdraw the source's published revision, call `on_dropped`, and release its clone.
 
-        Pass `record` and `reason` if the source is known to have no revision, so that it counts as read.
+        If the source is known to have no revision, pass the `reason`, and its current fields as `record`, so that
+        `is_read` returns True.
         """
         state, followed.state, followed.published = followed.state, None, record
         self._deps.revisions.withdraw(key, reason=reason)
@@ -192,7 +199,8 @@ class SourceFollower(ManagedController):
     ) -> float:
         """Count a failure to read a source, and return the seconds until the next attempt.
 
-        After a permanent error or too many attempts, also withdraw its revision and emit an Event.
+        After a permanent error or too many attempts, also withdraw its revision and emit an Event, unless that was
+        already done.
         """
         followed.failures += 1
         log.warning("source not followed", source=str(key), code=error.code.label, error=format_error(error))
@@ -205,7 +213,7 @@ class SourceFollower(ManagedController):
         return compute_retry_s(error, failures=followed.failures, interval_s=RETRY_S, rand=self._deps.random())
 
     async def _read(self, key: NamespacedName, followed: _Followed, record: RevisionInputs) -> None:
-        """Publish the revision in the status, or the reason why there is none.
+        """Fetch, verify and publish the revision that a GitSource's status accepts, or publish why there is none.
 
         Raises:
             SourceOutdated: the source is no longer followed.
@@ -248,7 +256,11 @@ class SourceFollower(ManagedController):
         return followed.state
 
     async def _load(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult | None:
-        """Return the verified revision, or None if the source has no accepted one."""
+        """Fetch and verify the source's accepted revision, and return the result.
+
+        Returns None if the source has no trust root or no accepted revision, or if verification here does not confirm
+        it. Raises TransientError while the verification is pending.
+        """
         accepted = snapshot.accepted
         if not snapshot.trusted and snapshot.observed is not None and context.key in self._pinned:
             await self._fetch(context, snapshot.observed.revision)  # a Proposal can edit a repository without trust
@@ -265,7 +277,10 @@ class SourceFollower(ManagedController):
         return replace(result, snapshot=replace(verified, effects_allowed=is_allowed))
 
     async def _fetch(self, context: GitSourceContext, commit: str) -> FetchRequest:
-        """Return the request for a clone that has `commit`."""
+        """Fetch the source unless its clone already has `commit`, and return the fetch request that names the clone.
+
+        Raises BlockedError if the commit is missing and the source is suspended, or if the ref no longer contains it.
+        """
         deps = self._deps
         request = build_local_request(deps, context, allow_file=self._allow_file)
         if await asyncio.to_thread(has_commits, request.repository, commit):
@@ -288,7 +303,7 @@ class SourceFollower(ManagedController):
 
 
 def _build_record(obj: JsonObject) -> RevisionInputs:
-    """Return everything in a GitSource that decides which revision is in force."""
+    """Return the fields of a GitSource that decide which revision is in force, as a tuple for detecting changes."""
     source = view_as(GitSource, obj)
     metadata, status = source.metadata, source.status
     unverified_tip = status.observed.revision if status.observed and source.spec.trust is None else ""

@@ -65,7 +65,10 @@ ReviewReaderFactory: TypeAlias = Callable[[GitSource], ReadReviews]
 def build_reader_factory(
     client: KubeClient, *, http: HttpClient, clock: Clock, apps: GithubAppTokens | None = None
 ) -> ReviewReaderFactory:
-    """Return a factory of readers that use each GitSource's own credentials, read on every call."""
+    """Return a function that, given a GitSource, returns an async function that reads a merge commit's reviews.
+
+    Each read connects to the forge with the GitSource's current credentials.
+    """
 
     def build_reader(source: GitSource) -> ReadReviews:
         async def read(merge: str) -> ReviewReading:
@@ -119,7 +122,7 @@ async def read_reviews(adapter: ForgeAdapter, *, merge: str, now: datetime) -> R
 
 
 def convert_reviews(reviews: Iterable[PullReview]) -> tuple[Review, ...]:
-    """Convert forge reviews to evidence for the verifier, without comments and pending reviews."""
+    """Convert forge reviews to the verifier's `Review` values, leaving out comments and pending reviews."""
     return tuple(_convert_review(review) for review in reviews if review.state not in ("commented", "pending"))
 
 
@@ -131,7 +134,7 @@ def _convert_review(review: PullReview) -> Review:
 
 @dataclass(frozen=True, slots=True)
 class PullEvidenceReader:
-    """Reads merged pull requests of one source.
+    """Reads the reviews of a GitSource's merged pull requests and inspects their commits, as evidence for the verifier.
 
     Attributes:
         remote: the source's fetch settings. Its repository is the clone that is being verified.
@@ -143,10 +146,13 @@ class PullEvidenceReader:
     remote: FetchRequest
 
     async def read(self, merge: str, *, request: RangeRequest) -> ReviewReading:
-        """Return the inspected evidence for a first-parent commit, or the evidence with a `head_error`.
+        """Return the reviews of the pull request that was merged as `merge`, with an inspection of its commits.
+
+        If there is no such pull request, the evidence has no reviews. If its head cannot be fetched or inspected after
+        a successful poll, the evidence has a `head_error` instead of an inspection.
 
         Raises:
-            GitopsError: the forge cannot be read.
+            GitopsError: the forge cannot be read, or the head cannot be read and the server was not just polled.
         """
         adapter = self.adapter
         project = await adapter.get_repository()
@@ -170,9 +176,10 @@ class PullEvidenceReader:
         return ReviewReading(evidence, adapter.name, request.now)
 
     async def _read_reviews(self, pull: PullRequest, *, project: ForgeRepository) -> tuple[Review, ...]:
-        """Return the reviews of a merged pull request, with an objection on each that was given for another base.
+        """Return the reviews of a merged pull request, with an `objection` on each that was given for another base.
 
-        A forge shows reviewers the diff against the base, so only a review against our base counts.
+        A forge shows reviewers the diff against the base. So a review counts only if the base is the followed or the
+        default branch, and was not changed afterwards.
         """
         reviews = convert_reviews(select_as_of_merge(await self.adapter.list_reviews(pull), at=pull.merged_at))
         ref = self.remote.ref
@@ -188,7 +195,11 @@ class PullEvidenceReader:
 
     @asynccontextmanager
     async def _open_repository(self, pull: PullRequest, *, links: CommitLinks, root: str) -> AsyncIterator[Path]:
-        """Yield a repository that has the head."""
+        """Yield the path of a repository that has the pull request's head commit.
+
+        That is the clone if the head is a parent of the merge, whose parents are in `links`. Otherwise the head is
+        fetched into a temporary repository.
+        """
         clone, head = self.remote.repository, pull.head.sha
         if head in links.parents:
             yield clone
@@ -201,9 +212,10 @@ class PullEvidenceReader:
 
 
 def select_as_of_merge(reviews: Iterable[PullReview], *, at: datetime | None) -> tuple[PullReview, ...]:
-    """Return the deciding reviews by time, without those that an approver added after the merge at `at`.
+    """Return the reviews sorted by time, without comments, pending ones, and an approver's reviews after the merge.
 
-    An approval that stood at the merge thus cannot be withdrawn, but a missing one can still be added.
+    `at` is the time of the merge, or None if it is unknown. An approval that stood at the merge thus cannot be
+    withdrawn, but a missing one can still be added.
     """
     ordered = sorted((item for item in reviews if item.state not in ("commented", "pending")), key=lambda item: item.at)
     if at is None:

@@ -70,7 +70,10 @@ class ObservedTip:
 
 @dataclass(frozen=True, slots=True)
 class CommitRejection:
-    """The oldest rejected commit above the accepted revision, or the accepted revision itself."""
+    """Says which commit the verifier rejected, why, and how to fix that.
+
+    It is the oldest rejected commit above the accepted revision, or the accepted revision itself.
+    """
 
     commit: str
     reason: str
@@ -87,7 +90,7 @@ class CommitRejection:
 
 @dataclass(frozen=True, slots=True)
 class GitSourceSnapshot:
-    """Everything that the status is computed from.
+    """The state of a GitSource after a reconcile, from which its status is computed.
 
     Attributes:
         trusted: the spec has a trust root.
@@ -100,7 +103,7 @@ class GitSourceSnapshot:
         old_tip: `spec.maxTipAge` if the tip is older than that, else empty.
         requested_at: the reconcile annotation that this reconcile handles.
         signer: the person responsible for the newest commit accepted here; not stored.
-        resolved_files: whether the resolved files of the accepted revision are stale; None if it has none.
+        resolved_files: whether the accepted revision's generated Network as Code files are stale; None if it has none.
     """
 
     trusted: bool

@@ -25,15 +25,16 @@ PENDING_RETRY_S: Final = 15.0
 
 
 def compute_poll_delay_s(interval_s: float, *, rand: float) -> float:
-    """Return the seconds until the next poll. `rand` is in [0, 1)."""
+    """Return the poll interval varied by up to 10% either way. `rand` is a random number in [0, 1)."""
     return interval_s * (1 - JITTER + 2 * JITTER * rand)
 
 
 def compute_retry_s(error: GitopsError, *, failures: int, interval_s: float, rand: float) -> float:
     """Return the seconds until a failed reconcile is retried.
 
-    A transient error backs off from two seconds and is never final. A blocked or terminal error is retried at the poll
-    interval, because no event announces a new Secret or branch.
+    A transient error backs off from two seconds to five minutes, with jitter, or waits as long as the server asks. A
+    blocked or terminal error is retried at the poll interval, because no event announces a new Secret or branch. Any
+    other error waits five minutes.
 
     Args:
         error: the error that ended the reconcile.
@@ -52,7 +53,7 @@ def compute_retry_s(error: GitopsError, *, failures: int, interval_s: float, ran
 
 
 def compute_review_retry_s(failures: int, *, rand: float, retry_after_s: float | None = None) -> float:
-    """Return the seconds until reviews are read again, doubling from 15 s up to five minutes.
+    """Return the seconds until reviews are read again: 50 to 100% of a delay that doubles from 15 s to five minutes.
 
     Args:
         failures: the number of consecutive failures, at least one.
@@ -75,7 +76,9 @@ _VERDICTS: Final = frozenset(code.reason for code in ErrorCode if 1100 <= code.v
 def compute_initial_silence_s(
     conditions: Sequence[tuple[str, str, str, str]], *, interval_s: float, now: datetime
 ) -> float:
-    """Derive the seconds without a successful poll from a status, so a restart keeps the alarm.
+    """Estimate from a GitSource's stored conditions for how many seconds no poll has succeeded; 0 if none failed.
+
+    This keeps a restart from resetting the `SourceStale` alarm.
 
     Args:
         conditions: (type, status, reason, lastTransitionTime) for each condition.
@@ -95,7 +98,7 @@ def compute_initial_silence_s(
 
 
 def get_exceeded_tip_age(limit: str | None, *, first_seen: datetime | None, now: datetime) -> str:
-    """Return `limit` if the tip was first seen longer ago than that, else an empty string."""
+    """Return the duration `limit` if the ref's tip was first seen longer ago than that; "" if not or one is None."""
     if limit is None or first_seen is None or _elapsed_s(first_seen, now) <= to_seconds(limit):
         return ""
     return limit

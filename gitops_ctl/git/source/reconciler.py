@@ -83,7 +83,7 @@ Lookup = Callable[[NamespacedName], JsonObject | None]
 
 
 class GitSourceReconciler:
-    """Reconciles GitSources. Webhooks call `request_poll`."""
+    """Polls and verifies each GitSource, writes its status, and publishes its accepted revision to the Syncs."""
 
     def __init__(
         self,
@@ -105,10 +105,10 @@ class GitSourceReconciler:
         """The namespace of each running reconcile whose previous attempt failed slowly."""
 
     def handle_change(self, key: NamespacedName) -> None:
-        """React to a change of the object immediately, without a worker or any I/O.
+        """React to a change of a GitSource immediately, without a worker or any I/O.
 
-        A reconcile of an older spec stops waiting for the server. A revision that was accepted for another UID or
-        another `spec.trust` has no more effects.
+        A reconcile of an older spec stops waiting for the server. If the object is gone, or has another UID or
+        `spec.trust`, its state is dropped and its published revision is withdrawn or halted.
         """
         obj, state, revisions = self._get_live(key), self._states.get(key), self._deps.revisions
         if state is None:
@@ -139,7 +139,7 @@ class GitSourceReconciler:
             state.mark_outdated()
 
     def forget(self, key: NamespacedName) -> None:
-        """Return to the state before the source was first reconciled. No reconcile of it may be running."""
+        """Drop a GitSource's in-memory state and withdraw its revision. No reconcile of it may be running."""
         state = self._states.pop(key, None)
         self._deps.revisions.withdraw(key)
         if state is not None and state.lease is not None:
@@ -151,7 +151,7 @@ class GitSourceReconciler:
             state.poll_requested = True
 
     async def get_webhook_secret(self, key: NamespacedName) -> bytes | None:
-        """Return the secret that signs this source's webhook deliveries, or None if it has none."""
+        """Return the secret that signs this source's webhook deliveries, or None if it has none or is unreadable."""
         obj = self._lookup(key)
         if obj is None:
             return None
@@ -162,12 +162,11 @@ class GitSourceReconciler:
             return None
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile one GitSource and return the seconds until the next reconcile.
+        """Poll a GitSource if that is due. Return the seconds until the next reconcile, or None if it is gone.
 
         Raises:
             Refused: the object is invalid, so no status can be written.
-            TransientError, Conflict: the status write failed. Nothing was published, and the next
-                reconcile polls.
+            TransientError, Conflict: the status write failed. Nothing was published, and the next reconcile polls.
         """
         self.handle_change(key)
         obj = self._get_live(key)
@@ -216,7 +215,7 @@ class GitSourceReconciler:
         return delay_s
 
     def _add_resolved_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
-        """Return the result with what is known so far about the resolved files. Nothing waits for their check."""
+        """Request a background check for stale generated files, and add its current condition to the result."""
         checker, check, snapshot = self._deps.resolved_files, context.state.resolved_files, result.snapshot
         if checker is None:
             return result
@@ -278,7 +277,7 @@ class GitSourceReconciler:
         return state.stored
 
     def _restore_snapshot(self, source: GitSource, *, state: GitSourceState, requested: str) -> GitSourceSnapshot:
-        """Return the last snapshot with the stored durable fields, which another manager may have changed."""
+        """Return the last snapshot, updated from the spec and stored status, which another manager may have changed."""
         status = source.status
         snapshot = replace(
             state.snapshot,
@@ -303,7 +302,7 @@ class GitSourceReconciler:
         )
 
     async def _attempt(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> tuple[PollResult, float]:
-        """Poll and return the result with the requeue delay. External errors are returned, not raised."""
+        """Poll, or verify offline if suspended. Return the result, with any external error, and the requeue delay."""
         source, state = context.source, context.state
         interval_s, began_s = to_seconds(source.spec.interval), self._deps.clock.boot_s()
         try:
@@ -380,7 +379,7 @@ class GitSourceReconciler:
         return await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=True)
 
     async def _fall_back_to_clone(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult:
-        """Verify offline after a failed poll. Errors here are suppressed in favor of the original one."""
+        """Verify the accepted revision in the local clone after a failed poll. If that fails, disallow its effects."""
         try:
             return await self._verify_offline(context, snapshot)
         except GitopsError as error:
@@ -445,8 +444,8 @@ class GitSourceReconciler:
 
 
 def _get_verdict_key(state: GitSourceState, tip: RemoteTip, *, clone: Path) -> tuple[object, ...]:
-    """Return every input of a verdict that can change while the process runs.
+    """Return a tuple of the verification inputs that can change at run time. An equal one means the same verdict.
 
-    It includes the clone's generation, so that the Syncs move to a new one and the old one can be deleted.
+    It includes the clone's path, so that the Syncs move to a new clone and the old one can be deleted.
     """
     return (state.generation, tip.commit, tip.tag, VERIFIER_VERSION, clone)

@@ -1,7 +1,8 @@
-"""Checks in the background that the resolved files of an accepted revision match its Network as Code data.
+"""Checks in the background that an accepted revision's generated files match their Network as Code data.
 
-The result is only reported. Templates are programs, so each check runs in a child process with the limits of a pull
-request check, and one runs at a time. It can take as much CPU as the change that it belongs to, so it waits for its turn.
+These are the resolved files, which `gitops-ctl nac resolve` writes. The result is only reported. Templates are
+programs, so each check runs in a child process with the limits of a pull request check, and one runs at a time. It can
+take as much CPU as the change that it belongs to, so it waits for its turn.
 """
 
 import asyncio
@@ -34,9 +35,10 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class StaleRequest:
-    """A request to find the stale resolved files of a commit in a clone.
+    """A request to find the files in a commit that no longer match the Network as Code data they were generated from.
 
-    `cache` comes from the source's last report, so that only changed devices are resolved.
+    `repository` is the path of a clone. `cache` comes from the source's last report, so that only changed devices are
+    resolved.
     """
 
     repository: str
@@ -46,7 +48,10 @@ class StaleRequest:
 
 @dataclass(frozen=True, slots=True)
 class StaleReport:
-    """One message for each stale directory. The manager does not look into `cache`."""
+    """The result of a check for stale generated files: one message for each directory that has any.
+
+    `cache` is opaque to the manager, which passes it to the next check.
+    """
 
     messages: tuple[str, ...]
     cache: str = ""
@@ -58,7 +63,7 @@ FindStaleFiles: TypeAlias = Callable[[StaleRequest], Awaitable[StaleReport | Non
 
 @dataclass(frozen=True, slots=True)
 class StaleSandbox:
-    """Runs each check in a child process, whose main module is `module`."""
+    """Runs each check for stale generated files in a child process of `module`, with a time and a memory limit."""
 
     module: str
     deadline_s: float = 300.0
@@ -84,7 +89,10 @@ class StaleSandbox:
 
 @dataclass(slots=True)
 class ResolvedFilesState:
-    """The check of one source. `condition` is about `commit`, and None if that has no resolved files."""
+    """The state of the check for stale generated files of one GitSource.
+
+    `condition` is about `commit`, and is None if that has no such files.
+    """
 
     commit: str = ""
     repository: Path = Path()
@@ -93,7 +101,7 @@ class ResolvedFilesState:
 
 
 class ResolvedFilesChecker:
-    """Checks the newest accepted commit of each source, in the order of the requests."""
+    """Checks in the background whether each GitSource's accepted commit has stale generated files, one at a time."""
 
     def __init__(
         self,
@@ -103,7 +111,10 @@ class ResolvedFilesChecker:
         notify: Callable[[NamespacedName], None],
         wait_for_turn: Callable[[], Awaitable[None]] | None = None,
     ) -> None:
-        """`notify` is called when a source has a new condition, and `wait_for_turn` before each check."""
+        """Create the checker. `find` does one check, and `wait_for_turn` is awaited before each.
+
+        `notify` is called when a source has a new condition.
+        """
         self._wait_for_turn = wait_for_turn
         self._find = find
         self._clones = clones
@@ -112,7 +123,7 @@ class ResolvedFilesChecker:
         self._has_work = asyncio.Event()
 
     def request(self, key: NamespacedName, state: ResolvedFilesState, *, commit: str, stored: JsonObject) -> None:
-        """Start to check a commit, unless that was done. `stored` is the status, whose result outlasts a restart."""
+        """Queue a check of `commit`, unless `state` is already about it or the status `stored` has its result."""
         if state.commit == commit:
             return
         state.commit, state.condition = commit, _restore_condition(stored, commit)
@@ -120,7 +131,7 @@ class ResolvedFilesChecker:
             self._enqueue(key, state)
 
     def retry(self, key: NamespacedName, state: ResolvedFilesState) -> None:
-        """Repeat a check that did not finish."""
+        """Queue a source's check again if the last one failed or reached a limit."""
         if state.condition is not None and state.condition.reason == RESOLVED_FILES_UNCHECKED:
             self._enqueue(key, state)
 
@@ -131,7 +142,7 @@ class ResolvedFilesChecker:
         self._has_work.set()
 
     async def run(self) -> None:
-        """Serve requests until cancelled."""
+        """Run the queued checks one by one until cancelled. Each sets its source's condition and calls `notify`."""
         while await self._has_work.wait():
             if self._wait_for_turn is not None:
                 await self._wait_for_turn()
@@ -170,7 +181,7 @@ def _build_condition(commit: str, report: StaleReport | None) -> Condition:
 
 
 def _restore_condition(status: JsonObject, commit: str) -> Condition | None:
-    """Return the stored ResolvedFilesStale condition if `commit` is the status's accepted revision, or None."""
+    """Return the status's ResolvedFilesStale condition if it is True or False and about `commit`, else None."""
     view = view_as(GitSourceStatus, status)
     stored = find_condition(view.conditions, RESOLVED_FILES_STALE)
     if (

@@ -31,7 +31,7 @@ MAX_NEEDED_BYTES: Final = 200 * 1024
 
 
 def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:
-    """Return the acceptance record, or None if nothing has been accepted."""
+    """Return `status.accepted` of a GitSource as an `Acceptance`, or None if no revision has been accepted."""
     accepted = status.accepted
     if accepted is None:
         return None
@@ -54,7 +54,10 @@ def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:
 
 
 def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> GitSourceSnapshot:
-    """Return the initial snapshot. A stored rejection holds until the tip is verified again."""
+    """Rebuild a GitSource's snapshot from its stored status. `trusted` says whether the spec has a trust root.
+
+    If it has, a stored rejection is restored too, and holds until the tip is verified again.
+    """
     snapshot = GitSourceSnapshot(
         trusted=trusted,
         first_seen=parse_first_seen(status),
@@ -102,7 +105,7 @@ def is_acceptance_void(status: JsonObject) -> bool:
 
 
 def parse_silence_s(status: GitSourceStatus, *, interval_s: float, now: datetime) -> float:
-    """Return the seconds without a successful poll. See `plan.compute_initial_silence_s`."""
+    """Estimate from a GitSource's stored conditions for how many seconds no poll has succeeded; 0 if none failed."""
     conditions = [(item.type, item.status, item.reason, item.last_transition_time) for item in status.conditions]
     return compute_initial_silence_s(conditions, interval_s=interval_s, now=now)
 
@@ -113,18 +116,21 @@ def parse_observed(status: GitSourceStatus) -> ObservedTip | None:
 
 
 def parse_first_seen(status: GitSourceStatus) -> FirstSeen:
-    """Return the recorded tips, oldest first."""
+    """Return the commits that the followed ref has pointed to, each with the time it was first seen, oldest first."""
     return FirstSeen(tuple(SeenTip(entry.tip, from_rfc3339(entry.first_seen_at)) for entry in status.first_seen))
 
 
 def parse_evidence(stored: tuple[JsonObject, ...]) -> Mapping[str, ReviewEvidence]:
-    """Return the stored review evidence by merge. It counts again without querying the forge."""
+    """Parse the entries of `status.accepted.reviewEvidence`, by merge commit, so that the forge need not be asked."""
     entries = (view_as(git_source.ReviewEvidence, entry) for entry in stored)
     return {entry.merge: _parse_evidence_entry(entry) for entry in entries}
 
 
 def parse_inspected_evidence(status: GitSourceStatus) -> Mapping[str, ReviewEvidence]:
-    """Return the stored evidence of the merges whose reviewers adopted a squash or the commits of a bot."""
+    """Return the stored review evidence, by merge commit, of the pull requests whose commits were inspected.
+
+    These are the merges in which reviewers vouched for a squash or for the commits of a bot.
+    """
     accepted = parse_acceptance(status)
     return parse_evidence(tuple(entry for entry in accepted.reviews if "inspection" in entry)) if accepted else {}
 

@@ -1,4 +1,4 @@
-"""The steps from a source's clone to its published revision, shared by its holder and by replicas that follow it."""
+"""The steps from a GitSource's clone to its published revision, shared by the reconciler and the follower."""
 
 import asyncio
 from collections.abc import Iterable
@@ -26,7 +26,10 @@ from gitops_ctl.trust.provenance import AcceptedRevision
 
 
 def build_local_request(deps: GitSourceDependencies, context: GitSourceContext, *, allow_file: bool) -> FetchRequest:
-    """Return a request with the URL, ref and clone. The clone is leased until the reconcile ends."""
+    """Return a fetch request with the GitSource's URL, ref and clone, but no credentials.
+
+    The clone is leased until the reconcile ends, and its path is stored in `context.clone`.
+    """
     url = parse_url(context.source.spec.url, allow_file=allow_file)
     context.clone = context.leases.enter_context(deps.clones.lease(url, tenant=get_tenant(context.source))).path
     return FetchRequest(url=url, repository=context.clone, ref=get_ref(context.source))
@@ -35,7 +38,10 @@ def build_local_request(deps: GitSourceDependencies, context: GitSourceContext, 
 async def collect_garbage(
     deps: GitSourceDependencies, context: GitSourceContext, request: FetchRequest, *, sources: Iterable[JsonObject]
 ) -> FetchRequest:
-    """Garbage-collect the clone if it is due, and return the request for the resulting clone."""
+    """Garbage-collect the clone if that is due, and return `request` with the path of the resulting clone.
+
+    What this GitSource and `sources` need is kept. The clone is leased until the reconcile ends.
+    """
     clones = deps.clones
     keep = list_needed_objects((context.obj, *sources), tenant=get_tenant(context.source))
     path = await context.state.call_remote(partial(clones.collect, request, keep=keep, collector=deps.git))
@@ -52,7 +58,11 @@ async def verify_tip(
     snapshot: GitSourceSnapshot,
     is_polled: bool,
 ) -> PollResult:
-    """Verify from the accepted revision to `tip`, reading reviews from the forge as needed."""
+    """Verify the commits from the accepted revision to `tip`, and return the result with the updated snapshot.
+
+    Reviews are read from the forge as needed. `is_polled` is True if `tip` has just come from the server; only then can
+    the result be final.
+    """
     source, state = context.source, context.state
     initial = build_range_request(source, snapshot=snapshot, tip=tip, url=request.url.display, now=deps.clock.wall())
     limits = TreeLimits(entries=source.spec.limits.entries, depth=source.spec.limits.depth)
@@ -81,7 +91,10 @@ async def verify_tip(
 def publish_revision(
     deps: GitSourceDependencies, obj: JsonObject, result: PollResult, *, state: GitSourceState
 ) -> None:
-    """Publish the accepted revision to the Syncs. Call this only after the status is stored."""
+    """Publish the accepted revision to the Syncs and lease its clone, or withdraw it if none is usable.
+
+    Call this only after the status is stored.
+    """
     verified, request, accepted = result.verified, result.request, result.snapshot.accepted
     assert verified is not None
     assert request is not None

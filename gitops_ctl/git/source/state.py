@@ -83,7 +83,10 @@ class GitSourceState:
     _timeout: asyncio.Timeout | None = None
 
     def follow_spec(self, spec: GitSourceSpec) -> None:
-        """Drop the verdict on the tip and its caches if a spec field that it depends on has changed."""
+        """Record the spec's URL, ref, forge and limits. If one changed, drop the cached verdicts and reviews.
+
+        The verdict on the tip is cleared too, unless the accepted revision itself is rejected.
+        """
         inputs = (spec.url, spec.ref, spec.forge, spec.limits)
         if self.inputs not in ((), inputs):
             self.caches = SourceCaches(VerdictCache(), self.caches.documents)
@@ -94,7 +97,7 @@ class GitSourceState:
         self.inputs = inputs
 
     def add_retained(self, request: RangeRequest) -> RangeRequest:
-        """Return the request with the evidence that is kept in memory."""
+        """Return the verification request with the review evidence in `retained` added, as if the status stored it."""
         return replace(
             request,
             reviews={**self.retained, **request.reviews},
@@ -102,7 +105,11 @@ class GitSourceState:
         )
 
     def record_reviews(self, result: ReviewedResult) -> bool:
-        """Remember what a reconcile read. Return True if asking the forge again could change its verdict."""
+        """Remember the pull request reviews that a verification read, and count consecutive failures to read them.
+
+        Return True if asking the forge again could change the verdict: reviews were read, or retained ones were
+        dropped.
+        """
         before, self.retained = self.retained, select_retained(self.retained, result)
         self.readings = {item.evidence.merge: item for item in result.readings}
         self.review_failures = self.review_failures + 1 if result.has_failed else 0
@@ -156,9 +163,10 @@ class GitSourceContext:
 
 
 def has_slot(namespace: str, *, taken: Iterable[str]) -> bool:
-    """Return True if a slow source may run alongside those in the `taken` namespaces.
+    """Return True if a GitSource in `namespace` whose last attempt failed slowly may be reconciled now.
 
-    Hanging servers never occupy every worker, and one tenant never occupies every slot (guarantee 10).
+    `taken` has the namespace of each such reconcile that is running. They are limited in total and per namespace, so
+    that hanging servers never occupy every worker, and one tenant never every slot (guarantee 10).
     """
     others = list(taken)
     return len(others) < MAX_SLOW_TOTAL and others.count(namespace) < MAX_SLOW_PER_NAMESPACE

@@ -100,7 +100,7 @@ def _rejection_to_json(rejection: CommitRejection) -> dict[str, JsonValue]:
 
 
 def build_conditions(snapshot: GitSourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
-    """Return all conditions for a snapshot."""
+    """Return a GitSource's conditions: Ready, and those others that apply, such as Verified and SourceStale."""
     alarms = (*_build_stale(snapshot, interval_s=interval_s), *filter(None, [snapshot.resolved_files]))
     return (*_build_ready(snapshot), *_build_verified(snapshot), *alarms)
 
@@ -194,7 +194,7 @@ def _format_rejection(snapshot: GitSourceSnapshot) -> str:
 
 
 def format_in_force(revision: str) -> str:
-    """Return the message suffix for the revision in effect."""
+    """Return "REVISION stays in force", which ends a message when the accepted revision still applies."""
     return f"{revision} stays in force"
 
 
@@ -211,7 +211,11 @@ def _format_suspended(snapshot: GitSourceSnapshot) -> str:
 def emit_events(
     events: EventRecorder, obj: JsonObject, *, snapshot: GitSourceSnapshot, before: GitSourceSnapshot
 ) -> None:
-    """Emit one Event for each new recovery, acceptance, rejection, error or staleness alarm."""
+    """Emit an Event on the GitSource `obj` for each thing that is new in `snapshot` since `before`.
+
+    That is a recovery, an accepted revision, a final rejection, an error, or an alarm about a stale source or stale
+    generated files.
+    """
     known = before.accepted.recoveries if before.accepted else ()
     for record in snapshot.accepted.recoveries if snapshot.accepted else ():
         if record not in known:

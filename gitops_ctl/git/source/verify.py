@@ -1,7 +1,7 @@
-"""Verify a range and compute the provenance that Syncs need. This runs in a worker thread.
+"""Verify a range of commits, and trace who introduced each value (the provenance), which Syncs need.
 
-The store is opened and closed here, and only values are returned. `ObjectStore` and `VerdictCache` are not thread-safe;
-the caller runs one reconcile per source at a time.
+This runs in a worker thread. The store is opened and closed here, and only values are returned. `ObjectStore` and
+`VerdictCache` are not thread-safe; the caller runs one reconcile per source at a time.
 """
 
 from collections import UserDict
@@ -28,7 +28,10 @@ from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
 
 @dataclass(frozen=True, slots=True)
 class VerificationResult:
-    """The verdict on a tip, with details of the accepted revision. `tree` is empty if there is none."""
+    """The verdict on a ref's tip, with the accepted revision's tree and who introduced its values.
+
+    `tree` is empty if no revision is accepted, or if the clone lacks it.
+    """
 
     verdict: RangeVerdict
     tag: str | None = None
@@ -62,7 +65,7 @@ class SourceCaches:
 
 
 class _RecordingEvidence(UserDict[str, ReviewEvidence]):
-    """Evidence by merge that records which entries are read."""
+    """A mapping from merge commit to review evidence that records in `used` which keys are read."""
 
     def __init__(self, evidence: Mapping[str, ReviewEvidence]) -> None:
         super().__init__()
@@ -89,7 +92,10 @@ def is_intact(path: Path, *commits: str) -> bool:
 
 
 def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, limits: TreeLimits) -> VerificationResult:
-    """Verify up to the commit limit, and prepare the accepted revision for its readers.
+    """Verify the requested commits in a clone, and return the verdict with the accepted revision's tree.
+
+    At most the request's limit of commits is verified. If the accepted revision may have effects, the result also says
+    who introduced each of its values.
 
     Args:
         path: the bare repository.
@@ -123,9 +129,9 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
 
 
 def _build_pending_verdict(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:
-    """Return the verdict as pending and without effects, because `error` asks for review evidence.
+    """Return the verdict as pending and without effects, because `error` asks for a pull request's reviews.
 
-    Provenance without that evidence would lack an introducer, and so withdraw that person's approvals.
+    Without them, a value would have no known author, and that person's approvals would be withdrawn.
     """
     message = f"{error.message}; {error.hint}"
     refused = RefusedCommit(error.commit, error.reason, "", "", "", error.hint, message, merge=error.details.merge)

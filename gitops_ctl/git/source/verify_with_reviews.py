@@ -24,7 +24,11 @@ InspectPull: TypeAlias = Callable[[str, RangeRequest], Awaitable[ReviewReading]]
 
 @dataclass(frozen=True, slots=True)
 class ReviewedResult:
-    """The result, the request with all evidence, the reviews that were read, and any read failure."""
+    """The result of verifying commits while reading pull request reviews from the forge.
+
+    `request` includes all the evidence, `readings` are the reviews that were read, and `failure` is the error if
+    reading failed.
+    """
 
     verified: VerificationResult
     request: RangeRequest
@@ -35,7 +39,7 @@ class ReviewedResult:
 
     @property
     def has_failed(self) -> bool:
-        """True if the verdict is held up by a forge or a head that could not be read."""
+        """True if reading from the forge failed, or if a commit is refused and a pull request's head was unreadable."""
         lacks_head = any(reading.evidence.head_error for reading in self.readings)
         return self.failure is not None or (lacks_head and self.verified.verdict.refused is not None)
 
@@ -48,7 +52,9 @@ async def verify_with_reviews(
     inspect: InspectPull | None = None,
     known: Mapping[str, ReviewReading] = _NO_READINGS,
 ) -> ReviewedResult:
-    """Verify a range, reading the reviews that the verifier needs.
+    """Verify a range of commits. Whenever a merge lacks its pull request's reviews, read them and verify again.
+
+    At most `MERGES_PER_RECONCILE` merges are read. A forge error is returned in the result, not raised.
 
     Args:
         request: includes the stored evidence.
@@ -84,10 +90,11 @@ async def verify_with_reviews(
 
 
 def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult) -> dict[str, ReviewEvidence]:
-    """Return the review evidence to keep in memory, by merge, because the status may have no room for it.
+    """Return the review evidence to keep in memory, by merge commit, because the status may have no room for it.
 
-    That is the evidence on which the provenance rests. While the accepted history is still being verified, it is all
-    that was read.
+    That is the evidence of inspected pull requests that the accepted revision's values depend on, or of all those read
+    while the verdict is pending. If the reconcile stopped at its limit of readings, everything read is kept. `before`
+    is what was kept so far.
     """
     verified, reviews = result.verified, result.request.reviews
     read = {**before, **{reading.evidence.merge: reading.evidence for reading in result.readings}}
@@ -103,9 +110,9 @@ def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult
 
 
 def _merge_failed_reading(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:
-    """Combine a reading whose head cannot be read with that of the last reconcile.
+    """Return `reading`, or if its pull request's head was unreadable, fall back on the last reconcile's `before`.
 
-    It keeps the earlier inspection, or else the time at which the failures began.
+    `before` is returned if it has an inspection. Otherwise `reading` takes over the time at which the failures began.
     """
     if not reading.evidence.head_error or before is None:
         return reading
@@ -116,9 +123,10 @@ def _merge_failed_reading(reading: ReviewReading, *, before: ReviewReading | Non
 
 
 def _satisfies(evidence: ReviewEvidence | None, refused: RefusedCommit) -> bool:
-    """Return True if the evidence is enough to judge a refused commit again.
+    """Return True if `evidence` is all that the verifier asked for when it refused a merge commit.
 
-    A verdict that names no head needs the inspection as well, or the reason why there is none.
+    If the refusal names no head, the evidence must have the inspection of the pull request, or the reason why there is
+    none.
     """
     return evidence is not None and bool(refused.head or evidence.inspection or evidence.head_error)
 

@@ -62,7 +62,7 @@ def _encode_header(header: str) -> bytes:
 
 
 def is_push(headers: Mapping[str, str]) -> bool:
-    """Return True if the delivery is a push event. Other events are acknowledged and ignored."""
+    """Return True if a webhook's event header names a push, or the creation of a branch or tag."""
     event = (
         headers.get("X-GitHub-Event")
         or headers.get("X-Gitea-Event")
@@ -75,7 +75,7 @@ def is_push(headers: Mapping[str, str]) -> bool:
 
 @dataclass(slots=True)
 class DeliveryLimiter:
-    """Limits the trigger rate per source, evicting the oldest source when full."""
+    """Allows one webhook-triggered poll per GitSource every `min_interval_s`. It tracks a bounded number of them."""
 
     min_interval_s: float = MIN_INTERVAL_S
     _last: OrderedDict[NamespacedName, float] = field(default_factory=OrderedDict)
@@ -119,7 +119,10 @@ class SecretCache:
 
 
 class ThrottledTrigger:
-    """Triggers immediately, or later if rate limited. A delivery is never dropped: it may be the last."""
+    """Calls `trigger` for a GitSource at most once a second. Calls in between are merged into one delayed call.
+
+    They are never dropped, because a webhook delivery may be the last.
+    """
 
     def __init__(self, trigger: Trigger, *, clock: Clock) -> None:
         self._trigger = trigger
@@ -156,7 +159,7 @@ async def read_limited(request: web.Request, *, limit_bytes: int) -> bytes | Non
 
 
 def build_webhook_app(*, get_secret: SecretLookup, trigger: Trigger, clock: Clock) -> web.Application:
-    """Build the endpoint `POST /hooks/<namespace>/<name>`.
+    """Build the web application for `POST /hooks/<namespace>/<name>`, which calls `trigger` for a signed push event.
 
     It responds with 202 if a poll is scheduled (at most a second later), 200 for an event other than a push, 401 for a
     bad signature or unknown source, 408 if the body is too slow, and 413 if it is too long.

@@ -37,7 +37,7 @@ class AsyncQueue(Generic[K]):
         self.closed = asyncio.Event()
 
     def add(self, key: K, *, lane: Lane = Lane.FRESH, urgent: bool = False) -> None:
-        """Enqueue `key`. With `urgent`, also interrupt a `pause` in its running reconcile."""
+        """Enqueue `key` in the priority class `lane`. With `urgent`, also end a `pause` in its running reconcile."""
         self._queue.add(key, now_s=self.clock.boot_s(), lane=lane)
         self.observe("adds_total", 1.0)
         if urgent and (event := self._urgent.get(key)) is not None:
@@ -50,7 +50,7 @@ class AsyncQueue(Generic[K]):
         self._notify_waiters()
 
     def fail(self, key: K, *, at_least_s: float = 0.0) -> float:
-        """Requeue `key` with backoff and return the delay in seconds."""
+        """Requeue `key` after a backoff of at least `at_least_s`, and return the delay in seconds."""
         self.observe("retries_total", 1.0)
         delay_s = self._queue.fail(key, now_s=self.clock.boot_s(), at_least_s=at_least_s)
         self._notify_waiters()
@@ -89,7 +89,7 @@ class AsyncQueue(Generic[K]):
         self._notify_waiters()
 
     def get_preemption_event(self, key: K) -> asyncio.Event:
-        """Return the event that is set when newer input arrives for the running reconcile of `key`.
+        """Return the event that an urgent `add` of `key` sets while that key is being reconciled.
 
         Raises:
             KeyError: `key` is not being reconciled.
@@ -97,7 +97,7 @@ class AsyncQueue(Generic[K]):
         return self._urgent[key]
 
     async def pause(self, key: K, seconds: float) -> bool:
-        """Sleep inside a reconcile. Return True if newer input cut the sleep short."""
+        """Sleep for `seconds` inside the reconcile of `key`. Return True if an urgent `add` of it ended the sleep."""
         event = self.get_preemption_event(key)
         sleeping = asyncio.ensure_future(self.clock.sleep(seconds))
         waking = asyncio.ensure_future(event.wait())

@@ -39,7 +39,7 @@ class WiredController:
 
     Attributes:
         informers: run by this controller.
-        awaited: the workers start once each of these informers has finished its first list attempt.
+        awaited: the workers start once each of these informers has listed its kind or found it unavailable.
         tasks: run in the background and are cancelled after the queue is drained.
     """
 
@@ -49,7 +49,7 @@ class WiredController:
     tasks: tuple[Task, ...]
 
     async def run(self) -> None:
-        """Run until the queue is closed and drained."""
+        """Run the informers, background tasks and workers until the queue is closed and drained."""
         name = self.controller.name
         tasks = [asyncio.create_task(task(), name=f"background task of {name}") for task in self.tasks]
         try:
@@ -102,21 +102,30 @@ class ControllerBuilder:
         self.queue = AsyncQueue(queue, clock=client.clock)
 
     def reconciles(self, informer: Informer[T], handler: Handler[T]) -> None:
-        """Run the informer of the reconciled kind. If `handler` raises, the object's own key is enqueued."""
+        """Register the informer of the reconciled kind, to be run with the controller, and its change handler.
+
+        If `handler` raises, the object's own key is enqueued.
+        """
         self.watches(informer, handler, on_error=self.queue.add)
 
     def watches(self, informer: Informer[T], handler: Handler[T], *, on_error: OnError | None = None) -> None:
-        """Run an informer and wait for it before starting the workers. `on_error` is called if `handler` raises."""
+        """Register an informer to be run with the controller, and its change handler. The workers wait for it.
+
+        `on_error` is called with the object's key if `handler` raises.
+        """
         self._informers.append(informer)
         self.shares(informer, handler, on_error=on_error)
 
     def shares(self, informer: Informer[T], handler: Handler[T], *, on_error: OnError | None = None) -> None:
-        """Like `watches`, for an informer that another controller runs."""
+        """Add a change handler to an informer that another controller runs. The workers wait for that informer.
+
+        `on_error` is called with the object's key if `handler` raises.
+        """
         self._awaited.append(informer)
         informer.add_handler(handler, on_error=on_error)
 
     def runs(self, task: Task) -> None:
-        """Run a background task for as long as the controller runs."""
+        """Register a background task, which will run for as long as the controller runs."""
         self._tasks.append(task)
 
     def build(self, reconcile: Reconcile[NamespacedName]) -> WiredController:
@@ -126,7 +135,7 @@ class ControllerBuilder:
 
 
 class ManagedController:
-    """The base class of every domain controller. The manager calls `run` and `stop`.
+    """The base class of every controller that the manager runs, by calling `run` and `stop`.
 
     Attributes:
         queues: the work queues by controller name.
@@ -173,7 +182,7 @@ class ManagedController:
                 wired.controller.wrap(wrapper)
 
     def stop(self) -> None:
-        """Start no more reconciles."""
+        """Close the work queues, so that no more reconciles start. Running ones continue."""
         for queue in self.queues.values():
             queue.close()
 

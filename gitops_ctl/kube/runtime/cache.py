@@ -18,7 +18,7 @@ MASS_REMOVAL_MIN_SIZE: Final = 20
 
 @dataclass(frozen=True, slots=True)
 class CacheEntry(Generic[T]):
-    """A cached object: its UID, its resource version and the output of the trim function."""
+    """An object in an informer cache: its UID, its resource version, and as `value` the part of it that is kept."""
 
     uid: str
     version: str
@@ -74,7 +74,7 @@ def is_mass_removal(changes: Iterable[CacheChange[T]], *, cached: int) -> bool:
 
 
 class Cache(Generic[T]):
-    """Objects by name. Values are shared and must not be modified."""
+    """An informer's objects by namespace and name, with optional indexes. Values are shared; do not modify them."""
 
     def __init__(self) -> None:
         self._entries: dict[NamespacedName, CacheEntry[T]] = {}
@@ -115,7 +115,7 @@ class Cache(Generic[T]):
             self._index(name, key, entry)
 
     def by_index(self, name: str, value: str) -> tuple[NamespacedName, ...]:
-        """Return the keys of the objects with this index value, in insertion order."""
+        """Return the keys of the objects that have `value` in the index `name`, in the order they were last indexed."""
         return tuple(self._indexes[name].get(value, ()))
 
     def apply_change(self, change: CacheChange[T]) -> None:
@@ -148,9 +148,10 @@ class Cache(Generic[T]):
 def diff_event(
     cached: CacheEntry[T] | None, *, key: NamespacedName, deleted: bool, observed: CacheEntry[T]
 ) -> tuple[CacheChange[T], ...]:
-    """Return the changes caused by one watch event.
+    """Return the cache changes for one watch event about `observed`, given the entry `cached` under that name.
 
-    A repeated event causes none, nor does the deletion of an earlier object with the same name.
+    A repeated event causes none, nor does the deletion of an earlier object with the same name. A new UID gives a
+    deletion and an addition.
     """
     if deleted:
         if cached is None or cached.uid != observed.uid:

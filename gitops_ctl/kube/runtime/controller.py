@@ -45,7 +45,7 @@ class RetryIntervals:
         blocked_s: delay before a blocked key is retried.
         bug_s: minimum delay after an unexpected exception.
         drain_s: how long running reconciles may continue after a stop.
-        terminal_s: delay after a terminal error that a change of the object would not fix; None never retries.
+        terminal_s: delay before a retry after a terminal error; with None, only a change causes one.
     """
 
     blocked_s: float = 300.0
@@ -92,12 +92,12 @@ class Controller(Generic[K]):
             raise error
 
     async def run_with_informers(self, *informers: Informer[Any]) -> None:
-        """Run the informers, and process keys once each has finished its first list attempt."""
+        """Run the informers, and process keys once each has listed its kind or found it unavailable."""
         async with run_informers(*informers):
             await self.run_after(*informers)
 
     async def run_after(self, *informers: Informer[Any]) -> None:
-        """Wait until each informer has finished its first list attempt or the queue is closed, then `run`."""
+        """Wait until each informer has listed its kind or found it unavailable, or the queue is closed; then `run`."""
         awaited: set[asyncio.Future[Any]] = {
             asyncio.ensure_future(self.queue.closed.wait()),
             asyncio.gather(*(informer.settled.wait() for informer in informers)),

@@ -39,7 +39,7 @@ log = structlog.get_logger(__name__)
 
 
 def discard_event(_obj: JsonObject, _kind: EventKind, _reason: str, _note: str) -> None:
-    """Do nothing; the default `Emit`."""
+    """Ignore a Kubernetes Event. This is the default where an `Emit` callback is expected."""
     return
 
 
@@ -106,6 +106,8 @@ class EventRecorder:
         annotations: Mapping[str, str] | None = None,
     ) -> None:
         """Queue an Event about `regarding`. Never blocks and never raises an API error.
+
+        A recent identical Event is counted as a repeat instead. Beyond the rate limit, the Event is dropped.
 
         Args:
             regarding: the object, or at least its apiVersion, kind and metadata.

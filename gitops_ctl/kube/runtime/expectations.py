@@ -41,23 +41,26 @@ class ExpectedWrite:
 
 
 class Expectations(Generic[K]):
-    """The unobserved writes of each planning key."""
+    """Tracks, for each work queue key, the writes that the informer cache does not show yet."""
 
     def __init__(self, *, deadline_s: float = DEADLINE_S) -> None:
         self._deadline_s = deadline_s
         self._written: dict[K, dict[Hashable, ExpectedWrite]] = {}
 
     def record_write(self, key: K, *, target: Hashable, written: ExpectedWrite) -> None:
-        """Record a write for `key`, replacing any earlier one to the same target."""
+        """Record that the reconcile of `key` wrote the object `target`, replacing its earlier write to that object."""
         self._written.setdefault(key, {})[target] = written
 
     def is_pending(
         self, key: K, *, now_s: float, get_cached: Callable[[Hashable], CacheEntry[object] | None], listed_s: float
     ) -> bool:
-        """Return True if `key` must wait for its cache before planning.
+        """Return True if the cache does not yet show a write that was recorded for `key`, so that it must wait.
+
+        A write is forgotten once the cache shows it or a replacement of the object, after a later list, or at the
+        deadline.
 
         Args:
-            key: the planning key.
+            key: the work queue key.
             now_s: current boot-clock time.
             get_cached: returns the cache entry of a target.
             listed_s: boot-clock time at which the cache's latest list started.
@@ -74,7 +77,7 @@ class Expectations(Generic[K]):
         return bool(pending)
 
     def forget(self, key: K) -> None:
-        """Drop the expectations of `key`, whose object was deleted."""
+        """Drop the writes recorded for `key`, as when its object was deleted."""
         self._written.pop(key, None)
 
     def _is_met(

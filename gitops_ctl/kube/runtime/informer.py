@@ -91,12 +91,12 @@ class InformerHealth:
 
 
 class Informer(Generic[T]):
-    """Caches one kind, optionally filtered by a label selector. `run` works until it is cancelled.
+    """Caches one Kubernetes kind by listing and watching it, and calls handlers on changes. `run` drives it.
 
     Attributes:
         cache: the cached objects; read-only for callers.
         synced: set once a full list has been delivered to the handlers, for as long as the kind is readable.
-        settled: set when the first attempt has finished, whatever its result. Startup waits for it.
+        settled: set once a list succeeded, or the kind proved absent, forbidden or unreadable. Startup waits for it.
         listed_s: boot-clock time at which the latest list started; used for read-your-writes.
         suspect: the latest list dropped more than half of the cache and no second list has confirmed it.
         on_lost: called when the kind becomes unreadable; its last events may have been missed.
@@ -148,7 +148,7 @@ class Informer(Generic[T]):
 
     @property
     def usable(self) -> bool:
-        """True if an object's absence from the cache can be trusted."""
+        """True if the cache is synced and no mass removal awaits confirmation, so that an absence can be trusted."""
         return self.synced.is_set() and not self.suspect
 
     def add_handler(self, handler: Handler[T], *, on_error: Callable[[NamespacedName], None] | None = None) -> None:
@@ -197,7 +197,10 @@ class Informer(Generic[T]):
             )
 
     async def _list_and_watch(self) -> None:
-        """List if necessary, then watch once. Return when the server ends a healthy watch."""
+        """List if there is no version to resume from or a periodic list is due, then watch until the stream ends.
+
+        After a list that dropped most of the cache, wait and return instead, so that a second list confirms it.
+        """
         now_s = self._client.clock.boot_s()
         safety = self._version is not None and now_s >= self._safety_due_s
         if self._version is None or safety:

@@ -27,7 +27,7 @@ class InformerUnion(Generic[T]):
 
     @property
     def is_settled(self) -> bool:
-        """True once each kind has had its first list attempt."""
+        """True once each informer has listed its kind, or found it absent, forbidden or unreadable."""
         return all(member.settled.is_set() for member in self.members)
 
     @property
@@ -38,7 +38,7 @@ class InformerUnion(Generic[T]):
 
     @property
     def listed_s(self) -> float:
-        """The time before which every write is in the cache."""
+        """The boot-clock time at which the oldest of the informers' latest lists started. Earlier writes are cached."""
         return min(member.listed_s for member in self._list_in_use() or self.members)
 
     def add_handler(self, handler: Handler[T]) -> None:

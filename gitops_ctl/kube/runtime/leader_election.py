@@ -39,10 +39,10 @@ class LeadershipLost(BlockedError):
 
 @dataclass(frozen=True, slots=True)
 class LeaseTiming:
-    """Leader election timing in seconds. Requires call and retry < renew deadline < duration.
+    """Leader election timing in seconds. `call_s` is the timeout of one request, and `retry_s` the renewal interval.
 
     Raises:
-        ValueError: the values are in another order.
+        ValueError: unless `call_s` and `retry_s` are below `renew_deadline_s`, and that is below `duration_s`.
     """
 
     duration_s: float = 15.0
@@ -79,12 +79,15 @@ class ObservedLease:
     first_seen_s: float
 
     def is_same_as(self, other: "ObservedLease") -> bool:
-        """Return True if the holder did not renew between the two observations."""
+        """Return True if both observations have the same holder, renewal time and resource version."""
         return (self.holder, self.renewed, self.version) == (other.holder, other.renewed, other.version)
 
 
 def plan_lease_step(*, identity: str, observed: ObservedLease | None, now_s: float) -> LeaseStep:
-    """Return the next action, using only the local clock."""
+    """Return ACQUIRE for a missing, free or expired Lease, RENEW if `identity` holds it, and otherwise WAIT.
+
+    A Lease has expired if it has not changed for its duration on the local clock.
+    """
     if observed is None or not observed.holder:
         return LeaseStep.ACQUIRE
     if observed.holder == identity:
@@ -124,9 +127,10 @@ class LeaderElector:
         timing: LeaseTiming | None = None,
         is_shared: bool = False,
     ) -> None:
-        """`identity` combines pod name, pod UID and a process nonce, so a restarted container is a new holder.
+        """Create a candidate for the Lease `name` in `namespace`.
 
-        With `is_shared`, several processes use one identity and lead together. None of them may call `release`.
+        `identity` combines pod name, pod UID and a process nonce, so a restarted container is a new holder. With
+        `is_shared`, several processes use one identity and lead together. None of them may call `release`.
         """
         self._is_shared = is_shared
         self.timing = timing or LeaseTiming()
@@ -212,7 +216,7 @@ class LeaderElector:
             await self._put({**spec, "holderIdentity": "", "leaseDurationSeconds": 1})
 
     async def _try_acquire_or_renew(self) -> None:
-        """Read the Lease unless this process holds it, then acquire or renew it if possible."""
+        """Make one attempt to acquire or renew the Lease, reading it again after a conflict. Errors are only logged."""
         try:
             if self._is_shared or self._next_step() is not LeaseStep.RENEW:
                 await self._read()

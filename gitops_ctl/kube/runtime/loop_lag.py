@@ -23,7 +23,10 @@ async def watch_lag(
     limit_s: float = LIMIT_S,
     period_s: float = PERIOD_S,
 ) -> None:
-    """Measure until cancelled. `observe` receives each lag in seconds; a lag above `limit_s` is also logged."""
+    """Measure how late the event loop wakes from a sleep of `period_s`, repeatedly until cancelled.
+
+    `observe` receives each lag in seconds. A lag above `limit_s` is also logged.
+    """
     while True:
         started_s = clock.boot_s()
         await clock.sleep(period_s)

@@ -56,7 +56,9 @@ async def write_status(
     manager: str,
     foreign: Collection[str] = (),
 ) -> JsonObject | None:
-    """Apply `status` if it differs from that of the cached object.
+    """Server-side apply `status` if it differs from that of the cached `object`, ignoring timestamps.
+
+    `manager` is the field manager. The fields in `foreign` belong to another writer, and are not compared.
 
     Returns:
         The stored object, or None if the status is unchanged or the object was deleted.
@@ -109,10 +111,11 @@ async def patch_status(
 async def replace_status(
     client: KubeClient, resource: Resource, read: JsonObject, status: JsonObject, *, manager: str
 ) -> JsonObject:
-    """Like `patch_status`, but replace the whole status. The spec, which may be large, is not sent.
+    """Replace an object's whole status if it has not changed since `read`, and return it. Otherwise raise Conflict.
 
-    `read` must have all its labels, annotations and finalizers. The server keeps those that a request leaves out, but
-    takes them from their field manager. A Sync would see that as drift after each write of the status.
+    The spec, which may be large, is not sent. `read` must have all its labels, annotations and finalizers. The server
+    keeps those that a request leaves out, but takes them from their field manager. A Sync would see that as drift after
+    each write of the status.
     """
     metadata = {name: value for name, value in get_object(read, "metadata").items() if name != "managedFields"}
     gvk = resource.gvk
@@ -130,7 +133,10 @@ async def apply_status(
     manager: str,
     force: bool = False,
 ) -> JsonObject:
-    """Apply `status` without comparing it. A UID or resource version in `metadata` is a precondition."""
+    """Server-side apply `status` to the object that `metadata` names, even if it is unchanged, and return the object.
+
+    A UID or resource version in `metadata` is a precondition. `force` takes fields over from other field managers.
+    """
     body: JsonObject = {
         "apiVersion": resource.gvk.api_version,
         "kind": resource.gvk.kind,

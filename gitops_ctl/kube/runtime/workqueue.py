@@ -48,7 +48,7 @@ class TokenBucket:
         return max(0.0, -self._tokens / self._rate)
 
     def take(self, *, now_s: float) -> bool:
-        """Take one token if one is available."""
+        """Take one token and return True, or return False if none is available."""
         self._refill(now_s)
         if self._tokens < 1.0:
             return False
@@ -73,7 +73,10 @@ class WorkQueue(Generic[K]):
         random_fn: Callable[[], float] = lambda: 0.0,
         bucket: TokenBucket | None = None,
     ) -> None:
-        """Create the queue. `get_tenant` gives a key's fairness group. `later_workers` limits lanes after the first."""
+        """Create the queue for `workers` workers. `get_tenant` gives a key's tenant, which may use half of them.
+
+        `later_workers` limits how many retries and resyncs may run at once; None sets no limit.
+        """
         self._later_limit = later_workers
         self._tenant_limit = workers if get_tenant is None else (workers + 1) // 2
         self._get_tenant = get_tenant or (lambda _: "")
@@ -94,7 +97,10 @@ class WorkQueue(Generic[K]):
         self.waited_s = 0.0
 
     def add(self, key: K, *, now_s: float, lane: Lane = Lane.FRESH) -> None:
-        """Make `key` ready to run."""
+        """Queue `key` in `lane`, or keep it in a more urgent one, and cancel any delayed entry for it.
+
+        A key that is being processed is queued again when it is done. A closed queue ignores the call.
+        """
         if self._closed:
             return
         self._forget_due(key)
@@ -141,7 +147,7 @@ class WorkQueue(Generic[K]):
         self._failures.pop(key, None)
 
     def drop(self, key: K) -> None:
-        """Remove `key`, whose object was deleted. A running reconcile is not interrupted."""
+        """Remove `key` from the queue, with any delayed entry and its backoff. A running reconcile continues."""
         self.forget(key)
         self._forget_due(key)
         self._dirty.pop(key, None)

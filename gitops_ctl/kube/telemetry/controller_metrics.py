@@ -37,7 +37,10 @@ class ControllerMetrics:
         )
 
     def instrument(self, name: str, queue: AsyncQueue[Any]) -> None:
-        """Export what `queue` and its controller measure. Every series starts at zero, so `rate` sees the first error."""
+        """Export the measurements of `queue` and its controller as Prometheus metrics with the label `name`.
+
+        This replaces `queue.observe`. Every series starts at zero, so that `rate` sees the first error.
+        """
         errors, seconds, work_seconds = (
             self._errors.labels(name),
             self._seconds.labels(name),

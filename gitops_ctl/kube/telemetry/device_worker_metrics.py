@@ -10,7 +10,7 @@ DEVICE_STATES: Final = ("loaded", "unusable", "unseen")
 
 
 class DeviceMetrics(ProcessMetrics):
-    """The metrics registry of one device worker plane."""
+    """The Prometheus metrics of one device worker process."""
 
     def __init__(self, *, requests: RequestCounts = dict) -> None:
         super().__init__(requests=requests)
@@ -37,7 +37,7 @@ class DeviceMetrics(ProcessMetrics):
         self.loop_lag_seconds = self._add_loop_lag()
 
     def count(self, task: str, succeeded: bool) -> None:
-        """Count one finished observation."""
+        """Count one finished observation of a device, by its `task` and whether it succeeded."""
         self.observations.labels(task, "success" if succeeded else "failure").inc()
 
     def set_devices(self, states: Mapping[str, int]) -> None:
@@ -52,5 +52,5 @@ class DeviceMetrics(ProcessMetrics):
             self.configs.labels(phase).set(count)
 
     def observe_config_write(self, trigger: str, result: str, seconds: float) -> None:
-        """Count one configuration transaction."""
+        """Record the duration of one configuration transaction, by what triggered it and its result."""
         self.config_write_seconds.labels(trigger, result).observe(seconds)

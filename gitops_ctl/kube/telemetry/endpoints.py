@@ -13,7 +13,7 @@ from gitops_ctl.kube.telemetry.server import ConnectionLimits, listen
 
 
 def build_health_app(*, is_ready: Callable[[], bool]) -> web.Application:
-    """Build `/healthz` (the event loop runs) and `/readyz` (the process leads or can lead)."""
+    """Build the web application for `/healthz`, always 200, and `/readyz`, 200 if `is_ready()` and otherwise 503."""
 
     async def healthz(_request: web.Request) -> web.Response:
         return web.Response(text="ok\n")
@@ -54,7 +54,10 @@ def build_worker_apps(
     health_address: str,
     metrics_address: str,
 ) -> dict[str, tuple[web.Application, str]]:
-    """Return a worker's HTTP applications with their listen addresses. Without an address, it serves no metrics."""
+    """Return a worker's `health` and `metrics` web applications by name, each with its listen address.
+
+    `metrics` is left out if `metrics_address` is empty. `refresh` is called before each scrape.
+    """
     apps = {"health": (build_health_app(is_ready=is_ready), health_address)}
     if metrics_address:
         apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), metrics_address)
@@ -62,7 +65,7 @@ def build_worker_apps(
 
 
 def add_availability_guard(app: web.Application, *, is_available: Callable[[], bool]) -> None:
-    """Make `app` respond with 503 while this replica cannot serve it."""
+    """Add a middleware that makes `app` respond with 503 and `Retry-After` whenever `is_available()` is False."""
 
     @web.middleware
     async def guard(request: web.Request, handler: Handler) -> web.StreamResponse:
@@ -78,7 +81,7 @@ def add_availability_guard(app: web.Application, *, is_available: Callable[[], b
 
 
 def parse_address(text: str) -> tuple[str, int]:
-    """Parse `host:port`. An empty host means all IPv4 and IPv6 addresses.
+    """Parse `host:port` into the host, without IPv6 brackets, and the port. An empty host means all addresses.
 
     Raises:
         TerminalError: the address is malformed.
@@ -97,7 +100,10 @@ class Endpoints:
     def __init__(
         self, apps: Mapping[str, tuple[web.Application, str]], *, limits: ConnectionLimits = ConnectionLimits()
     ) -> None:
-        """`apps` maps a name to (application, `host:port`); port 0 picks a free one. `limits` apply to each."""
+        """Prepare to serve `apps`, which maps a name to (application, `host:port`). Port 0 picks a free one.
+
+        `limits` apply to each application.
+        """
         self._limits = limits
         self._apps = apps
         self._runners: list[web.AppRunner] = []

@@ -76,14 +76,14 @@ _STDLIB_HANDLER = _StdlibHandler(logging.WARNING)
 
 
 def _add_logger_name(_logger: object, _method: str, event: EventDict) -> EventDict:
-    """Rename `logger_name` to `logger`, which structlog reserves as a parameter name."""
+    """Rename a log event's field `logger_name` to `logger`, a name that cannot be passed to structlog directly."""
     if "logger_name" in event:
         event["logger"] = event.pop("logger_name")
     return event
 
 
 def redact_event(_logger: object, _method: str, event: EventDict) -> EventDict:
-    """Redact credentials from every field. This runs last, just before rendering."""
+    """Return a log event with credentials redacted from every field. It is the last processor before rendering."""
     return {key: _redact_value(key, value) for key, value in event.items()}
 
 

@@ -102,7 +102,7 @@ class RequestCollector(Collector):
 
 
 class CallbackCollector(Collector):
-    """Exports counts that a controller keeps. Set `read` to return them by label value."""
+    """A Prometheus collector for one counter or gauge with one label. Set `read` to return its values by label."""
 
     def __init__(
         self,

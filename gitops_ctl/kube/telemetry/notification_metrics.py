@@ -9,7 +9,7 @@ from prometheus_client import CollectorRegistry, Counter, Gauge
 
 @dataclass(frozen=True, slots=True)
 class EndpointSeries:
-    """The series of one endpoint."""
+    """The Prometheus counters and the `up` gauge of one endpoint that receives notifications."""
 
     delivered: Counter
     dropped: Counter
@@ -18,7 +18,7 @@ class EndpointSeries:
 
 
 class NotificationMetrics:
-    """The series of all endpoints."""
+    """The Prometheus metrics about sending notifications, labeled by the receiving endpoint."""
 
     def __init__(self, registry: CollectorRegistry) -> None:
         counter = partial(Counter, labelnames=["receiver"], registry=registry)
@@ -34,13 +34,13 @@ class NotificationMetrics:
         )
 
     def add_endpoint(self, name: str, *, count_queued: Callable[[], int]) -> EndpointSeries:
-        """Start the series of an endpoint."""
+        """Create and return the metrics of the endpoint `name`, initially up. `count_queued` gives its queue length."""
         self._queued.labels(name).set_function(count_queued)
         up = self._up.labels(name)
         up.set(1)
         return EndpointSeries(self._delivered.labels(name), self._dropped.labels(name), self._failures.labels(name), up)
 
     def remove_endpoint(self, name: str) -> None:
-        """End the series of an endpoint."""
+        """Stop exporting the metrics of the endpoint `name`."""
         for metric in (self._delivered, self._dropped, self._failures, self._up, self._queued):
             metric.remove(name)

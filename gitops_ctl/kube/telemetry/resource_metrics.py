@@ -39,7 +39,7 @@ class ResourceState:
 
 
 class ResourceCollector(Collector):
-    """Exports the objects that `read` returns."""
+    """A Prometheus collector of gauges per object, such as readiness and ages, for the objects that `read` returns."""
 
     def __init__(self) -> None:
         self.read: Callable[[], Iterable[ResourceState]] = tuple

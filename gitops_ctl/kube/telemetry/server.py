@@ -54,7 +54,7 @@ class ConnectionLimiter:
 
 
 class _Connection(asyncio.Protocol):
-    """Delegates to the inner protocol and enforces the timeouts."""
+    """Wraps the protocol of one connection, and aborts it if its first headers are late or its lifetime is over."""
 
     def __init__(self, limiter: ConnectionLimiter, inner: asyncio.Protocol) -> None:
         self._limiter = limiter
@@ -97,7 +97,7 @@ class _Connection(asyncio.Protocol):
 async def listen(
     factory: ProtocolFactory, *, host: str, port: int, limits: ConnectionLimits
 ) -> tuple[asyncio.Server, tuple[str, int]]:
-    """Start a server and return it with its bound host and port.
+    """Start a TCP server with connection `limits`, and return it with its bound host and port.
 
     Port 0 picks a free port, and an empty host listens on all addresses.
 

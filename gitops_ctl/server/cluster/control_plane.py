@@ -155,7 +155,10 @@ class ControlPlane:
         return self.directory.admin_kubeconfig
 
     async def keep_running(self, on_restart: Callable[[ProcessExit], None], *, scheduler_on_demand: bool) -> None:
-        """Restart each component that exits, on the same ports, until cancelled."""
+        """Restart each component that exits, on the same ports, and call `on_restart`, until cancelled.
+
+        With `scheduler_on_demand`, kube-scheduler runs only while Pods wait for a Node.
+        """
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(self._processes.keep_running(clock=self._clock, on_restart=on_restart))
             if scheduler_on_demand and self._scheduler_spec:
@@ -165,13 +168,13 @@ class ControlPlane:
                 await self._scheduler.keep_running(clock=self._clock, on_restart=on_restart)
 
     async def stop(self, *, graceful: bool = True) -> None:
-        """Stop all components, the API server before etcd. See `ProcessGroup.stop`."""
+        """Stop all components, the API server before etcd. If `graceful`, each gets a grace period before SIGKILL."""
         await cancel_task(self._kubelet)
         await self._scheduler.stop(graceful=graceful)
         await self._processes.stop(graceful=graceful)
 
     def kubeconfig_for(self, name: str, *, user: str, groups: tuple[str, ...] = ()) -> Path:
-        """Issue a kubeconfig with a client certificate for another identity, such as a ServiceAccount."""
+        """Write `NAME.kubeconfig` with a new client certificate for `user` in `groups`, and return its path."""
         return issue_kubeconfig(self.directory, name, server=self.url, user=user, groups=groups, clock=self._clock)
 
     async def _start_store_and_server(self) -> None:
@@ -411,7 +414,10 @@ class ControlPlane:
 def issue_kubeconfig(
     directory: SystemDirectory, name: str, *, server: str, user: str, groups: tuple[str, ...] = (), clock: Clock
 ) -> Path:
-    """Write `NAME.kubeconfig` for `user` in `groups`. This also works for a system that another process runs."""
+    """Write `NAME.kubeconfig` with a new client certificate for `user` in `groups`, and return its path.
+
+    The local system's CA in `directory` signs it, so this also works for a system that another process runs.
+    """
     ca = _open_ca(directory, clock)
     certificate, key = ca.issue_client(name, user=user, groups=groups)
     path = directory.path / f"{name}.kubeconfig"
@@ -422,7 +428,7 @@ def issue_kubeconfig(
 def build_client(
     directory: SystemDirectory, kubeconfig: Path, *, url: str, clock: Clock, component: str = "up"
 ) -> "KubeClient":
-    """Return a client for a kubeconfig that was issued in `directory`."""
+    """Return a client for the API server at `url`, with the certificate of a kubeconfig from `issue_kubeconfig`."""
     from gitops_ctl.kube.client import KubeClient  # noqa: PLC0415 - keeps --help fast
     from gitops_ctl.kube.config import ClusterConfig  # noqa: PLC0415
 
@@ -432,7 +438,7 @@ def build_client(
 
 
 def build_client_context(directory: SystemDirectory, kubeconfig: Path) -> ssl.SSLContext:
-    """Return the TLS context of a kubeconfig that was issued in `directory`."""
+    """Return a TLS context with a local system's CA, and the client certificate that has `kubeconfig`'s name."""
     context = tls.build_client_context(directory.certs / "ca.crt", flags=tls.PYTHON_FLAGS)
     pair = directory.certs / f"{kubeconfig.stem}.crt", directory.certs / f"{kubeconfig.stem}.key"
     context.load_cert_chain(*pair)

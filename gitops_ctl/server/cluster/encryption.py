@@ -26,7 +26,9 @@ _PURGE_S: Final = 120.0
 
 
 def ensure_encryption_config(directory: SystemDirectory) -> None:
-    """Create the key if there is none. Call it before etcd starts.
+    """Create the API server's configuration and key for encrypting Secrets, if there is none.
+
+    Call it before etcd starts. A system without data yet is also marked as fully encrypted.
 
     Raises:
         BlockedError: LOCAL_SYSTEM, the key of the stored Secrets is missing.
@@ -51,9 +53,10 @@ def ensure_encryption_config(directory: SystemDirectory) -> None:
 
 
 async def encrypt_stored_secrets(directory: SystemDirectory, client: "KubeClient", store: EtcdStore) -> None:
-    """Rewrite each Secret, and remove its plain text from etcd's history, free pages and write-ahead log.
+    """Encrypt the Secrets that etcd holds in plain text, and mark the system as fully encrypted.
 
-    It can be interrupted and repeated.
+    Each Secret is rewritten, and the plain text is removed from etcd's history, free pages and write-ahead log. It can
+    be interrupted and repeated.
 
     Raises:
         GitopsError: a step failed.

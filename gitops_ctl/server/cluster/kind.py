@@ -29,7 +29,7 @@ def get_engine_name() -> str:
 
 
 def format_recovery_hint(directory: SystemDirectory) -> str:
-    """Return the hint for an existing cluster that does not respond. The fix that keeps its data comes first."""
+    """Return the hint for a kind cluster that does not respond: start its container, or else delete the cluster."""
     start = f"{get_engine_name()} start {get_cluster_name(directory)}-control-plane"
     return (
         f"its container must be running (`{start}`) with Kubernetes 1.30 or newer. Otherwise, "
@@ -44,7 +44,7 @@ def _describe_reset(directory: SystemDirectory) -> str:
 
 
 def get_cluster_name(directory: SystemDirectory) -> str:
-    """Derive the cluster name from the directory, so that an unrelated cluster is never reused."""
+    """Return the kind cluster's name, from a hash of the directory's path, so that no unrelated one is reused."""
     return f"gitops-ctl-{hashlib.sha256(bytes(directory.path.resolve())).hexdigest()[:8]}"
 
 

@@ -27,7 +27,7 @@ _TOKEN_S: Final = 365 * 24 * 3600
 
 
 class KindManager:
-    """The system that the supervisor runs for a kind cluster.
+    """Installs gitops-ctl into an existing kind cluster, and keeps its manager running as a local process.
 
     Attributes:
         url: URL of the API server; set by `start`.

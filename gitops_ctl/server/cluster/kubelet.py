@@ -29,7 +29,7 @@ _MARKED_NOT_READY: Final = {"ContainersReady": "True", "Ready": "False"}
 
 
 class SimulatedKubelet:
-    """Reconciles all simulated Nodes and their Pods after every change, and at each heartbeat."""
+    """Reports simulated Nodes as Ready and their Pods as Running or completed, without running any container."""
 
     def __init__(self, client: KubeClient) -> None:
         self._client = client
@@ -42,7 +42,7 @@ class SimulatedKubelet:
         self._addresses = IPv4Network("10.244.0.0/16").hosts()
 
     async def run(self) -> None:
-        """Run until cancelled."""
+        """Watch Nodes and Pods, and update the simulated ones after each change and heartbeat, until cancelled."""
         async with asyncio.TaskGroup() as tasks:
             for informer in (self._nodes, self._pods):
                 informer.add_handler(lambda _: self._changed.set())

@@ -68,7 +68,7 @@ def is_simulated_node(node: JsonObject) -> bool:
 
 
 def build_node(name: str) -> JsonObject:
-    """Return a simulated Node."""
+    """Return the manifest of a Node with a fixed capacity, annotated so that kwok or the simulated kubelet runs it."""
     capacity: JsonObject = {"cpu": "32", "memory": "256Gi", "pods": "110"}
     return {
         "apiVersion": "v1",

@@ -22,7 +22,10 @@ IDLE_S: Final = 60.0
 async def run_on_demand(
     client: KubeClient, group: ProcessGroup, *, spec: ProcessSpec, on_restart: Callable[[ProcessExit], None]
 ) -> None:
-    """Start and stop the scheduler, which is the only process of `group`, until cancelled."""
+    """Run kube-scheduler while Pods wait for a Node, and stop it after a minute without any, until cancelled.
+
+    `spec` is its process, the only one of `group`. `on_restart` is called if it exited and was restarted.
+    """
     changed = asyncio.Event()
     waiting = Informer(
         client, POD, trim=lambda _: True, field_selector="spec.nodeName=,status.phase=Pending", metadata_only=True

@@ -43,7 +43,7 @@ class StoreStatus:
 
     @property
     def is_fragmented(self) -> bool:
-        """True if most of the file is free pages, which compaction leaves and only a defragmentation returns."""
+        """True if over half of etcd's file, and over 64 MiB, is free pages, which only a defragmentation returns."""
         return self.size - self.in_use > max(self.in_use, _MIN_WASTE_BYTES)
 
     def needs_shrinking(self, minute_ago: "StoreStatus | None") -> bool:
@@ -57,7 +57,7 @@ class StoreStatus:
 
 
 class EtcdStore:
-    """A running etcd. Each method raises TransientError if etcd does not do what is asked."""
+    """A maintenance client for a running etcd, over its JSON gateway. A failed call raises TransientError."""
 
     def __init__(self, directory: SystemDirectory, session: "aiohttp.ClientSession") -> None:
         self._directory, self._session = directory, session
@@ -96,7 +96,7 @@ class EtcdStore:
                 await asyncio.gather(*(self.call("kv/txn", padding) for _ in range(count)))
 
     async def call(self, method: str, body: JsonObject, *, ignored: str = "") -> JsonObject:
-        """Call a method of the v3 API. An error whose text contains `ignored` counts as success."""
+        """POST `body` to a method of etcd's v3 API, and return the reply. An error with the text `ignored` passes."""
         import aiohttp  # noqa: PLC0415 - keeps --help fast
 
         try:

@@ -163,7 +163,7 @@ class GiteaDirectory:
         return (self.accounts / f"{user}.token").exists()
 
     def port(self) -> tuple[int, ...]:
-        """Return the port of the last start, or an empty tuple."""
+        """Return the port of the last start as a tuple of one, or an empty tuple if it is not known."""
         with suppress(OSError, ValueError):
             return (int(self._port.read_text(encoding="ascii")),)
         return ()
@@ -172,7 +172,7 @@ class GiteaDirectory:
         write_private(self._port, str(port).encode())
 
     def write_hooks(self) -> None:
-        """Write hooks that either exit immediately or run the repository's hook of the same name."""
+        """Write Git hooks for all repositories that skip Gitea's own slow hook where it would do nothing."""
         for name, lines in _BEFORE_HOOK.items():
             write_private(self.hooks / name, "\n".join(("#!/bin/sh", *lines, f'exec hooks/{name} "$@"', "")).encode())
             (self.hooks / name).chmod(0o700)
@@ -195,7 +195,7 @@ class GiteaDirectory:
 
 
 class GiteaServer:
-    """One Gitea server.
+    """Runs one Gitea server as a child process on loopback, and creates its accounts.
 
     Attributes:
         directory: holds its files.
@@ -277,7 +277,7 @@ class GiteaServer:
         return GiteaClient(self.url, login=(user, password), ca=ca, clock=self._clock)
 
     async def ensure_account(self, user: str, *, admin: bool = False) -> None:
-        """Create an account and a token with all scopes, unless the account exists.
+        """Create a Gitea account and a token with all scopes, and store its credentials, unless they are stored.
 
         Raises:
             GitopsError: the server rejects the request.
@@ -453,7 +453,10 @@ def _render_config(directory: GiteaDirectory, *, static: Path, server: Mapping[s
 
 
 def _build_signing_section(directory: GiteaDirectory, key: str) -> dict[str, str]:
-    """Configure the key that signs merges, and the keys whose commits are shown as verified."""
+    """Return the `repository.signing` settings of `app.ini`: `key` signs merges, and the bot's key is trusted.
+
+    With `key` "none", Gitea signs nothing.
+    """
     merges = {} if key == "none" else {"MERGES": "always", "INITIAL_COMMIT": "always"}
     return {
         "SIGNING_KEY": key,
@@ -466,7 +469,7 @@ def _build_signing_section(directory: GiteaDirectory, key: str) -> dict[str, str
 
 
 def _ensure_secrets(directory: GiteaDirectory) -> dict[str, str]:
-    """Return Gitea's secrets. They are generated once, because stored data is encrypted with them."""
+    """Return Gitea's `SECRET_KEY` and `INTERNAL_TOKEN`. They are generated once, as stored data depends on them."""
     file = directory.path / "secret"
     if not file.exists():
         write_private(file, secrets.token_hex(32).encode())

@@ -84,7 +84,11 @@ _Key: TypeAlias = tuple[str, str, str, str, ObjectId | None]
 
 
 def check_pull(request: PullCheckRequest) -> PullReport:
-    """Check a head and return the report. A head that cannot be fully read yields one diagnostic."""
+    """Check a pull request against the accepted base commit, and return the report.
+
+    It covers new errors in documents, what the trust policy requires, and the affected objects. If the head cannot be
+    read or merged, the report has one diagnostic. If the clone is damaged, it has `unready` set instead.
+    """
     try:
         with ObjectStore.open(Path(request.repository)) as store:
             return _PullCheck(store, request).run()
@@ -98,7 +102,10 @@ def check_pull(request: PullCheckRequest) -> PullReport:
 
 @dataclass(frozen=True, slots=True)
 class _MergePreview:
-    """The tree to check and its baseline: the merge result and the base, or the head and its fork point."""
+    """The Git tree that a pull request check looks at, and the tree `before` to compare it with.
+
+    They are the merge result and the base. If the merge has `conflicts`, they are the head and its fork point.
+    """
 
     before: str
     tree: str
@@ -106,7 +113,7 @@ class _MergePreview:
 
 
 class _PullCheck:
-    """One check, which reads the base's documents once."""
+    """Runs the check of one pull request on a repository's objects, and builds its report."""
 
     def __init__(self, store: ObjectStore, request: PullCheckRequest) -> None:
         self._store = store
@@ -183,7 +190,7 @@ class _PullCheck:
         changed: Iterable[PathChange],
         policy: TrustPolicy,
     ) -> PullReport:
-        """Add what the trust policy requires of the commits and of the reviews."""
+        """Return the report with the verification of the pull request's commits, and the approvals that it needs."""
         request = self._check_request
         documents = BlobDocuments(self._store, cache=self._cache, policy_path=request.policy_path)
         changes = classify_changes(documents, changed, policy_path=request.policy_path, policy=policy)
@@ -225,7 +232,7 @@ class _PullCheck:
         return _MergePreview(before, store.links(request.head).tree, tuple(paths)[:MAX_PATHS])
 
     def _load_set(self, files: Sequence[FileEntry], ignores: Sequence[FileEntry]) -> DocumentSet:
-        """Load a tree's documents, applying the base's ignore files."""
+        """Load the documents in `files`, using the ignore files `ignores`, from the base, in place of their own."""
         entries = [TreeFile(*file) for file in files if not has_ignore_name(file.path)]
         entries += [TreeFile(*file) for file in ignores]
         reader = FileReader(lambda entry: self._store.blob(entry.id), self._load)
@@ -243,7 +250,7 @@ class _PullCheck:
     def _check_documents(
         self, base: DocumentSet, head: DocumentSet, head_files: Sequence[FileEntry]
     ) -> Iterator[Diagnostic]:
-        """Yield the diagnostics that the head's documents have and the base's do not."""
+        """Yield the head's diagnostics: load and cross-document ones that the base lacks, and all of changed files."""
         known = {_get_key(diagnostic) for diagnostic in (*base.problems, *base.warnings, *_check_references(base))}
         own = NamespacedName(*self._check_request.source)
         diagnostics = [*head.problems, *head.warnings, *_check_references(head), *check_own_source(head, own=own)]
@@ -261,9 +268,10 @@ class _PullCheck:
                 yield from checker.check(document, before=old.find(document))
 
     def _check_data(self, base: _Revision, head: _Revision, changed: Iterable[PathChange]) -> list[Diagnostic]:
-        """Return the new diagnostics in the head's raw data. The base is read only if there are any.
+        """Return the diagnostics of the head's non-manifest files, such as Network as Code data, that the base lacks.
 
-        Resolved files that are stale in the base too remain an error if the head changes data, and else are a warning.
+        The base is checked only if the head has any. Generated files that are stale in the base too are still reported:
+        as an error if the pull request changes a file that was read, else as a warning.
         """
         read: set[str] = set()
 
@@ -319,7 +327,7 @@ class _PullCheck:
             yield Diagnostic(error.code, error.message, path, hint=error.hint)
 
     def _build_range_request(self, merged: _MergePreview) -> RangeRequest:
-        """Build the request for a synthetic merge commit that brings in the head."""
+        """Create a temporary commit that merges the head into the base, and return the request to verify it."""
         request = self._check_request
         parents = [pygit2.Oid(hex=request.base), pygit2.Oid(hex=request.head)]
         tree = pygit2.Oid(hex=merged.tree)
@@ -356,7 +364,10 @@ def _check_references(documents: DocumentSet) -> list[Diagnostic]:
 
 
 def _list_touched(base: DocumentSet, head: DocumentSet) -> Iterator[tuple[str, ObjectId]]:
-    """Yield the objects that the merge adds, changes or removes."""
+    """Yield ("added", "changed" or "removed", ID) for each object that differs between the two document sets.
+
+    An object whose document is merely broken in `head` does not count as removed.
+    """
     before, after = base.by_id, head.by_id
     old_twins, new_twins = (
         Counter((duplicate.id, duplicate.digest) for duplicate in documents.duplicates) for documents in (base, head)
@@ -375,7 +386,10 @@ def _list_touched(base: DocumentSet, head: DocumentSet) -> Iterator[tuple[str, O
 
 
 def _find_devices(touched: Iterable[tuple[str, ObjectId]], base: DocumentSet, head: DocumentSet) -> set[ObjectId]:
-    """Return the touched devices, those that touched objects reference, and machines of touched clusters."""
+    """Return the IDs of the CiscoDevices and TalosMachines that a pull request affects.
+
+    They are those in `touched`, those that a touched object refers to, and the machines of a touched TalosCluster.
+    """
     names = {name for _, name in touched}
     declared: Mapping[ObjectId, Document] = {**base.by_id, **head.by_id}
     devices = {name for name in names if name.group_kind in DEVICES}

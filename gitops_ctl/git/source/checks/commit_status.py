@@ -31,7 +31,9 @@ class CommitStatus:
 
 
 def build_commit_status(obj: JsonObject, syncs: Iterable[JsonObject]) -> CommitStatus | None:
-    """Return the status for the tip, or None if nothing has been verified.
+    """Return the forge commit status for a GitSource's tip, or None if there is no trust root, tip or verdict.
+
+    It is `failure` if a commit is rejected, `success` once every Sync has applied the tip, and otherwise `pending`.
 
     Args:
         obj: the GitSource.
@@ -83,7 +85,7 @@ def _format_syncs(names: list[str]) -> str:
 
 
 def _get_wait_reason(sync: Sync, *, tip: str) -> str:
-    """Return the reason why a Sync is waiting, or an empty string if it has applied the tip."""
+    """Return why a Sync is not done with the commit `tip`; "" if it applied it and is not failing or suspended."""
     spec, status = sync.spec, sync.status
     if spec.suspend:
         return "Suspended"

@@ -64,7 +64,7 @@ class SharedCaches:
 
 
 class ChecksController(ManagedController):
-    """Posts statuses and comments until `stop` is called."""
+    """Posts commit statuses and pull request comments to the forge for each GitSource, until `stop` is called."""
 
     def __init__(
         self,

@@ -57,11 +57,12 @@ class HeadRequest:
 
 @asynccontextmanager
 async def fetch_head(head: HeadRequest, *, git: GitTransport, clones: CloneCache) -> AsyncIterator[Path]:
-    """Yield a temporary repository that has the base and the head.
+    """Fetch a pull request's head into a temporary repository that also has the base, and yield its path.
+
+    The repository is deleted afterwards. The source's clone gets no new objects.
 
     Raises:
-        TransientError: the head has moved or the server is unreachable; FETCH_TOO_LARGE if it
-            exceeds the limits.
+        TransientError: the head has moved or the server is unreachable; FETCH_TOO_LARGE if it exceeds the limits.
         NotFound, Refused: the forge has no such ref, or sends unacceptable objects.
     """
     lease = clones.lease_path(head.clone)
@@ -121,7 +122,7 @@ def _create_repository(workdir: Path, head: HeadRequest) -> Path:
 
 
 def _has_merge_base(repository: Path, head: HeadRequest) -> bool:
-    """Return False if the head forks below the end of the clone, so that base history is needed too."""
+    """Return True unless the search for the merge base of a pull request's head and base reaches a missing commit."""
     with ObjectStore.open(repository) as store:
         try:
             find_merge_bases(store, head.base, head.head)

@@ -32,7 +32,10 @@ _UNFOLDED_LINES: Final = 15
 
 
 def build_check_status(report: PullReport) -> tuple[StatusState, str]:
-    """Return the state and description of the commit status. Warnings alone do not fail it."""
+    """Return the state and description of a pull request's commit status. It is `failure` only if there are errors.
+
+    Warnings, conflicts and commits that would be rejected appear only in the description.
+    """
     parts = [pluralize(report.errors, "error"), pluralize(report.warnings, "warning")]
     if report.conflicts:
         parts.append("conflicts with the base")
@@ -44,7 +47,10 @@ def build_check_status(report: PullReport) -> tuple[StatusState, str]:
 
 
 def format_comment(report: PullReport, *, head: str, base_branch: str, recover_command: str = "") -> str:
-    """Return the comment body, without its marker. `recover_command` is set while the base has rejected commits."""
+    """Return the Markdown comment that reports a pull request check, without its marker and within the size limit.
+
+    `recover_command` is set while the base branch has rejected commits; the comment then recommends it.
+    """
     lines = [
         (
             f"**gitops-ctl check** of {format_code(head)} against the accepted revision of "
@@ -169,7 +175,7 @@ def _name_adoption(forecast: ReviewForecast) -> str:
 
 
 def _format_merge_qualifier(report: PullReport) -> str:
-    """Return " in a merge commit" if reviewers could adopt a squash, which would replace the rejected commits."""
+    """Return " in a merge commit" if the policy allows a squash, which would replace rejected commits; else ""."""
     return " in a merge commit" if report.forecast and report.forecast.is_squash else ""
 
 
@@ -250,7 +256,10 @@ def _format_device_changes(report: PullReport) -> Iterator[str]:
 
 
 def _format_change_block(group: DeviceChanges) -> str:
-    """Return the block as one string, so that the comment's size limit never splits it."""
+    """Return a device group's configuration changes as a Markdown diff block, folded if it is long.
+
+    It is not folded if a line starts with `!`. It is one string, so that the comment's size limit never splits it.
+    """
     lines = [format_plain(line) for line in group.lines]
     if group.line_count > len(lines):
         lines.append(f"# and {group.line_count - len(lines)} more; gitops-ctl nac diff shows everything")
@@ -264,7 +273,7 @@ def _format_change_block(group: DeviceChanges) -> str:
 
 
 def _format_plans(report: PullReport) -> Iterator[str]:
-    """Yield the plan previews."""
+    """Yield the Markdown lines that preview each affected object's plan, and say how many are left out."""
     for plan in report.plans:
         yield ""
         yield f"### The plan of {format_code(plan.object)}"

@@ -72,7 +72,7 @@ class PullCheckRequest:
 
 @dataclass(frozen=True, slots=True)
 class PullDiagnostic:
-    """An error or warning that the head has and the base does not. `object` is the affected object."""
+    """An error or warning in the report of a pull request check, as text. `object` is the affected object."""
 
     severity: str
     code: str
@@ -84,7 +84,7 @@ class PullDiagnostic:
 
 @dataclass(frozen=True, slots=True)
 class ApprovalRequirement:
-    """A verb that the merge requires.
+    """A permission (a trust policy verb) that merging a pull request requires, and who can give it.
 
     Attributes:
         rule: the deciding rule in the accepted policy; empty if none grants the verb.
@@ -117,10 +117,10 @@ class RejectedPullCommit:
 
 @dataclass(frozen=True, slots=True)
 class ReviewForecast:
-    """What the reviews must satisfy if the reviewers are to adopt the whole pull request.
+    """The approvals that a pull request needs if its reviewers, not its commit signatures, are to authorize it.
 
     Attributes:
-        is_squash: they adopt it through a squash, and not as the forge's commits in a merge.
+        is_squash: it would be squashed, and not merged as commits that the forge signed.
         reviews, roles: how many approvals are required, and by members of which roles if the policy names any.
         authors: the people who wrote it.
         blockers: why it would be rejected, whoever approves.
@@ -135,7 +135,7 @@ class ReviewForecast:
 
 @dataclass(frozen=True, slots=True)
 class TouchedObject:
-    """An object that the change adds, changes or removes."""
+    """An object that a pull request affects. `action` is `added`, `changed`, `removed`, or `run` for a hook."""
 
     action: str
     object: str
@@ -187,7 +187,7 @@ class PullReport:
 
 
 def summarize_diagnostics(diagnostics: Iterable[Diagnostic]) -> tuple[tuple[PullDiagnostic, ...], int, int]:
-    """Return the first diagnostics, the number of errors and the number of warnings."""
+    """Return up to 50 diagnostics for a report, errors first, and the total numbers of errors and of warnings."""
     ordered = sorted(diagnostics, key=lambda diagnostic: not diagnostic.is_error)
     errors = sum(diagnostic.is_error for diagnostic in ordered)
     shown = tuple(_convert_diagnostic(diagnostic) for diagnostic in ordered[:MAX_DIAGNOSTICS])
@@ -206,7 +206,7 @@ def _convert_diagnostic(diagnostic: Diagnostic) -> PullDiagnostic:
 
 
 def build_error_report(error: GitopsError) -> PullReport:
-    """Return the report for a head whose check could not finish."""
+    """Return a pull request report whose only finding is `error`, for a check that could not finish."""
     diagnostic = PullDiagnostic(
         severity="error",
         code=f"{error.code.label} {error.code.slug}",
@@ -218,17 +218,17 @@ def build_error_report(error: GitopsError) -> PullReport:
 
 
 def encode_request(request: PullCheckRequest) -> bytes:
-    """Encode a request for the child."""
+    """Encode a pull request check's request as JSON, for the child process."""
     return msgspec.json.encode(request)
 
 
 def decode_request(data: bytes) -> PullCheckRequest:
-    """Decode a request in the child."""
+    """Decode a pull request check's request from JSON, in the child process."""
     return msgspec.json.decode(data, type=PullCheckRequest)
 
 
 def encode_report(report: PullReport) -> bytes:
-    """Encode a report for the parent."""
+    """Encode a pull request check's report as JSON, for the parent process."""
     return msgspec.json.encode(report)
 
 

@@ -28,10 +28,10 @@ _DEVICE_CHARACTERS: Final = 35_000
 
 @dataclass(frozen=True, slots=True)
 class PlanPreview:
-    """A plan, as far as the documents determine it.
+    """What a controller would do for one object, such as a rollout, as far as the documents in Git determine it.
 
     Attributes:
-        devices: the devices in the object's namespace, including those that block the plan.
+        devices: the devices of the plan, in the object's namespace, including those that block it.
         lines: the text to show.
     """
 
@@ -59,7 +59,10 @@ class DeviceChanges:
 
 @dataclass(frozen=True, slots=True)
 class PullDeviceComparison:
-    """(devices, lines) groups, most important first, and the IOSXEConfigs whose status would add to them."""
+    """The device configuration changes of a pull request, as (devices, lines) groups, most important first.
+
+    `enforced` has the namespace and name of each config that it starts to enforce, whose live status would add to them.
+    """
 
     groups: Sequence[tuple[Sequence[str], Sequence[str]]] = ()
     enforced: Sequence[tuple[str, str]] = ()
@@ -83,24 +86,24 @@ _PLAN_COMPARISONS: Final[dict[str, ComparePlans]] = {}
 
 
 def register_comparison(name: str, compare: ComparePlans) -> None:
-    """Register a domain's function for previewing plans from all documents together."""
+    """Register under `name` a function that compares the base's and head's documents, and returns plan previews."""
     _PLAN_COMPARISONS[name] = compare
 
 
 def register_device_comparison(name: str, compare: CompareDevices) -> None:
-    """Register a function that lists device configuration changes."""
+    """Register under `name` a function that lists the device configuration changes of a pull request."""
     _DEVICE_COMPARISONS[name] = compare
 
 
 def compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> PullDeviceComparison:
-    """Return the results of all registered comparisons as one."""
+    """Run every registered comparison of device configuration between `base` and `head`, and join the results."""
     results = [compare(base, head, live, now) for compare in _DEVICE_COMPARISONS.values()]
     groups = [group for result in results for group in result.groups]
     return PullDeviceComparison(groups, [name for result in results for name in result.enforced][:MAX_ENFORCED])
 
 
 def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) -> tuple[DeviceChanges, ...]:
-    """Return the groups of changes that fit into a comment."""
+    """Cut (devices, lines) groups of changes to the number and size that fit into a comment, keeping the totals."""
     shown: list[DeviceChanges] = []
     remaining = _DEVICE_CHARACTERS
     for devices, lines in groups[:MAX_DEVICE_GROUPS]:
@@ -114,7 +117,7 @@ def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) 
 
 
 def register_plan(group_kind: GroupKind, preview: PreviewPlan) -> None:
-    """Register the preview function for a kind."""
+    """Register the function that previews, in a pull request check, what objects of a kind would do."""
     _PREVIEWERS[group_kind] = preview
 
 
@@ -135,7 +138,11 @@ class PullPlans:
 def build_plans(
     touched: Sequence[tuple[str, ObjectId]], base: DocumentSet, head: DocumentSet, *, now: datetime
 ) -> PullPlans:
-    """Preview the plans of the touched objects. Removed objects are read from the base."""
+    """Preview the plans of the objects that a pull request touches, and collect the devices that they affect.
+
+    Only kinds with a registered preview count. A removed object is read from `base`, and adds only its devices. The
+    previews of the registered comparisons are appended.
+    """
     devices: set[ObjectId] = set()
     shown: list[PullPlan] = []
     for action, name in touched:

@@ -1,11 +1,8 @@
 """Publish check results on open pull requests: one comment and one commit status each.
 
-* Each head is checked once, for the 50 most recent pull requests. Nothing is posted twice.
-
+* The 50 most recently updated pull requests are checked, again only if the head, policy or recovery command changes.
 * The comment is created once and updated at most once a minute. Proposals get only the status.
-
 * A failure that the head causes is reported as a diagnostic. Other failures are retried with backoff.
-
 * A missing permission is reported once per repository and does not stop other work.
 """
 
@@ -63,7 +60,7 @@ log = structlog.get_logger(__name__)
 
 
 class PullChecker(Protocol):
-    """Checks a head. `CheckSandbox` does so in a child process."""
+    """Checks a pull request's head commit and returns a report. `CheckSandbox` does so in a child process."""
 
     async def check(self, request: PullCheckRequest) -> PullReport: ...
 
@@ -128,21 +125,23 @@ class PublishedState:
 
 @dataclass(frozen=True, slots=True)
 class ForgeWriter:
-    """Posts to the forge of one source."""
+    """Makes the write calls to one GitSource's forge, as the leader, and reports a missing permission in an Event."""
 
     deps: ChecksDependencies
     obj: JsonObject
     published: PublishedState
 
     async def send(self, what: str, call: Callable[[], Awaitable[object]]) -> bool:
-        """Make a call and return True if it succeeded. A missing permission is reported once.
+        """Make a write call to the forge. Return True if it succeeded, or False if the token lacks the permission.
+
+        A missing permission is reported in an Event, once until such a call succeeds again.
 
         Args:
             what: `comments` or `statuses`.
             call: the call to make.
 
         Raises:
-            GitopsError: the call failed for another reason.
+            GitopsError: the call failed for another reason, or this manager is not the leader.
         """
         self.deps.require_leader()
         try:
@@ -161,7 +160,7 @@ class ForgeWriter:
 
 
 class PullRequestPublisher:
-    """Checks and updates the pull requests of one source, once."""
+    """Makes one pass over a GitSource's open pull requests: checks new heads, and posts statuses and comments."""
 
     def __init__(
         self,
@@ -172,7 +171,7 @@ class PullRequestPublisher:
         project: ForgeRepository,
         revision: AcceptedRevision,
     ) -> None:
-        """`revision` is the accepted base, and `project` is the source's project on the forge."""
+        """Prepare one pass. `revision` is the accepted base, and `project` is the source's project on the forge."""
         self._writer = writer
         self._deps, self._published = writer.deps, writer.published
         self._source = source
@@ -182,7 +181,9 @@ class PullRequestPublisher:
         self._request: FetchRequest | None = None
 
     async def run(self) -> float:
-        """Check new heads, post what changed, and return the seconds until the next poll.
+        """Check new pull request heads, post what changed, and return the seconds until the next poll.
+
+        That is 0 if more heads are waiting than one pass may check.
 
         Raises:
             GitopsError: the forge is unreachable.
@@ -254,7 +255,10 @@ class PullRequestPublisher:
         log.info("pull request not checked", source=str(self._revision.source), number=pr.number, error=message)
 
     async def _publish(self, pr: PullRequest, pull: TrackedPull) -> None:
-        """Post what changed. A failure on one pull request is retried later and does not stop the others."""
+        """Post a pull request's status and comment if they changed.
+
+        A rejected token or a transient error is raised. Any other error is logged, and posting is retried much later.
+        """
         try:
             await self._post_status(pr, pull)
             await self._post_comment(pr, pull)
@@ -356,7 +360,7 @@ def is_own_proposal(pr: PullRequest) -> bool:
 async def check_with_live_configs(
     check: Callable[[PullCheckRequest], Awaitable[PullReport]], request: PullCheckRequest, client: KubeClient
 ) -> PullReport:
-    """Check a pull request head, and check it again with the live configs if it starts to enforce some.
+    """Check a pull request. If it starts to enforce device configs, check it again with their objects in the cluster.
 
     If the cluster cannot be read, return the first report, which says what is unknown.
     """
@@ -378,7 +382,10 @@ async def check_with_live_configs(
 async def _find_config(
     client: KubeClient, namespace: str, name: str, *, source: tuple[str, str]
 ) -> dict[str, Any] | None:
-    """Return the live device config of this name if a Sync of the source owns it, or None. The name is untrusted."""
+    """Return the cluster's device config of this name if a Sync of the GitSource `source` owns it, or None.
+
+    The name is untrusted. The result lacks `managedFields`, `status.attempt` and `status.ownership`.
+    """
     if not all(re.fullmatch(patterns.NAME, text) for text in (namespace, name)):
         return None
     # The manager may list these objects, but not get one.

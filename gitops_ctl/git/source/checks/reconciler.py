@@ -58,7 +58,9 @@ class ChecksReconciler:
         self._states: dict[NamespacedName, _ChecksState] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile one source and return the seconds until the next reconcile, or None if disabled.
+        """Post a GitSource's commit status and check its pull requests, as far as either is due.
+
+        Returns the seconds until the next reconcile, or None if the source is gone or posting is disabled for it.
 
         Raises:
             GitopsError: the forge or API server is unreachable. Unsent updates are retried.
@@ -102,7 +104,10 @@ class ChecksReconciler:
     def _handle_access_error(
         self, obj: JsonObject, error: TokenRejected | RepositoryUnavailable, *, token: str, state: _ChecksState
     ) -> float:
-        """Emit one Event per outage, and return the seconds until the next attempt."""
+        """Record a rejected token or an unavailable project, and return the seconds until the next attempt.
+
+        A Warning Event is emitted once per outage. A rejected token is not used again.
+        """
         is_known = isinstance(error, RepositoryUnavailable) and _PROJECT in state.published.denied
         if not is_known:
             self._deps.events.emit(obj, type="Warning", reason=error.reason, action="Tell", note=format_error(error))
@@ -113,7 +118,7 @@ class ChecksReconciler:
         return self._deps.intervals.poll_s
 
     def _compute_idle_s(self, state: _ChecksState, verdict: CommitStatus | None) -> float:
-        """Return the seconds until there is work to do."""
+        """Return the seconds until pull requests are to be polled, or until a changed `verdict` may be posted."""
         due_s = state.published.due_s
         if verdict is not None and verdict != state.verdict:
             due_s = min(due_s, state.verdict_due_s)
@@ -138,7 +143,10 @@ class ChecksReconciler:
     async def _publish_checks(
         self, writer: ForgeWriter, adapter: ForgeAdapter, source: GitSource, *, project: ForgeRepository
     ) -> float:
-        """Check the pull requests if a poll is due and a base is accepted. Return the seconds until the next poll."""
+        """Check the open pull requests and post the results if a poll is due. Return the seconds until the next.
+
+        Nothing is checked unless the source follows a branch and has an accepted revision in force.
+        """
         published, now_s = writer.published, self._deps.clock.boot_s()
         key = NamespacedName(source.metadata.namespace, source.metadata.name)
         revision = self._deps.revisions.get(key)

@@ -1,4 +1,4 @@
-"""The part of a pull request check for Syncs that render.
+"""The part of a pull request check that renders Syncs with `spec.render`, and compares base and head.
 
 It fetches nothing, since anyone may open a pull request: only remote inputs that a Sync has already fetched are used.
 """
@@ -28,11 +28,11 @@ from gitops_ctl.sync.render.trees import FileTree
 
 @dataclass(frozen=True, slots=True)
 class RenderedSide:
-    """The base or the head of a pull request.
+    """The documents and render diagnostics of either the base or the head of a pull request.
 
     Attributes:
-        documents: its documents, without the inputs of renders.
-        diagnostics: those of the renders that differ on the other side.
+        documents: its documents, without those that are inputs of a render.
+        diagnostics: those of the Syncs whose inputs differ between base and head.
     """
 
     documents: DocumentSet
@@ -41,7 +41,10 @@ class RenderedSide:
 
 @dataclass(frozen=True, slots=True)
 class PullRenders:
-    """Both sides, and the rendered objects that the pull request adds, changes, removes or runs."""
+    """The render results for a pull request's base and head, and the rendered objects that it affects.
+
+    Each of `touched` has an action: `added`, `changed`, `removed`, or `run` for a hook.
+    """
 
     base: RenderedSide
     head: RenderedSide
@@ -49,7 +52,7 @@ class PullRenders:
 
 
 class _RenderingSyncs:
-    """The rendering Syncs of one tree. Their inputs are collected at once, but they are rendered only on request."""
+    """The Syncs with `spec.render` in one Git tree. Their inputs are collected at once; rendering is on request."""
 
     def __init__(
         self, documents: DocumentSet, tree: FileTree, *, renderer: SyncRenderer, remotes: RemoteStore, source: str
@@ -99,7 +102,10 @@ class _RenderingSyncs:
 def compare_renders(
     request: PullCheckRequest, base: tuple[DocumentSet, FileTree], head: tuple[DocumentSet, FileTree]
 ) -> PullRenders:
-    """Render the Syncs whose inputs differ between the base and the head."""
+    """Render the Syncs whose inputs differ between a pull request's base and head, and compare their objects.
+
+    Nothing is downloaded, and no plugin is run.
+    """
 
     def locate(name: str) -> Path:
         program = Path(request.programs.get(name, PROGRAM_DIRECTORY / name))
@@ -122,7 +128,7 @@ def compare_renders(
 
 
 def _refuse_plugin(name: str) -> NoReturn:
-    """Refuse to run a plugin for a pull request.
+    """Raise an error in place of finding the render plugin `name`: a pull request check runs no plugins.
 
     A plugin may run the scripts of the repository, and nobody has signed those of a pull request.
     """
@@ -133,7 +139,10 @@ def _refuse_plugin(name: str) -> NoReturn:
 def _list_touched(
     before: Mapping[tuple[str, str], SyncOutput], after: Mapping[tuple[str, str], SyncOutput]
 ) -> Iterator[tuple[str, ObjectId]]:
-    """Yield the objects that are added, removed or changed, except in Syncs that a side cannot render."""
+    """Yield ("added", "removed" or "changed", ID) for each rendered object that differs between the two sides.
+
+    A Sync that fails to render on either side is left out.
+    """
     unknown = {name for side in (before, after) for name, output in side.items() if output.rendered is None}
     old, new = (
         _index_objects(output for name, output in side.items() if name not in unknown) for side in (before, after)
@@ -146,9 +155,10 @@ def _list_touched(
 def _list_due_hooks(
     before: Mapping[tuple[str, str], SyncOutput], after: Mapping[tuple[str, str], SyncOutput]
 ) -> Iterator[tuple[str, ObjectId]]:
-    """Yield the hooks that a merge would run.
+    """Yield ("run", ID) for each hook that merging a pull request would run.
 
-    Any change to the objects of a Sync runs its hooks. Only the cluster knows whether a new Sync is an install.
+    Any change to the objects of a Sync runs its hooks. Hooks only for an install count only for a Sync that is new in
+    Git, although only the cluster knows whether it is an install.
     """
     for name, output in sorted(after.items()):
         old = before.get(name)

@@ -37,7 +37,7 @@ _MAX_BLOCKER: Final = 400
 
 @dataclass(slots=True)
 class IncomingCommits:
-    """The commits that a merge would bring in.
+    """The result of verifying the commits that merging a pull request would bring in.
 
     Attributes:
         allowed: the people whose commits a rule accepts, by (rule, verb).
@@ -56,7 +56,9 @@ class IncomingCommits:
 
 
 def verify_incoming(store: ObjectStore, *, request: RangeRequest, policy: TrustPolicy) -> IncomingCommits:
-    """Verify the commits that the merge at `request.tip` adds to its accepted first parent.
+    """Verify the commits that the merge at `request.tip` adds to its accepted first parent, at most 500 of them.
+
+    Rejected commits are counted and listed in the result, not raised.
 
     Raises:
         NotFound: history is missing.
@@ -78,7 +80,7 @@ def verify_incoming(store: ObjectStore, *, request: RangeRequest, policy: TrustP
 
 
 def _find_person(store: ObjectStore, commit: str, *, request: RangeRequest, policy: TrustPolicy) -> str:
-    """Return the person who signed a commit, or an empty string."""
+    """Return the name of the person in the policy who validly signed a commit, or "" if no person did."""
     times = VerificationTimes(request.now, request.now)
     try:
         owner = verify_signer(store, store.commit(commit), policy=policy, revoked=(), times=times).key.owner
@@ -132,7 +134,10 @@ def _find_owner_kind(
 def list_requirements(
     changes: Iterable[ClassifiedChange], *, policy: TrustPolicy, allowed: Mapping[tuple[str, str], Iterable[str]]
 ) -> tuple[ApprovalRequirement, ...]:
-    """Return the verbs that the changes require, grouped by rule, with `merge` first."""
+    """Return the trust policy verbs that merging the changes requires, one entry per rule and verb, `merge` first.
+
+    `allowed` has, by (rule, verb), the people whose signed commits the rule already accepts.
+    """
     paths: dict[tuple[int, str], dict[str, None]] = {}
     rules: dict[int, PolicyRule | None] = {}
     for change in changes:

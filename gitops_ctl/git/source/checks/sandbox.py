@@ -74,7 +74,7 @@ class CheckSandbox:
     connect_budget: Callable[[], socket.socket] | None = None
 
     async def check(self, request: PullCheckRequest) -> PullReport:
-        """Check a head and return the report.
+        """Check a pull request's head in a child process, and return the report. Reaching a limit gives an error in it.
 
         Raises:
             InternalError: the child crashed because of a bug.
@@ -120,7 +120,9 @@ def _detect_memory_limit(report: PullReport, request: PullCheckRequest) -> PullR
 
 
 def serve(arguments: list[str], *, prepare: Callable[[str], None]) -> None:
-    """Serve one check request in the child.
+    """Run one pull request check as the child process: read the request from stdin, write the report to stdout.
+
+    Limits on memory, CPU time and file size are set before the check.
 
     Args:
         arguments: the time limit, the memory limit and the settings.
