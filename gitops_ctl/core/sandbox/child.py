@@ -1,9 +1,9 @@
-"""A child process that serves one request.
+"""Starts a Python child process that reads one request from stdin and writes the response to stdout.
 
-A child has its own session, an empty home directory, and only the environment variables that the caller names. It reads
-the request from stdin and writes the response to stdout. Afterwards its whole process group is killed.
+A child has its own session and an empty home directory, and inherits only the environment variables that the caller
+names. If it still runs when it is closed, its whole process group is killed.
 
-Interpreter startup is a third of the time of a small fetch, so a child may be started ahead of its request. It then
+Interpreter startup is a third of the time of a small Git fetch, so a child may be started ahead of its request. It then
 waits without any data, and exits if the pipe to its parent closes.
 """
 
@@ -78,10 +78,10 @@ class Child:
 
 
 def build_environment(home: Path, variables: tuple[str, ...] = ()) -> dict[str, str]:
-    """Return the complete environment of a child, with those of the named variables that this process has.
+    """Return the environment of a child: its home, a locale, and those of `variables` that are set in this process.
 
-    It hides the system CAs, because pygit2 loads them on import and libgit2 cannot unload a CA. A fetch child then
-    loads only the CAs that its GitSource trusts.
+    It also hides the system CAs, because pygit2 loads them on import and libgit2 cannot unload a CA. A child that
+    fetches from Git then loads only the CAs that its GitSource trusts.
     """
     passed = {name: value for name in variables if (value := os.environ.get(name))}
     return {"HOME": str(home), "LC_ALL": "C.UTF-8", "SSL_CERT_FILE": os.devnull, "SSL_CERT_DIR": str(home), **passed}

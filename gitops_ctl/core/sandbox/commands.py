@@ -47,7 +47,10 @@ class Commands(NamedTuple):
 def run_commands(
     commands: Commands, *, root: Path, limits: ProgramLimits, report_memory: Callable[[int], None]
 ) -> ChildOutput:
-    """Run the commands, which can write only below `root`. Raises DiskLimitError, and what `run_program` raises."""
+    """Run the commands in an isolated process that can write only below `root`, and return its exit code and output.
+
+    `report_memory` gets their memory use in bytes while they run. Raises DiskLimitError, and what `run_program` raises.
+    """
     (root / _REQUEST).write_text(json.dumps(commands))
     samples = itertools.count()
 

@@ -87,12 +87,12 @@ def can_deny_sockets() -> bool:
 
 
 def confine_thread(*, program: Path, directory: Path) -> None:
-    """Let this thread execute only `program`, read only `directory`, write nothing and open no socket.
+    """Let this thread execute only `program` and its loader, read only `directory`, write nothing and open no socket.
 
-    A mechanism that the kernel lacks is left out.
+    A restriction that the kernel does not support is left out.
 
     Raises:
-        OSError: a mechanism is available but failed.
+        OSError: a restriction is supported but could not be applied.
     """
     if sys.platform == "linux":
         _check(_prctl(_PR_SET_NO_NEW_PRIVS, 1))
@@ -104,7 +104,7 @@ def confine_thread(*, program: Path, directory: Path) -> None:
 
 
 def deny_sockets() -> None:
-    """Let this thread open no socket, and restrict nothing else."""
+    """Irreversibly forbid this thread to open a socket or to gain privileges. Its access to files does not change."""
     _check(_prctl(_PR_SET_NO_NEW_PRIVS, 1))
     _filter_calls([_NO_SOCKETS])
 
@@ -115,10 +115,12 @@ def can_isolate() -> bool:
 
 
 def isolate_process(*, directory: Path, readable: Iterable[Path]) -> None:
-    """Let this single-threaded process write only `directory`, run installed programs, and reach no other process.
+    """Let this single-threaded process write only `directory`, open no socket, and reach no other process.
+
+    It can still read and execute the system's programs and libraries, and the `readable` paths.
 
     Raises:
-        OSError: a mechanism is missing or failed. Unlike in `confine_thread`, none is optional.
+        OSError: a restriction is unsupported or could not be applied. Unlike in `confine_thread`, none is optional.
     """
     _check(_prctl(_PR_SET_NO_NEW_PRIVS, 1))
     paths = filter(Path.exists, (*map(Path, _SYSTEM.split()), *readable))

@@ -25,7 +25,10 @@ HandlerFactory = Callable[[Any], Callable[[Any], Any]]
 
 
 class Sandbox:
-    """A child process that starts on the first call and handles one call at a time."""
+    """Runs calls of one function in a child process, one at a time, with a deadline per call and a memory limit.
+
+    The process starts at the first call, and again after a call that failed.
+    """
 
     def __init__(self, factory: HandlerFactory, argument: object, *, deadline_s: float) -> None:
         """Create the sandbox without starting its process.
@@ -38,7 +41,10 @@ class Sandbox:
         self._finalizer: Callable[[], object] = lambda: None
 
     def call(self, request: object) -> tuple[Any] | None:
-        """Return the result in a 1-tuple, or None if the time or memory limit was exceeded."""
+        """Pass a request to the handler in the child process, and return its result in a 1-tuple.
+
+        Returns None and kills the child if it exceeds the time or memory limit, or crashes.
+        """
         is_ready = self._pipe is not None
         pipe = self._pipe or self._start()
         is_ready = is_ready or _exchange(pipe, (self._factory, self._argument), within_s=_START_S) is not None

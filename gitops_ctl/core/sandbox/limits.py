@@ -1,4 +1,4 @@
-"""The limits of sandboxed processes."""
+"""Resource limits for sandboxed processes, and the functions with which a child process applies them to itself."""
 
 import ctypes
 import os
@@ -34,7 +34,10 @@ def apply_limits(*, memory_bytes: int, cpu_s: int, file_bytes: int) -> None:
 
 
 def limit_memory(memory_bytes: int) -> None:
-    """Irreversibly limit the address space, which includes loaded libraries. macOS refuses such a limit."""
+    """Irreversibly limit this process's address space, which includes loaded libraries.
+
+    Does nothing outside Linux, because macOS refuses such a limit.
+    """
     if sys.platform == "linux":
         _lower_limit(resource.RLIMIT_AS, memory_bytes)
 

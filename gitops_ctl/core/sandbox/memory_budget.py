@@ -1,6 +1,7 @@
 """One memory limit for several programs that run at the same time.
 
-A restricted Pod cannot create a cgroup, so each program's memory is sampled, and the largest has to give way.
+A restricted Pod cannot create a cgroup, so each program's memory is sampled. If the sum exceeds the limit, the largest
+program without priority is stopped.
 
 The programs of a pull request check are started by a child process, which alone can stop them. So the child sends its
 samples over a socket and gets a reply to each line: one to enter (the priority), one per sample, an empty one to leave.
@@ -25,7 +26,7 @@ class BudgetExceededError(Exception):
 
 
 class MemoryBudget:
-    """Tracks the memory of running programs. Thread-safe."""
+    """A memory limit that running programs share. It tells the largest to stop when they exceed it. Thread-safe."""
 
     def __init__(self, total_bytes: float = BUDGET_BYTES) -> None:
         self._total_bytes = total_bytes
@@ -80,14 +81,20 @@ class MemoryBudget:
 
 
 class RemoteBudget:
-    """The `MemoryBudget` of another process, for one program at a time. `descriptor` is the socket from `connect`."""
+    """A client of the `MemoryBudget` in another process, for one program at a time.
+
+    `descriptor` is that of the socket from `MemoryBudget.connect`.
+    """
 
     def __init__(self, descriptor: int) -> None:
         self._connection = socket.socket(fileno=descriptor)
 
     @contextmanager
     def enter(self, *, has_priority: bool = False) -> Iterator[Callable[[int], None]]:
-        """See `MemoryBudget.enter`."""
+        """Count one program against the other process's budget during the block, and yield a function to report bytes.
+
+        That function raises BudgetExceededError if the program must stop. See `MemoryBudget.enter` for `has_priority`.
+        """
         self._send(int(has_priority))
         try:
             yield self._send

@@ -48,7 +48,9 @@ def run_program(  # noqa: PLR0913 - all but two are named
     report_memory: Callable[[int], None] = lambda _used_bytes: None,
     has_children: bool = False,
 ) -> ChildOutput:
-    """Run a program in `directory`, the only place that it can read, and wait for it.
+    """Run a program with limits, confined to reading `directory`, and return its exit code and output.
+
+    The Python interpreter cannot start confined, so a Python program must confine itself.
 
     Limits can be set only once the process exists. Its empty stdin is closed after that, so a program that reads stdin
     first does no work without them. `report_memory` gets the size of its memory and output while it runs, and can end
@@ -125,7 +127,7 @@ def _measure_memory(pid: int) -> int:
 
 
 def _measure_group(group: int) -> int:
-    """Return the memory of a process group. Each process counts with a minimum, which limits their number."""
+    """Return the unreclaimable bytes of a process group. Each process counts as 4 MiB or more, to cap their number."""
     total = 0
     for pid in (int(name) for name in os.listdir("/proc") if name.isdecimal()):
         with suppress(OSError):

@@ -9,9 +9,10 @@ from pathlib import Path
 
 @contextmanager
 def lock_path(path: Path, *, blocking: bool = True) -> Iterator[bool]:
-    """Lock `path` for the duration of the block, and yield whether the lock was acquired.
+    """Lock `path` against other processes for the duration of the block, and yield whether the lock was acquired.
 
-    The result can be False only if `blocking` is False. On a file system without locks it is always True.
+    It yields False if `blocking` is False and the lock is held elsewhere. On a file system without locks it yields
+    True.
 
     Raises:
         OSError: the path cannot be opened.

@@ -1,7 +1,7 @@
 """Pick free ports on the loopback address.
 
-Another process can take a port before it is used, so callers must be able to retry. Ports of the last start are
-preferred, because existing kubeconfigs and shells still refer to them.
+Another process can take a port before it is used, so callers must be able to retry. A caller can ask for the ports of
+its previous run, because existing kubeconfigs and shells still refer to them.
 """
 
 import secrets

@@ -14,7 +14,7 @@ _START_POLL_S: Final = 0.05
 
 
 def make_replica_identity(name: str | None) -> str:
-    """Return an identity unique to this run: `name`, or host and PID, plus a random suffix."""
+    """Return a name unique to this run of the process: `name`, or else host and PID, plus a random suffix."""
     return f"{name or f'{socket.gethostname()}-{os.getpid()}'}/{secrets.token_hex(4)}"
 
 

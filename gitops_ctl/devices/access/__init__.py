@@ -1,5 +1,6 @@
-"""Clients for devices (`netconf`, `gnoi`) and image servers (`images`), and the worker's claim `journal`.
+"""Clients for devices (`netconf`, `gnoi`) and image servers (`images`), and the worker's local `journal`.
 
-Nothing here knows a vendor. A call that changes a device is never retried: it returns a `CallOutcome` (`outcome`), which
-may be unknown, and the caller then observes the device. Drivers fill the types of `operational` for that.
+Vendor-specific logic is in the drivers, which report a device's state in the types of `operational`. A call that
+changes a device is not retried: it returns a `CallOutcome` (`outcome`). If that is unknown, the caller reads the
+device's state to find out.
 """

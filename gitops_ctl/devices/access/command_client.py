@@ -30,7 +30,7 @@ class CommandReply:
 
 
 class CommandRunner(Protocol):
-    """Runs commands. `CommandClient` is the real implementation."""
+    """The interface for running one command on a device's command line. `CommandClient` implements it over SSH."""
 
     async def run_command(
         self, endpoint: SshEndpoint, command: str, *, limit_bytes: int, limit_s: float
@@ -47,10 +47,12 @@ class CommandClient:
     async def run_command(
         self, endpoint: SshEndpoint, command: str, *, limit_bytes: int, limit_s: float
     ) -> CommandReply:
-        """Send a command once, and read until it ends or reaches a limit.
+        """Run a command once over a new SSH connection, and return its output and why reading stopped.
+
+        Output is cut off at `limit_bytes` or after `limit_s` seconds, without an exception.
 
         Raises:
-            Unavailable: the connection failed, or the server takes no command.
+            Unavailable: the connection failed, or the server refused the `exec` request.
             BlockedError: the host key does not match, the login was rejected, or the device needs SHA-1.
         """
         endpoint, limits = self._route(endpoint), NetconfLimits()

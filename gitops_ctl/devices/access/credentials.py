@@ -112,9 +112,10 @@ def parse_device_endpoint(
 
 
 def select_ssh_port(annotations: Mapping[str, str], netconf: SshEndpoint) -> int | None:
-    """Return the port of a CiscoDevice's command line and SCP server, or None if its annotation is not a port.
+    """Return the SSH port of a CiscoDevice's command line and SCP server, or None if the port annotation is invalid.
 
-    Where NETCONF has another port, the address is often a forwarder's, whose own port 22 is not the device.
+    Without that annotation, it is 22 if NETCONF uses 830, and otherwise the NETCONF port. Such an address is often that
+    of a port forwarder, whose own port 22 is not the device.
     """
     if (text := annotations.get(ANNOTATION_SSH_PORT)) is None:
         return SSH_PORT if netconf.port == NETCONF_PORT else netconf.port
@@ -213,10 +214,11 @@ def load_private_key(login: Login, *, name: str) -> paramiko.PKey:
 
 
 def is_login_rejected(transport: paramiko.Transport, error: paramiko.AuthenticationException) -> bool:
-    """Return True if the server rejected the login.
+    """Return True if an SSH authentication error means that the server rejected the login.
 
     paramiko raises the same exception for a timeout and for a closed connection, but clears the username only on a
-    rejection. Interactive prompts that a password cannot satisfy show up as a plain SSHException in the context.
+    rejection. Interactive prompts that a password cannot satisfy count as a rejection; they show up as a plain
+    SSHException in the context.
     """
     asks_for_more = type(error.__context__) is paramiko.SSHException
     return asks_for_more or transport.auth_handler is None or transport.auth_handler.get_username() is None

@@ -19,7 +19,7 @@ LAB_USERNAME: Final = "admin"
 
 
 class LabNetconfClient(NetconfClient):
-    """Connects to the simulated switch with the name of the device."""
+    """A NETCONF client that connects to the local simulated switch named after a device, instead of to the device."""
 
     def __init__(self, ports_file: Path, *, max_sessions: int = MAX_SESSIONS) -> None:
         """Create the client. `ports_file` holds a JSON object with the loopback port of each switch."""
@@ -30,7 +30,7 @@ class LabNetconfClient(NetconfClient):
         return super().session(self.route(endpoint))
 
     def route(self, endpoint: SshEndpoint) -> SshEndpoint:
-        """Return the simulated switch that stands in for a device."""
+        """Return the loopback endpoint of the simulated switch for a device. Raises Unavailable if the lab has none."""
         if endpoint.name not in self._ports:
             message = "the lab has no switch of this name, because the device was added after the lab started"
             raise Unavailable(message, code=ErrorCode.NETCONF_UNAVAILABLE, subject=endpoint.name)

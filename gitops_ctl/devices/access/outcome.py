@@ -10,11 +10,11 @@ from typing import TypeAlias
 
 @dataclass(frozen=True, slots=True)
 class CallAccepted:
-    """The device accepted the call.
+    """The device accepted a call that changes it.
 
     Attributes:
-        version: the exact version that an install added; empty for other calls.
-        sent_bytes: the content that was sent; 0 if the device already had the package.
+        version: the exact software version that an install added; empty for other calls.
+        sent_bytes: the bytes of file content that were sent; 0 if the device already had the package.
     """
 
     version: str = ""

@@ -25,7 +25,7 @@ def generate_salt() -> str:
 
 
 def encode_password(password: str, encryption: str, salt: str) -> str:
-    """Return a password as type 0, 7, 8 or 9. Only the hashes 8 and 9 use the salt."""
+    """Return a password as a Cisco device stores it in encryption type 0, 7, 8 or 9. Only 8 and 9 use the salt."""
     if encryption == "0":
         return password
     if encryption == "7":
@@ -38,7 +38,10 @@ def encode_password(password: str, encryption: str, salt: str) -> str:
 
 
 def is_form_of(value: str, encryption: str, password: str) -> bool:
-    """Return True if a value of this type stands for the password. Other types than 0, 7, 8 and 9 cannot be checked."""
+    """Return True if `value` is `password` in the Cisco encryption type `encryption`.
+
+    Types other than 0, 7, 8 and 9 cannot be checked, and give False.
+    """
     if encryption in ("8", "9") and (parts := re.fullmatch(r"\$[89]\$([^$]+)\$[^$]+", value)):
         expected = encode_password(password, encryption, parts[1])
     elif encryption == "7" and re.fullmatch(r"[0-9]{2}[0-9A-Fa-f]+", value):

@@ -1,4 +1,4 @@
-"""The preflight checks that are the same for every driver. No I/O.
+"""The checks before a software upgrade that are the same for every driver. No I/O.
 
 A check that cannot be evaluated is Unknown and counts as failed. The reasons are part of the API; the message has the
 values. The checks of flash space, boot mode and saved configuration are in the driver (`UpgradeDriver`).
@@ -45,7 +45,7 @@ class PreflightCheck:
 
 
 def summarize_checks(checks: Iterable[PreflightCheck]) -> str:
-    """Return `Failed` if a check blocks, `Warned` if one warns, and otherwise `Passed`."""
+    """Return `Failed` if a check failed or is Unknown, `Warned` if one warns, and otherwise `Passed`."""
     results = tuple(checks)
     if any(check.is_blocking for check in results):
         return "Failed"
@@ -53,16 +53,17 @@ def summarize_checks(checks: Iterable[PreflightCheck]) -> str:
 
 
 def check_netconf(error: GitopsError | None) -> PreflightCheck:
-    """Check that a session with the pinned host key was opened; `error` is why it was not."""
+    """Return the check `Netconf`, which fails if there is an `error` from opening a NETCONF session."""
     if error is None:
         return PreflightCheck("Netconf", CheckStatus.PASS)
     return fail_check("Netconf", "NetconfUnavailable", f"{error.reason}: {error.message}")
 
 
 def find_quiescence_problem(install: DeviceReading[InstallState], *, verified: str) -> str:
-    """Return why the device is not idle at a known version, or an empty string if it is.
+    """Return why the device is not ready for an install, or an empty string if it is.
 
-    `verified` is the running version according to OS.Verify, or empty if that call failed.
+    It is ready if no install operation, activation or auto-abort timer is pending, and it runs a committed version that
+    matches `verified`. That is the running version according to OS.Verify, or empty if that call failed.
     """
     state = install.value
     if not verified:
@@ -83,7 +84,11 @@ def find_quiescence_problem(install: DeviceReading[InstallState], *, verified: s
 
 
 def check_quiescent(install: DeviceReading[InstallState], *, verified: str) -> PreflightCheck:
-    """Check that the device is idle at a known version."""
+    """Return the check `Quiescent`, which passes if no install is under way and the running version is committed.
+
+    That version must match `verified`, the one that OS.Verify reported. The check is Unknown if `verified` is empty or
+    the install state could not be read completely.
+    """
     problem = find_quiescence_problem(install, verified=verified)
     if not problem:
         return PreflightCheck("Quiescent", CheckStatus.PASS, message=install.value.running)
@@ -91,12 +96,15 @@ def check_quiescent(install: DeviceReading[InstallState], *, verified: str) -> P
 
 
 def is_same_version(first: str, second: str) -> bool:
-    """Return True if both name one version; OS.Verify and install-oper may give it in different lengths."""
+    """Return True if two versions are equal, or one is the other with more dot-separated parts at its end.
+
+    OS.Verify and the device's install state may give one version in different lengths.
+    """
     return first == second or first.startswith(f"{second}.") or second.startswith(f"{first}.")
 
 
 def check_gnoi(error: GitopsError | None, *, running: str = "", unsupported_call: str = "") -> PreflightCheck:
-    """Check that OS.Verify responds and that the device is provisioned.
+    """Return the check `Gnoi`, which passes if OS.Verify responded and no call that an upgrade needs is missing.
 
     Args:
         error: why OS.Verify failed, or None.
@@ -113,9 +121,9 @@ def check_gnoi(error: GitopsError | None, *, running: str = "", unsupported_call
 
 
 def check_target_not_running(running: str, target: str) -> PreflightCheck | None:
-    """Return a failed `Gnoi` check if the device to prepare already runs the target, else None.
+    """Return a failed `Gnoi` check if the device already runs the target version, else None.
 
-    Such a device gets no receipt, and an activation needs a receipt for every target.
+    Such a device gets no receipt for a staged image, and a rollout needs one from every device to activate.
     """
     if not matches_target(running, target):
         return None
@@ -127,7 +135,7 @@ def check_target_not_running(running: str, target: str) -> PreflightCheck | None
 
 
 def check_source_and_spool(error: GitopsError | None, *, size: int | None) -> tuple[PreflightCheck, PreflightCheck]:
-    """Return the checks `Source` and `Spool` for one attempt to get the image into the spool.
+    """Return the checks `Source` and `Spool` for one attempt to download the image into the spool, the local cache.
 
     Args:
         error: why the image is not in the spool or not available at its source; None on success.
@@ -149,7 +157,10 @@ def check_source_and_spool(error: GitopsError | None, *, size: int | None) -> tu
 
 
 def check_flash_file(file: DeviceReading[FlashFile], path: str) -> PreflightCheck:
-    """Return the check `Source` for an image on the device."""
+    """Return the check `Source`, which passes if the image file `path` exists on the device's flash.
+
+    It is Unknown if the file was not found and the reading is incomplete.
+    """
     if file.value.locations:
         return PreflightCheck("Source", CheckStatus.PASS, message=f"{path} has {file.value.size} bytes")
     if not file.is_complete:

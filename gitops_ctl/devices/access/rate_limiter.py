@@ -11,7 +11,7 @@ CONNECTION_INTERVAL_S: Final = 1.1
 
 
 class ConnectionSpacer:
-    """Keeps a minimum interval between the starts of connections to the same server. It is thread-safe."""
+    """Assigns start times to connections, a minimum interval apart for the same server. It is thread-safe."""
 
     def __init__(self, clock: Clock) -> None:
         self.interval_s = CONNECTION_INTERVAL_S

@@ -23,20 +23,23 @@ _MAX_OUTPUT_BYTES: Final = 2**16
 
 
 class DeviceShell(Protocol):
-    """The SSH server of one device. Both calls raise GitopsError if they fail."""
+    """The interface for uploading files to one device and running commands on it. Failures raise GitopsError."""
 
     async def put_file(self, path: str, size: int, chunks: AsyncIterator[bytes]) -> None:
-        """Write a file, and return once the device has confirmed it. `path` must need no quoting."""
+        """Upload `size` bytes to `path` on the device, and wait for its confirmation. `path` must need no quoting."""
 
     async def run_command(self, command: str) -> str:
-        """Return the output of an exec command, as one line."""
+        """Run a command on the device, and return its output as one line with secrets redacted."""
 
 
 ShellFactory: TypeAlias = Callable[[SshEndpoint], DeviceShell]
 
 
 class SshShell:
-    """A `DeviceShell` with the host key check, the login and the jump host of NETCONF."""
+    """Uploads files to a device with SCP and runs commands on it, each over a new SSH connection.
+
+    It checks the host key, logs in and uses a jump host in the same way as the NETCONF client.
+    """
 
     def __init__(self, endpoint: SshEndpoint) -> None:
         self._endpoint = endpoint

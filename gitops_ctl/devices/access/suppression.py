@@ -8,7 +8,10 @@ log = structlog.get_logger(__name__)
 
 
 class log_and_suppress:  # noqa: N801  it is used like `contextlib.suppress`
-    """Like `contextlib.suppress`, with a log line. The text of these errors must be free of secrets."""
+    """Like `contextlib.suppress`, but logs each suppressed error with the device and the `action` that failed.
+
+    The text of these errors must be free of secrets.
+    """
 
     def __init__(self, *kinds: type[Exception], action: str, device: str) -> None:
         self._kinds = kinds
@@ -26,7 +29,10 @@ class log_and_suppress:  # noqa: N801  it is used like `contextlib.suppress`
 
 
 def log_device_event(event: str, *, device: str, **fields: str) -> None:
-    """Log a line, unless the process has no log. In a command, structlog would print it into the command's output."""
+    """Log an event about a device, unless logging is not configured.
+
+    That is the case in a CLI command, where structlog would print the line into the command's output.
+    """
     if structlog.is_configured():
         log.info(event, device=device, **fields)
 

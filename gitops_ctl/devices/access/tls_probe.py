@@ -53,7 +53,10 @@ class ProbeResult:
 
 
 async def probe_tls(target: GnoiTarget, *, clock: Clock, limit_s: float) -> ProbeResult:
-    """Open and close one connection. Never raises for anything that the peer does."""
+    """Connect once to a gNOI port to find out why gRPC could not, and return the failure, if there is one.
+
+    It sends no request or password, and does not raise for anything that the peer does.
+    """
     writer: asyncio.StreamWriter | None = None
     try:
         async with asyncio.timeout(limit_s):

@@ -1,4 +1,4 @@
-"""Pods as applications on a device: the values (`model`), the next step (`plan`), the Pod's `inputs` and its status. No I/O.
+"""Runs Pods as applications hosted on a device: the values (`model`), the next step (`plan`), `inputs` and status.
 
-A driver translates the Pod and sends the steps. `worker/node/pods.py` runs the loop.
+This package does no I/O. A driver translates the Pod and sends the steps. `worker/node/pods.py` runs the loop.
 """

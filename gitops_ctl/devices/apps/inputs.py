@@ -35,7 +35,7 @@ SourceData: TypeAlias = Mapping[InputSource, Mapping[str, bytes] | None]
 
 
 class InputReference(NamedTuple):
-    """One use of a source. `fields` are those of the reference in the Pod, such as `key` and `optional`."""
+    """A Pod's reference to a Secret or ConfigMap. `fields` are those of the reference, such as `key` and `optional`."""
 
     source: InputSource
     fields: JsonObject
@@ -46,7 +46,7 @@ class _InputMissing(Exception):
 
 
 def find_reference(holder: JsonObject) -> InputReference | None:
-    """Return the reference of a `valueFrom`, an `envFrom` entry or a volume."""
+    """Return the Secret or ConfigMap reference in a `valueFrom`, an `envFrom` entry or a volume, or None."""
     for member, kind in _KINDS.items():
         if fields := get_object(holder, member):
             return InputReference(InputSource(kind, get_str(fields, "name") or get_str(fields, "secretName")), fields)
@@ -54,13 +54,17 @@ def find_reference(holder: JsonObject) -> InputReference | None:
 
 
 def parse_field_path(value_from: JsonObject) -> tuple[str, ...]:
-    """Return the path of a `fieldRef` whose value is known before the application starts, or an empty tuple."""
+    """Return the path in the Pod that the `fieldRef` of a `valueFrom` selects, as a tuple of keys.
+
+    It is empty unless the field is the name, namespace, UID, a label, an annotation, the node or the service account.
+    Only these are known before the application starts.
+    """
     match = _FIELD.fullmatch(get_str(value_from, "fieldRef", "fieldPath"))
     return tuple(filter(None, match.groups())) if match else ()
 
 
 def iter_mounts(pod: JsonObject) -> Iterator[tuple[int, JsonObject, InputReference]]:
-    """Yield the index, the fields and the reference of each mount of a Secret or a ConfigMap."""
+    """Yield each Secret or ConfigMap mount of the Pod's first container: its index, the mount, and the reference."""
     volumes = {get_str(volume, "name"): find_reference(volume) for volume in get_objects(pod, "spec", "volumes")}
     for index, mount in enumerate(get_objects(get_container(pod), "volumeMounts")):
         if reference := volumes.get(get_str(mount, "name")):
@@ -68,7 +72,7 @@ def iter_mounts(pod: JsonObject) -> Iterator[tuple[int, JsonObject, InputReferen
 
 
 def list_variable_sources(pod: JsonObject) -> set[InputSource]:
-    """Return the sources of `env` and `envFrom`."""
+    """Return the Secrets and ConfigMaps that `env` and `envFrom` of the Pod's first container refer to."""
     container = get_container(pod)
     holders = (*get_objects(container, "envFrom"), *(get_object(v, "valueFrom") for v in get_objects(container, "env")))
     return {reference.source for reference in map(find_reference, holders) if reference}
@@ -80,7 +84,10 @@ def list_sources(pod: JsonObject) -> list[InputSource]:
 
 
 def resolve_inputs(pod: JsonObject, data: SourceData) -> PodInputs | AppProblem:
-    """Return the Pod's variables and files, or the first thing that is missing."""
+    """Return the Pod's environment variables and mounted files, given the `data` of its Secrets and ConfigMaps.
+
+    Returns an AppProblem for the first object or key that is missing and not optional.
+    """
     try:
         return PodInputs(variables=dict(_iter_variables(pod, data)), files=dict(_iter_files(pod, data)))
     except _InputMissing as error:
@@ -118,7 +125,10 @@ def _iter_files(pod: JsonObject, data: SourceData) -> Iterator[tuple[str, bytes]
 
 
 def _select(reference: InputReference, data: SourceData, *keys: str) -> Mapping[str, bytes]:
-    """Return the given keys of a source, or all if none is given. Raise if a required source or key is missing."""
+    """Return the given keys and their values from a referenced Secret or ConfigMap, or all if no key is given.
+
+    If the object or a key is missing, raise _InputMissing, unless the reference is optional.
+    """
     values, subject = data[reference.source], " ".join(reference.source)
     if not get_bool(reference.fields, "optional"):
         if values is None:

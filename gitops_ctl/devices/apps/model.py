@@ -46,7 +46,7 @@ FILE_STEPS: Final = frozenset({AppStep.TRANSFER, AppStep.COPY_FILES, AppStep.DEL
 
 
 class AppStepOutcome(StrEnum):
-    """What is known about a step. The values are those of a condition's status."""
+    """The outcome of a request that changes an application. The values are those of a Pod condition's status."""
 
     SENT = "Unknown"
     REJECTED = "False"
@@ -56,7 +56,7 @@ class AppStepOutcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class StepRecord:
-    """The latest step of an application. It is stored before the step is sent."""
+    """The latest request that changes an application, with its outcome and time. It is stored before it is sent."""
 
     step: AppStep
     outcome: AppStepOutcome
@@ -101,7 +101,13 @@ class PodInputs:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AppProbe:
-    """The seconds after a start from which the health counts for readiness, and for a restart; None for never."""
+    """The timing of an application's health probe, in seconds.
+
+    Attributes:
+        period_s: the interval between probes.
+        ready_after_s: how long after a start the probe begins to decide readiness; None for never.
+        restart_after_s: how long after a start a failed probe may cause a restart; None for never.
+    """
 
     period_s: int
     ready_after_s: int | None
@@ -110,11 +116,12 @@ class AppProbe:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AppSpec:
-    """The application for one Pod.
+    """The application that a device should run for one Pod.
 
     Attributes:
         package: the path on the device.
-        options: the lines of Docker run options. They and `files` are complete only with the Pod's inputs.
+        options: the lines of Docker run options. They and `files` are complete only once the Pod's Secrets and
+            ConfigMaps are resolved.
     """
 
     package: str
@@ -131,11 +138,11 @@ class AppSpec:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AppWorkload:
-    """An application that should exist or be removed.
+    """An application that should run on a device or be removed from it, with its Pod and its latest step.
 
     Attributes:
         pod: empty if the application has outlived its Pod.
-        spec: a Problem if the device must not run the Pod.
+        spec: an AppProblem if the device must not run the Pod.
         failure: why the Pod was given up. It fails once its application is removed.
         is_ending: the application is to be removed.
     """
@@ -153,12 +160,12 @@ class AppWorkload:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeviceApp:
-    """An application on the device.
+    """An application as the device reports it.
 
     Attributes:
         state: empty unless it is installed.
         node, uses_flash: from `NODE_LABEL` and `FLASH_LABEL`.
-        is_healthy: None unless its latest probe passed, or the device counts it as failed.
+        is_healthy: True if its latest probe passed, False if the device counts it as failed, otherwise None.
     """
 
     state: str = ""
@@ -186,9 +193,10 @@ class AppInventory:
     failed_installs: Mapping[str, str] = field(default_factory=dict)
 
     def list_late_installs(self) -> set[str]:
-        """Return our applications whose install ended after their configuration, and with it the label, was removed.
+        """Return the applications that have one of our generated names and are DEPLOYED, but have no configuration.
 
-        Only the name marks them, so one that someone has configured or activated since is left alone.
+        Their install ended after their configuration, and with it our label, was removed. Only the name marks them as
+        ours, so one that someone has configured or activated since is left out.
         """
         return {
             name

@@ -1,8 +1,9 @@
-"""Decides the next step of one application from its record and the device's inventory.
+"""Decides the next step to start or remove one application on a device, from its last step and the device's state.
 
 Except for files, the device's state and not a reply shows whether a step worked. A step that starts an application is
 sent once: without an effect in time, the Pod is given up and its controller creates another. A removal cannot be given
-up, so its step is tried again after twice the timeout, which leaves the mutation Lease to others in between.
+up, so its step is tried again after twice the timeout. In between, others can take the Lease that allows changing the
+device.
 """
 
 from dataclasses import dataclass
@@ -46,7 +47,10 @@ _MAX_BACKOFF_S: Final = 300
 
 @dataclass(frozen=True, slots=True)
 class AppWait:
-    """Do nothing yet. While `is_in_flight`, the device may still act on a step, so the mutation Lease is kept."""
+    """The decision to do nothing yet for an application, and why.
+
+    While `is_in_flight`, the device may still act on a step, so the Lease that allows changing the device is kept.
+    """
 
     problem: AppProblem
     is_in_flight: bool = False
@@ -54,14 +58,14 @@ class AppWait:
 
 @dataclass(frozen=True, slots=True)
 class GiveUp:
-    """Remove the application, and then fail the Pod."""
+    """The decision to remove an application from the device, and then fail its Pod with this problem."""
 
     problem: AppProblem
 
 
 @dataclass(frozen=True, slots=True)
 class AppRunning:
-    """The application runs. `unready` says why its readiness probe keeps it from being Ready."""
+    """The application runs at `address`. `unready`, if set, says why its readiness probe keeps it from being Ready."""
 
     address: str
     unready: AppProblem | None = None
@@ -69,7 +73,7 @@ class AppRunning:
 
 @dataclass(frozen=True, slots=True)
 class AppRemoved:
-    """The device has nothing of the application."""
+    """The application is not on the device: it is neither installed nor configured."""
 
 
 AppAction: TypeAlias = AppStep | AppWait | GiveUp | AppRunning | AppRemoved
@@ -91,7 +95,10 @@ def plan_without_device(workload: AppWorkload) -> AppWait | GiveUp | AppRemoved 
 
 
 def plan_app(workload: AppWorkload, inventory: AppInventory, *, now: datetime) -> AppAction:
-    """Return the next action for an application."""
+    """Decide what to do next for an application, given its last step and the device's `inventory`.
+
+    The result is a step to send, a reason to wait or to give up, or the finding that it is running or removed.
+    """
     app, record = inventory.apps.get(workload.name, DeviceApp()), workload.record
     if record is not None and record.outcome is not AppStepOutcome.DONE:
         age_s = (now - record.at).total_seconds()
@@ -124,7 +131,10 @@ def _has_effect(step: AppStep, app: DeviceApp) -> bool:
 def _plan_unfinished(
     workload: AppWorkload, record: StepRecord, inventory: AppInventory, *, age_s: float
 ) -> AppWait | GiveUp | None:
-    """Decide whether to wait or give up after a step that shows no effect. None lets a removal continue."""
+    """Decide whether to wait or give up after a step that was rejected or shows no effect, `age_s` after it was sent.
+
+    None means that the application is being removed, and that the removal can go on.
+    """
     is_recent = age_s < workload.timeout_s
     rejection = record.message if record.outcome is AppStepOutcome.REJECTED else ""
     if record.step is AppStep.INSTALL:
@@ -173,7 +183,7 @@ def _compute_restart_backoff_s(workload: AppWorkload) -> float:
 def _plan_running(workload: AppWorkload, app: DeviceApp, *, now: datetime) -> AppStep | AppRunning:
     """Return the readiness of a running application, or the step STOP if its liveness probe calls for a restart.
 
-    A Pod becomes Ready only by a probe that passed, and stays so until the device counts the probe as failed.
+    A Pod with a readiness probe becomes Ready once that passed, and stays so until the device counts it as failed.
     """
     probe, record = workload.spec.probe if isinstance(workload.spec, AppSpec) else None, workload.record
     if probe is None:

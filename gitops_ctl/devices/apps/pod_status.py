@@ -1,4 +1,4 @@
-"""Reads a workload from its Pod, and builds the Pod's status. No I/O."""
+"""Reads the state of a device's application from its Pod, and builds the Pod's status. No I/O."""
 
 import re
 from datetime import datetime
@@ -33,7 +33,11 @@ _TIMEOUT: Final = re.compile(r"([0-9]{1,5})([sm]?)")
 
 
 def find_refusal(pod: JsonObject, hosting: JsonObject) -> AppProblem | None:
-    """Return why a device with this `spec.appHosting` refuses a Pod, whatever its driver."""
+    """Return why a device refuses a Pod whatever its driver, or None. `hosting` is the device's `spec.appHosting`.
+
+    It refuses a Pod of a DaemonSet, one from a namespace that is not listed, and one whose status already reports an
+    unsupported field or an invalid variable.
+    """
     if any(get_str(owner, "kind") == "DaemonSet" for owner in get_objects(pod, "metadata", "ownerReferences")):
         return AppProblem(DAEMON_SET, "a device runs no DaemonSet: add nodeSelector {kubernetes.io/os: linux} to it")
     namespace = get_str(pod, "metadata", "namespace")
@@ -50,7 +54,10 @@ def find_refusal(pod: JsonObject, hosting: JsonObject) -> AppProblem | None:
 
 
 def read_workload(pod: JsonObject, spec: AppSpec | AppProblem | None) -> AppWorkload:
-    """Return the workload of a Pod. `spec` is the Pod as the driver translates it."""
+    """Return the `AppWorkload` of a Pod: its application's name, last step, failure and whether it is to be removed.
+
+    `spec` is the driver's translation of the Pod, or the reason why it has none.
+    """
     status = get_object(pod, "status")
     failed = get_condition(status, APP_FAILED)
     return AppWorkload(
@@ -161,7 +168,10 @@ def get_container(pod: JsonObject) -> JsonObject:
 
 
 def parse_timeout(pod: JsonObject) -> int | None:
-    """Return the seconds that each step may take, or None if the annotation is invalid."""
+    """Return the seconds that each step of a Pod's application may take, from its timeout annotation.
+
+    The result is kept between 180, the default, and 1800. It is None if the annotation is invalid.
+    """
     match = _TIMEOUT.fullmatch(get_str(pod, "metadata", "annotations", TIMEOUT_ANNOTATION, default="0"))
     if match is None:
         return None

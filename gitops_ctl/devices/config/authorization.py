@@ -1,4 +1,7 @@
-"""Compares live IOSXEConfigs and device opt-ins with the accepted revision, so that only Git can cause a write."""
+"""Checks live device configurations, and each device's `allowUnconfirmedWrites`, against the accepted Git revision.
+
+That way only Git can cause a write to a device.
+"""
 
 import asyncio
 from collections.abc import Mapping
@@ -37,7 +40,7 @@ _WINDOW_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_OUTSIDE_WI
 
 
 class _CheckedSpec(NamedTuple):
-    """What Git declares for one live spec. `declaration` is None while its source has not been read."""
+    """The cached comparison of one live spec with Git. `declaration` is None until its GitSource has been read."""
 
     marked: OwnedObject
     spec_digest: str
@@ -56,8 +59,8 @@ class ConfigAuthorizer:
     """Checks live objects against Git, and caches each result until the spec changes or `invalidate` is called.
 
     Git can move while a check waits for a read. `invalidate` therefore replaces the caches instead of clearing them, so
-    that such a check stores its outdated result where nobody looks. It also raises `epoch`, by which the caller sees
-    that it must not act on that result.
+    that such a check stores its outdated result in a cache that is no longer used. It also increments `epoch`, by which
+    the caller sees that it must not act on that result.
     """
 
     def __init__(self, reader: DeclarationReader) -> None:
@@ -76,7 +79,9 @@ class ConfigAuthorizer:
     async def read_declarations(
         self, configs: Mapping[NamespacedName, CachedConfig]
     ) -> dict[NamespacedName, DeclaredConfig]:
-        """Return the declaration of each object, leaving out those whose source has not been read yet.
+        """Return what Git declares for each live configuration, with a `problem` if Git does not authorize its spec.
+
+        Those whose GitSource has not been read yet are left out.
 
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
@@ -121,7 +126,10 @@ class ConfigAuthorizer:
         return frozenset(key for key, marked in devices.items() if known[key, marked])
 
     async def _compare(self, config: CachedConfig, declared: GitDeclaration) -> DeclaredConfig | None:
-        """Return the object's declaration, with a problem if the live spec differs; None if Git is not read yet."""
+        """Return what Git declares for a live configuration; None if Git has not been read yet.
+
+        The result has a `problem` if the object is not declared, or if its live spec is not the declared one.
+        """
         document, revision = declared.document, declared.revision
         if document is None or revision is None:
             if not declared.message:
@@ -152,9 +160,10 @@ class ConfigAuthorizer:
 
 
 def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> DeclaredConfig:
-    """Turn a `management-change` consent that names the spec into one for the plan, until the first write is done.
+    """Return the declaration with a `ManagementChange` consent for the spec's digest changed to the plan's digest.
 
-    The plan for a replaced device does not exist yet when the replacement is signed.
+    This applies only if there is a plan and the device has had no spec of this object yet. The plan for a replaced
+    device does not exist when the replacement is signed, so the consent cannot name it.
     """
     plan = config.state.plan
     if not declaration.consents or plan is None or config.state.applied_commit:
@@ -168,10 +177,10 @@ def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> Decl
 
 
 def _list_device_access(config: Document, provenance: Provenance) -> frozenset[str]:
-    """Return the digests of the access settings that Git declares for the configuration's device.
+    """Return the digests of the identity, address and credential references that Git declares for a config's device.
 
-    The set is empty if a document of that device is held, or is applied at most once. Such a document does not say what
-    the cluster must have.
+    The set is empty if a document of that device is held back for lack of authorization, or is annotated `Ignore` or
+    `IfNotPresent`. Such a document does not say what the cluster must have.
     """
     devices = provenance.authority.writes.list_devices(config)
     modes = {get_str(device.tree, "metadata", "annotations", ANNOTATION_APPLY) for device in devices}
@@ -181,7 +190,7 @@ def _list_device_access(config: Document, provenance: Provenance) -> frozenset[s
 
 
 def _describe_document(document: Document, provenance: Provenance) -> DeclaredConfig:
-    """Return the origin, the settings and the signed consents of a valid document."""
+    """Return the `DeclaredConfig` of a valid configuration in Git: its commit and signer, settings and consents."""
     config = view_config(document.tree)
     introduced = provenance.get(document.place, SPEC)
     consents: list[GrantedConsent] = []

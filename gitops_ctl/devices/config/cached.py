@@ -1,6 +1,7 @@
-"""Reduces a live configuration to the entry that the manager's informer keeps.
+"""Reduces a live device configuration to the entry that the manager's informer keeps.
 
-The device's data and the ownership record are large, and no grant depends on them, so they are left out.
+The device's data and the record of the paths that it owns are large, so they are left out. The permission to write, the
+grant, does not depend on them.
 """
 
 from collections.abc import Sequence
@@ -36,10 +37,12 @@ _SLOT_REQUESTS: Final = frozenset({ConfigReason.SLOT_PENDING, ConfigReason.PROGR
 
 @dataclass(frozen=True, slots=True)
 class CachedConfig:
-    """The informer entry of one configuration. Two entries are equal if the change between them cannot affect a grant.
+    """The manager's cache entry for one live device configuration.
+
+    Two entries are equal if the change between them cannot affect a grant, the permission to write the device.
 
     Attributes:
-        marked: the object's UID, and the Sync that its marks name as its owner.
+        marked: the object's UID, and the Sync that its metadata names as its owner.
         spec_digest: of the live spec, to compare it with the one in Git.
         phase, summary: for metrics and notifications.
     """
@@ -67,7 +70,11 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
 
 
 def _read_state(config: IOSXEConfig, same_spec: ConfigState | None) -> ConfigState:
-    """Return what the planner needs of an object. The parts that it keeps are parsed, so that the JSON can be freed."""
+    """Return the fields of a live configuration that decide about its grant.
+
+    They are parsed, so that the JSON can be freed. `same_spec` is an earlier result for the same generation, whose
+    values from the spec are reused.
+    """
     key, generation = NamespacedName.from_object(get_json(config)), config.metadata.generation
     spec, status, inline = config.spec, config.status, get_inline(config)
     checks, outcome = spec.checks, status.outcome
@@ -108,7 +115,10 @@ def _read_state(config: IOSXEConfig, same_spec: ConfigState | None) -> ConfigSta
 
 
 def _digest_content(spec: JsonObject) -> str:
-    """Return the digest of what a spec sends to the device. Halts store it, so it is made from the plain JSON."""
+    """Return the digest of a spec's `source`, `cli` and `secretRefs`, which are what it sends to the device.
+
+    The status of a halted rollout stores this digest, so it is made from the plain JSON.
+    """
     return digest([spec.get(name) or None for name in ("source", "cli", "secretRefs")])
 
 
@@ -119,10 +129,10 @@ def _wants_slot(status: IOSXEConfigStatus, generation: int) -> bool:
 
 
 def _read_outcome(status: IOSXEConfigStatus, writes: Sequence[ApplyRecord], generation: int) -> Outcome | None:
-    """Return the outcome of the current generation, if it has one.
+    """Return `status.outcome` if it is about `generation`, otherwise None.
 
-    A repair on a device that already had the change says nothing about that change. It counts as `Unchanged`, so that
-    it cannot pass as the canary.
+    `Applied` becomes `Unchanged` if that generation has `writes` but none was triggered by a change. Repairing a device
+    that already had the change says nothing about that change, so it must not pass as the canary.
     """
     outcome = parse_or_none(Outcome, get_json(status.outcome))
     if outcome is None or outcome.generation != generation:
@@ -133,13 +143,13 @@ def _read_outcome(status: IOSXEConfigStatus, writes: Sequence[ApplyRecord], gene
 
 
 def _find_change_time(writes: Sequence[ApplyRecord], generation: int) -> str:
-    """Return when the last change was written, if it was this generation and succeeded; "" otherwise."""
+    """Return the time of the latest write triggered by a change, if it applied `generation`; "" otherwise."""
     last = next((write for write in writes if write.trigger == "Change"), None)
     return last.at if last is not None and last.generation == generation and last.result == "Applied" else ""
 
 
 def _is_checked_since_grant(status: IOSXEConfigStatus) -> bool:
-    """Return True if the worker has read the device since it lost its slot with `NotStarted`.
+    """Return True if the grant's reason is `NotStarted` and the worker has read the device since it was set.
 
     It is False under any other grant. Otherwise each routine check would change the entry, and cause a reconcile.
     """

@@ -1,8 +1,8 @@
-"""Controller that grants the network workers permission to write IOSXEConfigs and IOSXRConfigs to devices.
+"""Controller that grants the network workers permission to write device configurations, such as IOSXEConfigs.
 
 The whole fleet is one key of the queue. It is enqueued when an object changes in a way that can affect a grant, when a
-source accepts a revision, and when a device or the fleet policy changes. If the CRD is not installed, the informer keeps
-retrying and nothing else happens.
+source accepts a revision, and when a device or the fleet policy changes. If the CRD is not installed, the informer
+keeps retrying and nothing else happens.
 """
 
 from collections import Counter
@@ -34,7 +34,7 @@ _RETRY_INTERVALS: Final = RetryIntervals(blocked_s=30.0, terminal_s=60.0)
 
 
 class ConfigController(ManagedController):
-    """Watches the configurations and keeps their `status.grant` up to date until `stop` is called."""
+    """Watches device configurations and keeps their `status.grant`, the worker's permission to write, up to date."""
 
     def __init__(self, deps: ConfigDependencies, *, timing: InformerTiming | None = None) -> None:
         client = deps.client
@@ -61,7 +61,10 @@ class ConfigController(ManagedController):
         await super().run()
 
     async def wait_until_quiet(self) -> None:
-        """Return once no large change needs the CPU, or after MAX_QUIET_WAIT_S. A small fleet has no such change."""
+        """Wait until the reconciler is not busy with a large change, but at most MAX_QUIET_WAIT_S seconds.
+
+        Returns at once if there are at most LARGE_CHANGE configurations.
+        """
         for _ in range(MAX_QUIET_WAIT_S if len(self.informer.cache) > LARGE_CHANGE else 0):
             # Sleep first: the caller may know of a revision that is about to be published.
             await self._clock.sleep(1.0)
@@ -69,14 +72,21 @@ class ConfigController(ManagedController):
                 return
 
     def list_secrets(self, namespace: str) -> frozenset[str] | None:
-        """Return the Secrets that grants in a namespace name, or None while the first list is outstanding."""
+        """Return the names of the Secrets in `status.grant` of a namespace's configurations.
+
+        Returns None while the running controller has not yet listed the configurations.
+        """
         if self._is_started and not self.informer.is_settled:
             return None
         configs = (config for key, config in self.informer.cache.items() if key.namespace == namespace)
         return frozenset(name for config in configs for name in _get_secrets(config))
 
     def list_busy_devices(self) -> frozenset[NamespacedName] | None:
-        """Return the devices that rollouts count as unavailable, or None while the first list is outstanding."""
+        """Return the devices that hold, or are about to get, permission for a configuration write.
+
+        Software rollouts count them as unavailable. Returns None while the running controller has not yet listed the
+        configurations.
+        """
         if self._is_started and not self.informer.is_settled:
             return None
         states = [config.state for _, config in self.informer.cache.items()]
@@ -86,7 +96,7 @@ class ConfigController(ManagedController):
     def is_held_by_writes(self, device: NamespacedName) -> bool:
         """Return True if an upgrade of the device has to wait for a configuration write.
 
-        Before the grants are first planned, it waits for any write that can disturb traffic.
+        Before the controller's first plan, that is so if any device is granted a write that can disturb traffic.
         """
         if self._reconciler.last_plan is not None and self.informer.cache:
             return is_held_by_writes(device, *self._reconciler.last_plan)
@@ -116,7 +126,10 @@ class ConfigController(ManagedController):
         return trim_config(obj, previous)
 
     def _on_config_change(self, change: CacheChange[CachedConfig]) -> None:
-        """Enqueue the fleet if an entry has changed, and keep the failure of a deleted object."""
+        """Enqueue a reconcile of the fleet if a cached configuration has changed.
+
+        If the object was deleted or replaced, first pass its last state to the reconciler, which remembers a failure.
+        """
         old, new = change.values
         if old is not None and (new is None or new.marked.uid != old.marked.uid):
             self._reconciler.note_deletion(old.state)

@@ -1,4 +1,4 @@
-"""Loads the driver whose data a configuration holds, and builds its profiles. A driver is loaded at its first use."""
+"""Loads a device driver's configuration support by name at first use, and builds its `DeviceProfile` for a release."""
 
 from collections.abc import Mapping
 
@@ -11,7 +11,10 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 
 
 def describe_unusable_driver(driver: str, kind: str = "") -> str:
-    """Say why this process cannot read the data of a driver, in an object of a kind; "" if it can."""
+    """Return why a driver cannot be used for configuration, or "" if it can.
+
+    It cannot if it is not enabled, has no configuration support, or takes another object kind than a given `kind`.
+    """
     if (found := find_driver(driver)) is None or not found.config_kind:
         return f"the driver {driver or '(none)'} is not enabled; install its package, and name it in {ENV_DRIVERS}"
     return "" if kind in ("", found.config_kind) else f"the driver {driver} takes the kind {found.config_kind}"
@@ -25,10 +28,10 @@ def load_driver(driver: str) -> ConfigDriver:
 
 
 def build_profile(driver: str, release: str = "", platform: str = "") -> DeviceProfile:
-    """Return a profile of the driver, which leads to its dialect and its schema."""
+    """Return the driver's `DeviceProfile` for a release and platform, which selects its translation and YANG schema."""
     return load_driver(driver).profile_type(release, platform)
 
 
 def read_profile(driver: str, declared: Mapping[str, object]) -> DeviceProfile:
-    """Return the profile that `spec.yangProfile` declares."""
+    """Return the driver's `DeviceProfile` for the release and platform in `declared`, a `spec.yangProfile`."""
     return build_profile(driver, str(declared.get("release") or ""), str(declared.get("platform") or ""))

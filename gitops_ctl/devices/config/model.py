@@ -1,4 +1,7 @@
-"""Values of the fleet planner: an IOSXEConfig in the cluster, its declaration in Git, its device, and grant reasons."""
+"""The data types from which the manager decides which device configurations may be written.
+
+They describe a configuration in the cluster, its declaration in Git, its device, and the reasons of `status.grant`.
+"""
 
 import enum
 from collections.abc import Mapping
@@ -112,7 +115,9 @@ class GrantDecision(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ConfigState:
-    """The part of a live IOSXEConfig that decides about its grant.
+    """The fields of a live device configuration that decide about its grant, the permission to write the device.
+
+    A slot is a grant that lets the worker change the device, and counts against the limits on concurrent writes.
 
     Attributes:
         created: creation timestamp; the older of two objects wins a conflict.
@@ -123,13 +128,13 @@ class ConfigState:
         failed_write: the last write, of whichever generation, if it failed or rolled back.
         failed_commits: of all writes in the history that failed or rolled back.
         changed_at: when the current generation was written, if `checks.mode` is `undo-fleet` and it has no group.
-        is_checked: `checks.mode` is one of the two that undo.
+        is_checked: `checks.mode` is `undo` or `undo-fleet`.
         applied_commit: of the last spec that the device has had.
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         wants_slot: the worker is waiting for a slot, or is about to use one.
         obeys_slot_terms: the last outcome, of whichever generation, is from a worker that obeys `harmlessOnly`.
-        is_checked_since_grant: the worker has read the device since the grant last changed state.
+        is_checked_since_grant: the grant's reason is `NotStarted`, and the worker has read the device since.
     """
 
     key: NamespacedName
@@ -165,7 +170,7 @@ class ConfigState:
 
     @property
     def is_settled(self) -> bool:
-        """True if the device has had the current generation."""
+        """True if the current generation was applied to the device, or needed no change."""
         return self.outcome is not None and self.outcome.result in ("Applied", "Unchanged")
 
     @property
@@ -175,7 +180,7 @@ class ConfigState:
 
     @property
     def has_spent_slot(self) -> bool:
-        """True if the stored grant still shows a slot, but the worker has used it and promised not to use it again."""
+        """True if the current grant is for a single write, and the worker has completed that and wants no other."""
         grant, outcome = self.current_grant, self.outcome
         if grant is None or not grant.single_use or outcome is None or self.is_writing or self.wants_slot:
             return False
@@ -183,7 +188,10 @@ class ConfigState:
 
     @property
     def fits_slot(self) -> bool:
-        """False if the terms of the stored grant keep the worker from using its slot."""
+        """True if there is a grant for the current generation, and its restrictions do not rule out a write.
+
+        `singleUse` does once the generation is applied. `harmlessOnly` does unless the plan is, or may be, harmless.
+        """
         grant = self.current_grant
         if grant is None or (grant.single_use and self.is_settled):
             return False
@@ -191,12 +199,12 @@ class ConfigState:
 
     @property
     def may_be_harmless(self) -> bool:
-        """True if the object has no plan yet, and its worker is known to obey a slot that is `harmlessOnly`."""
+        """True if this generation has no plan or outcome yet, and its worker is known to obey `harmlessOnly` grants."""
         return self.plan is None and self.outcome is None and self.obeys_slot_terms
 
     @property
     def may_need_slot(self) -> bool:
-        """True if a change, a repair or a retry may be waiting."""
+        """True if the drift policy is `revert`, and this generation has no outcome yet or the worker waits to write."""
         return self.drift_policy == "revert" and (self.outcome is None or self.wants_slot)
 
     @property
@@ -250,7 +258,7 @@ class DeclaredConfig:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeviceState:
-    """The part of a CiscoDevice that decides about grants.
+    """The fields of a CiscoDevice that decide whether its configuration may be written.
 
     Attributes:
         is_upgrading: a software rollout holds the device.
@@ -268,7 +276,10 @@ class DeviceState:
     out_of_band: frozenset[str] = frozenset()
 
     def with_neighbors(self, device: JsonObject) -> Self:
-        """Return this state with the neighbors in the network sample of the live CiscoDevice."""
+        """Return a copy with the CDP and LLDP neighbors from the status of a live CiscoDevice.
+
+        Returns this state unchanged if the status has no complete list of them.
+        """
         sample = view_as(HealthObservation, get_object(device, "status", "healthObservation")).network
         if sample is None or not sample.complete:
             return self

@@ -1,6 +1,7 @@
-"""Reads device configurations whatever their kind.
+"""Reads device configurations of every kind: IOSXEConfig, IOSXRConfig and DeviceConfig.
 
-Only IOSXEConfig is certain to be installed and permitted: a release from before the other kinds knew nothing else.
+When all kinds are tried, one that is not installed or not permitted is skipped, except IOSXEConfig. An installation
+from an older release has only that kind.
 """
 
 from collections.abc import Callable
@@ -26,7 +27,7 @@ CONFIG_PAGE_SIZE: Final = 50
 
 
 async def fetch_config(client: "KubeClient", key: NamespacedName, *, kind: str = "") -> JsonObject | None:
-    """Return the configuration of this name. Without a `kind`, each is tried."""
+    """Return the device configuration with this namespace and name, or None. Without a `kind`, each kind is tried."""
     if kind:
         return await client.find(DEVICE_CONFIGS[kind].path(*key))
     for resource in DEVICE_CONFIGS.values():
@@ -46,7 +47,10 @@ async def list_configs(client: "KubeClient", namespace: str, *, keep: Callable[[
 
 
 async def find_device_configs(client: "KubeClient", namespace: str, name: str) -> list[ObjectId]:
-    """Return the configuration with this name, or else those of the device with this name."""
+    """Return the ID of the configuration called `name`, or else the IDs of those for the device called `name`.
+
+    With an empty `namespace`, all namespaces are searched, and both kinds of match are returned.
+    """
     if namespace and (config := await fetch_config(client, NamespacedName(namespace, name))):
         return [ObjectId.from_object(config)]
     found = await list_configs(

@@ -7,7 +7,10 @@ from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING, REAS
 
 
 class ConfigReason(StrEnum):
-    """Why a configuration is in its state, unless that is the result of a transaction or the reason of its grant."""
+    """Reasons that the network worker reports in the status and Events of a device configuration.
+
+    `TransactionReason` has those for the result of a write, and `GrantReason` those of the manager.
+    """
 
     IN_SYNC = "InSync"
     PAUSED = "Paused"
@@ -63,7 +66,7 @@ SECRET_REASONS: Final = frozenset(
 
 
 class TransactionReason(StrEnum):
-    """Why a transaction has its result, in the form of a condition reason."""
+    """The reasons for the result of one attempt to write a device's configuration, as used in conditions."""
 
     APPLIED = "Applied"
     NO_CHANGE = "NoChange"

@@ -1,8 +1,9 @@
-"""Reconciles the grants of all configurations together, because canaries and budgets span objects and namespaces.
+"""Reconciles `status.grant`, the permission to write a device, of all device configurations together.
 
-One reconcile reads the fleet from the caches and from Git, plans the grants with `plan.fleet`, and writes those that
-changed. It waits until the cache shows the writes of the last reconcile. A plan from an older cache would not see the
-slots that were just given out, and would give them out again.
+They are planned together because canaries and limits on concurrent writes span objects and namespaces. One reconcile
+reads the fleet from the caches and from Git, plans the grants with `plan.fleet`, and writes those that changed. It
+waits until the cache shows the writes of the last reconcile. A plan from an older cache would not see the permissions
+that were just given, and would exceed the limits.
 """
 
 import asyncio
@@ -55,7 +56,7 @@ _Entries = Mapping[NamespacedName, CacheEntry[CachedConfig]]
 
 
 class GrantReconciler:
-    """Plans the fleet's grants from the caches and writes those that changed."""
+    """Decides which device configurations may be written now, and updates each `status.grant` that changed."""
 
     def __init__(self, deps: ConfigDependencies, informer: InformerUnion[CachedConfig]) -> None:
         self._deps = deps
@@ -78,7 +79,7 @@ class GrantReconciler:
 
     @property
     def is_busy(self) -> bool:
-        """True while a large change moves fast, or the grants have not been planned since Git moved."""
+        """True while informational status writes are delayed for a large change, or a new revision is unplanned."""
         return self._notices.until_s is not None or self._has_new_revision
 
     def invalidate(self) -> None:
@@ -88,12 +89,12 @@ class GrantReconciler:
         self._has_new_revision = True
 
     def note_deletion(self, config: ConfigState) -> None:
-        """Keep the failure of a deleted object until the grants of its commit have it."""
+        """Remember the failed write of a deleted configuration, so that it still halts the others of its commit."""
         if (halt := build_deletion_halt(config, to_rfc3339(self._deps.client.clock.wall()))) is not None:
             self._deleted.add(halt)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Bring all grants up to date, and return the seconds until the next reconcile."""
+        """Update `status.grant` of all configurations. Return the seconds until the next run, or None without any."""
         if not self._informer.cache:
             return None
         try:
@@ -148,7 +149,10 @@ class GrantReconciler:
         return _BUSY_RESYNC_S if is_waiting or any(map(holds_slot, fleet.configs)) else _RESYNC_S
 
     def _get_entry(self, key: Hashable) -> CacheEntry[object] | None:
-        """Return the cached version of an object, to tell whether the cache shows our last write to it."""
+        """Return the UID and version of a cached object, to tell whether the cache shows our last write to it.
+
+        Both are empty if the object is not in the cache.
+        """
         assert isinstance(key, NamespacedName)
         entry = self._informer.cache.get_entry(key)
         # A deleted object will never show our write; an entry with another UID ends the wait for it.
@@ -178,7 +182,7 @@ class GrantReconciler:
         )
 
     async def _read_devices(self) -> dict[NamespacedName, DeviceState]:
-        """Return the devices. An opt-in to unconfirmed writes counts only if Git has it too."""
+        """Return the state of each device, with `allows_unconfirmed_writes` cleared unless Git sets it too."""
         inventory = self._deps.inventory
         devices = dict(inventory.list_devices())
         opted_in = {
@@ -191,11 +195,12 @@ class GrantReconciler:
     async def _write_grants(
         self, fleet_key: NamespacedName, grants: Mapping[NamespacedName, Grant], entries: _Entries, epoch: int
     ) -> bool:
-        """Write the grants, and return False if the plan became outdated on the way.
+        """Write `status.grant` of these configurations. Return False if Git or an object changed since the plan.
 
-        The order keeps the number of slots within the budgets. First the grants that withdraw a permission are written.
-        A worker may have started its write meanwhile, which makes ours fail with a conflict. So new slots are given
-        only if all of those writes succeeded. The remaining grants only inform, and come last.
+        The order keeps the number of concurrent device writes within its limits. First the grants that withdraw a
+        permission are written. A worker may have started its write meanwhile, which makes ours fail with a conflict. So
+        new permissions are given only if all of those writes succeeded. The remaining grants only inform, and come
+        last.
         """
         withdrawn: list[NamespacedName] = []
         admitted: list[NamespacedName] = []
@@ -243,7 +248,10 @@ class GrantReconciler:
 
 
 def _emit_grant_event(emit: Emit, config: JsonObject, *, before: Grant | None, after: Grant) -> None:
-    """Emit an Event if a grant gives a slot or needs attention. Routine waiting would flood the cluster."""
+    """Emit an Event if a grant has a new reason or generation, and permits a write or needs a person's attention.
+
+    Events for routine waiting would flood the cluster.
+    """
     if before is not None and (before.generation, before.reason) == (after.generation, after.reason):
         return
     if after.reason in WARNING_REASONS:

@@ -1,5 +1,6 @@
-"""Proposes the revert of a commit that has broken the network, for as long as it is halted and a device declares it.
+"""Creates a Proposal, a pull request, to revert a commit that has broken the network.
 
+It is kept as long as the commit's rollout is halted and a configuration with an undo check mode still has the commit.
 Proposals are not watched here. They are listed once, and from then on this module knows those that it applies.
 """
 
@@ -31,7 +32,7 @@ log = structlog.get_logger(__name__)
 
 
 class RevertProposer:
-    """Applies and withdraws one Proposal for each harmful commit."""
+    """Keeps one revert Proposal for each commit that has broken the network, and withdraws those no longer needed."""
 
     def __init__(self, deps: ConfigDependencies) -> None:
         self._deps = deps
@@ -40,7 +41,10 @@ class RevertProposer:
         self._proposals: dict[str, JsonObject] | None = None
 
     async def reconcile(self, configs: Mapping[NamespacedName, CachedConfig]) -> None:
-        """Bring the Proposals up to date. A failure is left to the next call, because no grant waits for it."""
+        """Apply and withdraw revert Proposals to match the configurations. A GitopsError is logged, not raised.
+
+        It is left to the next call, because no device write waits for a Proposal.
+        """
         with _log_failure():
             if self._proposals is None:
                 self._proposals = await self._list_proposals()
@@ -70,7 +74,11 @@ class RevertProposer:
         return own
 
     async def _build(self, halt: Halt, config: CachedConfig) -> JsonObject | None:
-        """Return the Proposal for a halt, or None if the source cannot open that pull request."""
+        """Return the Proposal that reverts a halted commit, or None if no such pull request can be opened.
+
+        That is so without an owning Sync, a proposer or an accepted revision. It is also so if the trust policy does
+        not let the proposer change the commit's files, which is reported once as an Event.
+        """
         if (owner := config.marked.owner) is None:
             return None
         source = await self._client.find(GIT_SOURCE.path(owner.namespace, owner.source))
@@ -117,9 +125,9 @@ def _log_failure() -> Iterator[None]:
 
 
 def _find_harmful(configs: Collection[CachedConfig]) -> dict[str, tuple[Halt, CachedConfig]]:
-    """Return each harmful halt, by commit, with an object that still has that commit and a check mode that undoes.
+    """Return, for each commit that is halted for breaking the network, its `Halt` and a configuration that has it.
 
-    The object on which the commit failed is preferred.
+    Only configurations whose `checks.mode` is `undo` or `undo-fleet` count. The one on which it failed is preferred.
     """
     # Unlike the planner, this passes no new failures: a revert is proposed once the grants have the halt.
     halts = CommitHalts([config.state for config in configs], ()).find_harmful()

@@ -24,7 +24,7 @@ class SecretPlaces:
     _trees: dict[DeviceProfile, ConfigNode] = field(default_factory=dict, compare=False)
 
     def render(self, profile: DeviceProfile) -> ConfigNode:
-        """Return a YANG tree that marks the places of those values."""
+        """Return a YANG tree that marks the nodes whose values come from Secrets. It is cached for each profile."""
         if profile not in self._trees:
             self._trees[profile] = render_places(self.configuration, self.pointers, profile)
         return self._trees[profile]
@@ -38,7 +38,7 @@ def read_places(obj: JsonObject) -> SecretPlaces:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class SecretOrigins:
-    """The values that one device takes or took from Secrets, and their places."""
+    """The values that one device takes or took from Secrets, and where its configuration has them, for masking."""
 
     values: Sequence[str] = ()
     places: Sequence[SecretPlaces] = ()
@@ -56,14 +56,20 @@ class SecretOrigins:
         return [value for tree in trees for value in list_placed_values(tree, observed)]
 
     def build_mask(self, key: bytes, running: Payload, driver: str, profile: DeviceProfile) -> SecretMask:
-        """Return a mask for the known secret values, and for what `running` has in the keys that come from Secrets."""
+        """Return a mask for the known secret values, and for what `running` has in the keys that come from Secrets.
+
+        `running` is the device's running configuration, and `key` the key of the mask's digests.
+        """
         mask = SecretMask(key)
         mask.add_referenced(self.values)
         mask.add_placed(self.list_placed(running, driver, profile))
         return mask
 
     def mask_stored(self, content: bytes, *, key: bytes, origin: StateOrigin) -> bytes:
-        """Return a state of the history without these secrets. What is masked already stays as it is."""
+        """Return a running configuration from the device's stored history, with these secrets masked too.
+
+        What is masked already stays as it is. `origin` names its driver and release, and `key` is the mask's key.
+        """
         driver, profile = load_driver(origin.driver), build_profile(origin.driver, origin.release, origin.platform)
         running = driver.decode(content)
         return driver.format_masked(running, self.build_mask(key, running, origin.driver, profile), profile)

@@ -1,4 +1,4 @@
-"""Reads the windows, the holds and the pace of the Syncs whose IOSXEConfigs have something to write."""
+"""Reads when a Sync lets devices be written, and how many at once: its windows, pauses and `devicesAtOnce`."""
 
 from collections.abc import Collection, Mapping
 from datetime import timedelta
@@ -32,7 +32,7 @@ class _SyncSettings(NamedTuple):
 
 
 class WindowReader:
-    """Reads the settings of Syncs, and keeps them for a few seconds."""
+    """Reads the maintenance windows, pauses and `devicesAtOnce` of Syncs, and caches them for a few seconds."""
 
     def __init__(self, client: KubeClient) -> None:
         self._client = client
@@ -45,10 +45,13 @@ class WindowReader:
     async def read(
         self, configs: Collection[CachedConfig], inventory: DeviceInventory
     ) -> tuple[dict[NamespacedName, WriteWindow], dict[NamespacedName, Pace]]:
-        """Return the windows and the paces, by configuration.
+        """Return, by configuration, whether its Sync allows a write now, and the Sync's limit on concurrent writes.
 
-        The marks of an object name its Sync. They are not verified here, because an object with forged marks gets no
-        grant anyway. The Sync of the CiscoDevice can hold the writes too, but its windows do not count.
+        The first mapping has only the configurations that may need a write or an undo.
+
+        An object's metadata names its Sync. That is not verified here, because an object with forged metadata gets no
+        grant anyway. A pause or suspension of the CiscoDevice's Sync stops the writes too, but its windows do not
+        count.
 
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
@@ -93,7 +96,7 @@ class WindowReader:
 def _list_paces(
     configs: Collection[CachedConfig], syncs: Mapping[NamespacedName, _SyncSettings]
 ) -> dict[NamespacedName, Pace]:
-    """Return the pace of each configuration whose Sync sets `devicesAtOnce`."""
+    """Return the limit on concurrent device writes for each configuration whose Sync sets `devicesAtOnce`."""
     paces: dict[NamespacedName, Pace] = {}
     for sync, settings in syncs.items():
         if settings.devices_at_once:

@@ -1,1 +1,1 @@
-"""The gNOI client for software installs and reloads."""
+"""The gNOI client: it installs and activates software, hashes files and installs a device's certificate."""

@@ -26,7 +26,7 @@ _Stream: TypeAlias = (
 
 
 class CertificateSession(GnoiSession):
-    """One gNOI connection, which also reaches a device that is not provisioned."""
+    """A gNOI session that also lists and installs certificates. That works before the device is provisioned."""
 
     async def list_certificates(self) -> dict[str, bytes]:
         """Return the device's certificates in PEM, by ID. Raises the same as `verify`."""
@@ -43,7 +43,11 @@ class CertificateSession(GnoiSession):
         return {info.certificate_id: info.certificate.certificate for info in response.certificate_info}
 
     async def install_certificate(self, name: str, signer: CertificateSigner, *, serial: int) -> CallOutcome:
-        """Have the device make a key, and load the certificate for it with the CA bundle, once."""
+        """Have the device generate a key and a CSR, sign that with `signer`, and load the result and the CA bundle.
+
+        `name` is the certificate's ID on the device, and `serial` its serial number. A failure is returned, not
+        retried.
+        """
         self._require_first_mutation("Install")
         stream = cert_pb2_grpc.CertificateManagementStub(self._channel).Install(metadata=self._target.metadata)
         try:

@@ -1,4 +1,4 @@
-"""Opens a gRPC channel to the gNOI service of one device, with TLS pinned by CA and server name.
+"""Opens a gRPC channel to the gNOI service of one device. With TLS, the CA and the server name are pinned.
 
 The connection is verified before any request is sent. A channel serves one phase of an upgrade and never outlives a
 reboot. Library retries and proxies from the environment are disabled.
@@ -44,7 +44,7 @@ class GnoiUnavailable(Unavailable):
 
 
 class GnoiTlsRefused(BlockedError):
-    """One side rejected the other's certificate, or the port has no TLS. The device is not down."""
+    """TLS to the gNOI port failed although the device is up: a certificate was rejected, or TLS or HTTP/2 is absent."""
 
     code = ErrorCode.GNOI_TLS_REFUSED
 

@@ -1,7 +1,8 @@
 """Client for the gNOI OS and File services of one device.
 
-A session is one connection for one phase. The caller opens it, writes a claim, and then sends at most one mutating call
-over it. Read calls raise errors; mutating calls return a `CallOutcome` and are never retried.
+A session is one connection for one phase of an upgrade. The caller opens it, records the change that it is about to
+make, and then sends at most one mutating call. Read calls raise errors; mutating calls return a `CallOutcome` and are
+never retried.
 """
 
 from __future__ import annotations
@@ -79,7 +80,10 @@ class VerifyResult:
 
 
 class GnoiSession:
-    """One gNOI connection. Create it with `open_gnoi_session`."""
+    """One gNOI connection to a device, with calls to verify, install and activate software and to hash a file.
+
+    It allows only one mutating call. Create it with `open_gnoi_session`.
+    """
 
     def __init__(self, channel: grpc.aio.Channel, target: GnoiTarget, *, clock: Clock) -> None:
         self._os = os_pb2_grpc.OSStub(channel)
@@ -139,7 +143,10 @@ class GnoiSession:
     async def install(
         self, parameters: InstallParameters, content: ImageContent, *, limits: InstallLimits
     ) -> CallOutcome:
-        """Transfer and add a package, once. The caller must check `CallAccepted.version`."""
+        """Transfer a software package to the device with OS.Install, without retries, and return the outcome.
+
+        The caller must check that `CallAccepted.version` is the version that it wanted.
+        """
         self._require_first_mutation("Install")
         if not parameters.version:
             raise InternalError("an install without a version would force a transfer")
@@ -198,7 +205,7 @@ async def open_gnoi_session(
 
 
 class SoftwareSession(Protocol):
-    """The calls that a worker needs. `GnoiSession` documents them."""
+    """The interface of the gNOI calls for a software upgrade. `GnoiSession` implements and documents them."""
 
     async def verify(self) -> VerifyResult: ...
 

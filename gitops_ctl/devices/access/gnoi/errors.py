@@ -52,7 +52,10 @@ def sanitize_text(text: str, *, secrets: tuple[str, ...] = ()) -> str:
 
 
 def sanitize_version(text: str, *, secrets: tuple[str, ...] = ()) -> str:
-    """Return a reported version, or an empty string if it is too long, unprintable or holds a secret."""
+    """Return a version string from a device unchanged, or an empty string if it is not safe to store.
+
+    It is not if it is too long, unprintable, has surrounding or repeated spaces, or holds a secret.
+    """
     is_plain = text.isprintable() and sanitize_text(text, secrets=secrets) == text
     return text if len(text) <= _MAX_VERSION_LENGTH and is_plain else ""
 
@@ -76,7 +79,7 @@ def build_read_error(
 
 
 def build_response_error(message: str, *, subject: str) -> BlockedError:
-    """Return the error for a response that violates the gNOI specification."""
+    """Return the BlockedError for a gNOI response that cannot be used, such as an unexpected status."""
     return BlockedError(message, code=ErrorCode.GNOI_ANSWER_UNUSABLE, subject=subject)
 
 

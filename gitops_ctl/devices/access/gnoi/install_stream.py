@@ -1,8 +1,8 @@
-"""Runs one OS.Install stream from its first message to its end.
+"""Runs one gNOI OS.Install stream, which transfers a software image to a device, from its first message to its end.
 
 Sending and receiving run concurrently, because the device may end an install at any time. Content is sent in chunks,
 only as fast as the device accepts it, with one chunk in memory at a time. The content is hashed again while it is sent,
-and the end of the transfer is sent only if it matches the plan. Nothing is ever sent twice.
+and the end of the transfer is sent only if it has the expected size and digest. Nothing is ever sent twice.
 """
 
 from __future__ import annotations
@@ -79,9 +79,9 @@ class InstallLimits:
     """The deadline, rate limit and progress callback of an install.
 
     Attributes:
-        deadline_s: when the install is aborted, by `boot_s`. It is the only time limit of a transfer.
+        deadline_s: when the install is aborted, as a value of `Clock.boot_s`. A stalled transfer ends earlier.
         limiter: limits the transfer rate.
-        on_progress: called whenever the progress changes.
+        on_progress: called with each update of the progress.
     """
 
     deadline_s: float
@@ -96,7 +96,7 @@ class _Phase(enum.Enum):
 
 
 class InstallStream:
-    """One install stream. Call `run` once."""
+    """Sends a software image to a device over one gNOI OS.Install stream, and reads the result. Call `run` once."""
 
     def __init__(
         self,
@@ -142,7 +142,10 @@ class InstallStream:
             await cancel_tasks(receiver, sender, timer)
 
     async def _receive(self) -> CallOutcome:
-        """Return the device's first result, regardless of the status that follows it."""
+        """Read responses until one ends the install, and return that outcome, whatever gRPC status follows it.
+
+        If the stream fails or ends before that, the outcome follows from its status.
+        """
         try:
             async for response in self._call:
                 if (outcome := self._handle_response(response)) is not None:
@@ -178,7 +181,11 @@ class InstallStream:
         return None
 
     async def _send(self) -> CallOutcome | None:
-        """Send the request and the content. None means that the receiver decides the outcome."""
+        """Send the transfer request and then, once the device is ready, the image.
+
+        Returns an unknown outcome if the transfer stalled, or the image is unreadable or has changed. Otherwise it
+        returns None, and the device's response decides the outcome.
+        """
         request = os_pb2.TransferRequest(
             version=self._parameters.version,
             standby_supervisor=self._parameters.standby,

@@ -1,4 +1,4 @@
-"""The Secret of `certificateProvisioning`, and the certificate that is issued from it. No I/O.
+"""Parses the Secret of a device's `certificateProvisioning`, and issues its gNOI server certificate. No I/O.
 
 `tls.crt` is only a template: the device makes its own key, and gets a certificate with the template's names, validity
 and usages. An error names the key of the Secret, and never quotes its value.
@@ -37,12 +37,15 @@ _COPIED: Final = (x509.SubjectAlternativeName, x509.KeyUsage, x509.ExtendedKeyUs
 
 @dataclass(frozen=True, slots=True)
 class ProvisioningMaterial:
-    """The parsed Secret.
+    """The parsed Secret from which a device's gNOI certificate is issued.
 
     Attributes:
+        template: `tls.crt`, whose names, validity and usages the issued certificate gets.
         bundle: all of `ca.crt`, which replaces the CA bundle of the device.
         chain: the CAs in it from the template's issuer to the root. Only these are trusted for the device.
         digest: of `tls.crt` followed by `ca.crt`.
+        bootstrap: `bootstrap.crt`, the self-signed certificate that the device presents until it is provisioned.
+        key: `ca.key`, the private key of the template's issuer.
     """
 
     template: x509.Certificate
@@ -114,10 +117,12 @@ def parse_provisioning_material(data: Mapping[str, bytes]) -> ProvisioningMateri
 
 
 def get_bootstrap_name(material: ProvisioningMaterial) -> str:
-    """Return a name that the temporary certificate is valid for. It is pinned, so any of its names will do.
+    """Return a TLS server name from `bootstrap.crt`, the self-signed certificate of an unprovisioned device.
+
+    That certificate is pinned, so any of its names will do.
 
     Raises:
-        Refused: GNOI_MATERIAL_INVALID.
+        Refused: GNOI_MATERIAL_INVALID: it is not a single self-signed certificate with a name.
     """
     pinned, *others = _parse_certificates({"bootstrap.crt": material.bootstrap}, "bootstrap.crt")
     names = [str(name.value) for name in _list_names(pinned)] or [_get_attribute(pinned, NameOID.COMMON_NAME)]
@@ -127,10 +132,11 @@ def get_bootstrap_name(material: ProvisioningMaterial) -> str:
 
 
 def build_signer(material: ProvisioningMaterial, *, address: str, now: datetime) -> CertificateSigner:
-    """Return the signer, if the worker will accept the certificate that it issues.
+    """Return the signer of a device's certificate, after checking that it will be valid for a server at `address`.
 
     Raises:
-        Refused: GNOI_MATERIAL_INVALID.
+        Refused: GNOI_MATERIAL_INVALID: the template, its CAs or `ca.key` cannot produce such a certificate, or the
+            template's issuer is a root CA.
     """
     if len(material.chain) < 2:
         raise _build_error("tls.crt is issued by a root CA, whose key must not be here: use an intermediate CA")
@@ -150,9 +156,9 @@ def is_issued_by(certificate: x509.Certificate, issuer: x509.Certificate) -> boo
 
 
 def _require_accepted(material: ProvisioningMaterial, *, address: str, now: datetime) -> None:
-    """Raise unless the worker would accept the issued certificate as the TLS server at `address`.
+    """Raise Refused unless the certificate to be issued is valid for a TLS server at `address` for seven more days.
 
-    The template is checked in its place, because the two differ only in their key.
+    The template is checked in its place, because the two have the same names, validity and usages.
     """
     policies = x509.verification
     any_ca = policies.ExtensionPolicy.permit_all().require_present(

@@ -1,1 +1,1 @@
-"""Download and spool software images."""
+"""Download software images, and keep them in the spool, a cache on the local disk."""

@@ -35,7 +35,7 @@ def build_unreachable_error(endpoint: ImageEndpoint, detail: str) -> Unavailable
 
 
 def build_refused_error(endpoint: ImageEndpoint, detail: str) -> BlockedError:
-    """Return the error for a failure that needs a fix. `detail` continues "the image server ..."."""
+    """Return the BlockedError for a download that a retry will not fix. `detail` continues "the image server ..."."""
     return BlockedError(f"the image server {detail}", code=ErrorCode.IMAGE_SOURCE_REFUSED, subject=str(endpoint))
 
 

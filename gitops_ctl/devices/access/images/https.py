@@ -111,7 +111,7 @@ async def open_https_download(
 
 
 def _check_response(response: aiohttp.ClientResponse, endpoint: ImageEndpoint) -> int | None:
-    """Raise unless the response delivers the image, and return its announced size."""
+    """Raise unless the response has status 200 and no content encoding, and return its Content-Length, if any."""
     status = response.status
     if status in (408, 429) or status >= 500:
         raise build_unreachable_error(endpoint, f"it returned status {status}")

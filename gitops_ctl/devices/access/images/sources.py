@@ -37,11 +37,11 @@ async def resolve_host(host: str, port: int) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class ImageSources:
-    """The settings with which this worker reaches image servers.
+    """Downloads software images from https and sftp servers, with the settings of one worker.
 
     Attributes:
         rules: the allowed addresses.
-        resolve: replaced in tests.
+        resolve: looks up the addresses of a host name; replaced in tests.
         ca_bundle: PEM that replaces the system's root CAs for https; None keeps them.
         max_bytes: the maximum size of one image.
         ca_file: further CAs for https. It is read at each attempt, and may be missing.

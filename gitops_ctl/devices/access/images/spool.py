@@ -40,7 +40,7 @@ class SpoolFull(BlockedError):
 
 @dataclass(frozen=True, slots=True)
 class ImageSpec:
-    """Identifies the image of a plan.
+    """Identifies a software image by its digest and, if known, its size.
 
     Attributes:
         sha256: 64 lowercase hexadecimal digits.
@@ -76,7 +76,7 @@ class SpooledImage:
 
 
 class ImageSpool:
-    """One spool directory. Use one instance per directory, in one process.
+    """An on-disk cache of software images, named by their SHA-256. Use one instance per directory, in one process.
 
     Args:
         directory: created if it is missing. Files in it that are not images are removed.
@@ -100,7 +100,7 @@ class ImageSpool:
         self._kept = frozenset(digests)
 
     def has_image(self, sha256: str) -> bool:
-        """Return True if a file with this name exists. `open_image` verifies its content."""
+        """Return True if the spool has a file for this digest. Its content is verified only by `open_image`."""
         return (self._directory / sha256).is_file()
 
     @asynccontextmanager
@@ -140,7 +140,10 @@ class ImageSpool:
                 del self._users[spec.sha256], self._locks[spec.sha256]
 
     async def _open_verified(self, spec: ImageSpec) -> BinaryIO | None:
-        """Open the file if it exists and has the right digest. A corrupt file is removed."""
+        """Open the image's file in the spool, or return None if it is missing, unreadable or corrupt.
+
+        A corrupt file is removed. Raises Refused if the digest is right but the size is not the required one.
+        """
         path = self._directory / spec.sha256
         try:
             file = await asyncio.to_thread(_open, path)
@@ -199,7 +202,7 @@ class ImageSpool:
             await asyncio.to_thread(_sync_and_rename, file, path, self._directory / spec.sha256)
 
     def _reserve(self, sha256: str, size: int) -> None:
-        """Reserve `size` bytes for this image, evicting unused images if necessary."""
+        """Reserve `size` bytes for an image, evicting unused images if necessary. Raises SpoolFull if it cannot fit."""
         self._reserved[sha256] = size
         excess = sum(self._list_sizes().values()) + sum(self._reserved.values()) - self._limit
         if excess <= 0:
@@ -215,7 +218,7 @@ class ImageSpool:
                 return
 
     def _count_needed_bytes(self, *, excluding: str) -> int:
-        """Return the bytes of images that are in use or being downloaded."""
+        """Return the bytes of the images that are open, marked with `keep` or being downloaded, except `excluding`."""
         kept = sum(size for name, size in self._list_sizes().items() if self._is_needed(name) and name != excluding)
         return kept + sum(size for name, size in self._reserved.items() if name != excluding)
 

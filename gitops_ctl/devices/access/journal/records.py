@@ -1,4 +1,4 @@
-"""The line format of the claim journal. No I/O.
+"""The line format of the claim journal, in which a worker records the upgrade requests that it may have sent. No I/O.
 
 The first line is a header with the journal's id; every other line is a record. Each line starts with a digest of its
 payload and the previous digest, so a changed, moved or removed line is detected; only the end can be missing. A claim
@@ -22,7 +22,7 @@ _VERSION: Final = 1
 
 
 class JournalStep(StrEnum):
-    """The state that a record gives its claim."""
+    """The state of a claim in the journal: its request is not yet sent, may have been sent, or has a known outcome."""
 
     INTENT = "intent"
     """The journal is writable, and nothing was sent."""
@@ -33,7 +33,7 @@ class JournalStep(StrEnum):
 
 
 class ClaimKey(NamedTuple):
-    """Identifies a claim, also across a restore of the cluster."""
+    """Identifies the claim to send one stage of an upgrade to a device. It is the same after a cluster restore."""
 
     device_uid: str
     plan_hash: str
@@ -43,7 +43,10 @@ class ClaimKey(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class JournalClaim:
-    """One claim, as in the upgrade's status. `sequence` is 0 until the journal assigns one."""
+    """A journal record of the claim to send one stage of an upgrade to a device.
+
+    `sequence` is the record's number in the journal, or 0 until it is written.
+    """
 
     key: ClaimKey
     physical_identity: str
@@ -55,7 +58,7 @@ class JournalClaim:
     sequence: int = 0
 
     def advance(self, step: JournalStep, sequence: int) -> "JournalClaim":
-        """Return the next record of this claim."""
+        """Return a copy of this record with the given step and sequence number."""
         return replace(self, step=step, sequence=sequence)
 
 
@@ -64,7 +67,7 @@ class MalformedRecord(ValueError):
 
 
 def build_claim_key(upgrade: Upgrade, stage: str) -> ClaimKey:
-    """Return the key of an upgrade's claim of a stage."""
+    """Return the journal key for one stage of an upgrade: its device, plan hash, reservation and the stage."""
     binding = upgrade.binding
     return ClaimKey(binding.device_uid, binding.plan_hash, binding.reservation_id, stage)
 

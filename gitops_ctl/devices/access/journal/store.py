@@ -85,7 +85,10 @@ class JournalDisk:
 
 
 class ClaimJournal:
-    """An open journal. It locks its directory until `close`."""
+    """A worker's open on-disk log of the upgrade requests that it is about to send or may have sent to devices.
+
+    Each request is a claim, which is intended, then claimed, then settled. The directory is locked until `close`.
+    """
 
     def __init__(self, directory: Path, disk: JournalDisk, lock: int) -> None:
         self._directory = directory
@@ -179,10 +182,10 @@ class ClaimJournal:
         return "HistoryLost"
 
     def require_history(self, device_uid: str, reported: ReportedJournal | None, *, name: str) -> None:
-        """Raise unless `get_state` is Ready.
+        """Raise unless this journal is intact and has every record that the cluster has `reported` for the device.
 
         Raises:
-            ClaimHistoryLost: the message names both journals, and the subject is `name`.
+            ClaimHistoryLost: the journal is unusable, another one or an older copy. The error's subject is `name`.
         """
         if self.problem:
             raise ClaimHistoryLost(f"the worker's journal is unusable: {self.problem}", subject=name)
@@ -198,7 +201,7 @@ class ClaimJournal:
         raise ClaimHistoryLost(message, subject=name)
 
     def record_intent(self, claim: JournalClaim) -> JournalClaim:
-        """Record that a claim is about to be written.
+        """Record on disk that a claim is about to be written to the upgrade's status, and return the record.
 
         Raises:
             JournalUnavailable: the record is not on disk.
@@ -219,16 +222,19 @@ class ClaimJournal:
         return self._advance(key, JournalStep.INTENT, JournalStep.CLAIMED)
 
     def record_settled(self, key: ClaimKey) -> JournalClaim:
-        """Record that the outcome is resolved.
+        """Record on disk that the outcome of a claim's request is resolved, and return the record.
 
         Raises:
             JournalUnavailable: the record is not on disk; retry later.
-            InternalError: the stage was never claimed.
+            InternalError: the stage was never claimed, or is already settled.
         """
         return self._advance(key, JournalStep.CLAIMED, JournalStep.SETTLED)
 
     def retry_create(self) -> None:
-        """Retry writing a new journal to disk. A damaged journal is left for an operator to inspect."""
+        """Try again to create the journal's file, if that failed when the journal was opened. Errors are ignored.
+
+        It does nothing to an existing journal: a damaged one is left for an operator to inspect.
+        """
         with self._mutex, suppress(OSError):
             if self._is_new and self._lock_handle >= 0:
                 self._rewrite([])
@@ -335,7 +341,7 @@ class ClaimJournal:
             raise JournalUnavailable(message, subject=str(self._directory)) from error
 
     def _rewrite(self, claims: list[JournalClaim]) -> None:
-        """Replace the file atomically, keeping the sequence numbers of the claims."""
+        """Atomically replace the journal's file with a header and one line per claim, keeping the sequence numbers."""
         line, digest = records.encode_header(self.id)
         lines = [line]
         for claim in claims:

@@ -112,7 +112,9 @@ class NetconfSession:
     async def call(
         self, operation: etree._Element, *, timeout_s: float | None = None, secrets: tuple[str, ...] | None = None
     ) -> NetconfReply:
-        """Send an operation once. With `secrets`, the reply is verbatim and only errors are redacted.
+        """Send a NETCONF operation once, and return its reply.
+
+        If `secrets` is given, even empty, the reply's data is verbatim and those values are redacted from errors.
 
         Raises:
             Unavailable: the request was not sent.
@@ -223,7 +225,10 @@ class _SessionThread:
         threading.Thread(target=self._serve, name=name, daemon=True).start()
 
     async def run(self, call: Callable[[], T], *, limit_s: float, timeout_error: Exception) -> T:
-        """Run `call` in the thread and return its result; raise `timeout_error` after `limit_s`."""
+        """Run `call` in the thread and return its result. After `limit_s`, raise `timeout_error`.
+
+        A timeout or a cancellation also aborts the connection.
+        """
         done: Future[T] = Future()
         self._calls.put(lambda: _resolve_future(done, call))
         try:

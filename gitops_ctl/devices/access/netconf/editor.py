@@ -26,9 +26,10 @@ def has_capability(capabilities: Collection[str], name: str) -> bool:
 
 
 class NetconfEditor:
-    """Editing operations on one session. Each sends one request and raises the errors of `NetconfSession.call`.
+    """Reads, locks, edits and commits configuration in one NETCONF session.
 
-    Configuration is returned verbatim. Error text is redacted of the login's secrets and of `list_secrets()`.
+    Its methods raise the errors of `NetconfSession.call`. Configuration is returned verbatim. The login's secrets and
+    those from `list_secrets()` are redacted from error text.
     """
 
     def __init__(self, session: "NetconfSession", list_secrets: Callable[[], Iterable[str]] = tuple) -> None:
@@ -37,7 +38,10 @@ class NetconfEditor:
         self._locks: list[Datastore] = []
 
     async def read(self, source: Datastore, subtree: etree._Element) -> etree._Element | None:
-        """Return the element that a subtree filter selects, or None if it selects nothing."""
+        """Read the configuration that a subtree filter selects, and return it, or None if it selects nothing.
+
+        A filter with several top-level nodes has them in a `config` element, and so does its result.
+        """
         request = _build_request("get-config", source=source)
         if roots := _copy_roots(subtree):
             etree.SubElement(request, f"{BASE}filter", type="subtree").extend(roots)
@@ -61,7 +65,7 @@ class NetconfEditor:
         self._locks.append(target)
 
     async def unlock(self) -> None:
-        """Release the locks of this session, the last one first."""
+        """Release the datastore locks that this editor took, the last one first."""
         while self._locks:
             await self._call(_build_request("unlock", target=self._locks.pop()))
 

@@ -40,7 +40,7 @@ _END_LISTENERS: Final[ContextVar[tuple[SessionEndListener, ...]]] = ContextVar("
 
 @contextmanager
 def listen_to_exchanges(listener: ExchangeListener) -> Iterator[None]:
-    """Call `listener` after each exchange in this block."""
+    """Call `listener` with each NETCONF request and its reply, and each notification, that this block sees."""
     token = _LISTENERS.set((*_LISTENERS.get(), listener))
     try:
         yield
@@ -49,7 +49,7 @@ def listen_to_exchanges(listener: ExchangeListener) -> Iterator[None]:
 
 
 def get_listeners() -> tuple[ExchangeListener, ...]:
-    """Return the listeners of the current task."""
+    """Return the functions that `listen_to_exchanges` has registered for the current task."""
     return _LISTENERS.get()
 
 

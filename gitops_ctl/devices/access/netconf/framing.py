@@ -24,7 +24,10 @@ class FramingError(Exception):
 
 
 class NetconfFramer:
-    """Buffers received bytes. It starts with base:1.0 framing; set `chunked` after the hellos."""
+    """Splits received bytes into NETCONF messages, and frames outgoing ones.
+
+    It starts with base:1.0 framing. Set `chunked` after the hellos if both sides support base:1.1.
+    """
 
     def __init__(self, *, max_bytes: int = MAX_REPLY_BYTES) -> None:
         self.chunked = False

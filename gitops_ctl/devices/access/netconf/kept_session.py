@@ -46,11 +46,15 @@ class SessionKeeper:
 
     @property
     def for_proof(self) -> NetconfSessionFactory:
-        """The factory for a step that proves the login. It always logs in anew, and keeps that session."""
+        """The session factory for a step that tests the login. It always logs in anew, and keeps that session open."""
         return _Sessions(self, is_new=True, is_kept=True)
 
     async def read(self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:
-        """Run requests that change nothing. If the kept session turns out to be dead, run them in a new one."""
+        """Call `send` with a factory that reuses the kept session, and return its result.
+
+        If there is no such session, or it turns out to be dead, `send` gets a new one. So it may run twice, and must
+        change nothing on the device.
+        """
         if self._kept is not None and self._kept[1].is_open:
             with log_and_suppress(ReplyLost, Unavailable, action="read in the kept session", device=self._kept[0].name):
                 return await send(_Sessions(self, is_new=False, is_kept=True))

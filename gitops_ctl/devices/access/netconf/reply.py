@@ -1,7 +1,8 @@
 """Parses NETCONF replies.
 
-Every `rpc-error` is kept, with the rejected command and the CLI parser's response if the device includes them. Warnings
-are not errors. A reply without data, `ok` or an error proves nothing: a session that dies in a reload ends with one.
+Up to 32 `rpc-error` elements are kept, with the rejected command and the CLI parser's response if the device includes
+them. Warnings are not errors. A reply without data, `ok` or an error is treated as unusable: a session that dies in a
+reload ends with one.
 """
 
 from collections.abc import Iterator
@@ -70,7 +71,7 @@ class RpcError:
 
 
 class NetconfRefused(TerminalError):
-    """The device replied with errors. `errors` has them all, in order, without warnings."""
+    """The device replied with errors, or a request was refused before it was sent. `errors` omits warnings."""
 
     code = ErrorCode.NETCONF_REFUSED
 

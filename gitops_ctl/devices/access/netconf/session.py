@@ -56,12 +56,12 @@ class NetconfLimits:
 
     @property
     def open_s(self) -> float:
-        """The time for TCP, key exchange, authentication and the hello, at each hop."""
+        """The seconds allowed to open a session at one hop: TCP, key exchange, authentication and the hello."""
         return self.tcp_s + 3 * self.hello_s + self.margin_s
 
 
 class _Handler(DefaultDeviceHandler):
-    """Announces both framings and no other capability."""
+    """The ncclient device handler. Its hello announces NETCONF base 1.0 and 1.1, and no other capability."""
 
     def get_capabilities(self) -> list[str]:
         return _CAPABILITIES
@@ -114,8 +114,9 @@ class PinnedSession(SSHSession):
         secrets: tuple[str, ...] | None = None,
         on_reply: Callable[[str], None] | None = None,
     ) -> NetconfReply:
-        """Send one request. With `secrets`, the reply is verbatim and only errors are redacted.
+        """Send one NETCONF request, wait for the reply, and return it parsed.
 
+        If `secrets` is given, even empty, the reply's data is verbatim and those values are redacted from errors.
         `on_reply` gets the text of the reply before it is parsed.
 
         Raises:

@@ -47,7 +47,10 @@ def _shut_down(connection: socket.socket) -> None:
 
 
 class SshConnection:
-    """An SSH connection. Its errors have the device as their subject, and name the jump host if that hop failed."""
+    """A blocking SSH connection with host key verification, to a device or to its jump host.
+
+    Its errors have the device as their subject, and name the jump host if that hop failed.
+    """
 
     def __init__(self, endpoint: SshEndpoint, *, tcp_s: float, step_s: float, device: str = "") -> None:
         """Prepare a connection without opening it.
@@ -69,7 +72,7 @@ class SshConnection:
 
     @property
     def threads(self) -> tuple[threading.Thread, ...]:
-        """The threads that exit after `abort`."""
+        """The paramiko threads of this connection and of its jump host. They exit after `abort`."""
         own = (self._transport,) if self._transport is not None else ()
         return own + (self._jump.threads if self._jump is not None else ())
 
@@ -98,7 +101,10 @@ class SshConnection:
         return self._get_host_key(self._start_transport())
 
     def open_tunnel(self, target: SshEndpoint) -> paramiko.Channel:
-        """Have the server of this open connection connect to `target`. The server resolves the name."""
+        """Return a TCP channel to `target` through this open connection to a jump host, which resolves the name.
+
+        Raises Unavailable if the jump host forbids forwarding or cannot connect.
+        """
         transport, where = self._transport, f"port {target.port} of {target.address}"
         assert transport is not None
         try:

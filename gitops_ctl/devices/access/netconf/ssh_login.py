@@ -32,10 +32,13 @@ class LoginDenied(Exception):
 
 
 def log_in(transport: PinnedTransport, login: Login, *, name: str) -> None:
-    """Authenticate a transport whose host key is verified.
+    """Log in on a transport whose host key is verified, with the login's private key or else its password.
+
+    `name` is the device's name in messages.
 
     Raises:
-        LoginDenied, Sha1Required: the server needs something else.
+        LoginDenied: the server rejected the credential, or requires another method.
+        Sha1Required: the server accepts the key only with SHA-1, which is not allowed.
         paramiko.SSHException, OSError, EOFError: there was no answer.
     """
     attempts = transport.auth_handler = _LoginAttempts(transport, login)
@@ -120,7 +123,10 @@ class _LoginAttempts(AuthHandler):
         super()._parse_userauth_failure(m)
 
     def _parse_userauth_info_request(self, m: paramiko.Message) -> None:
-        """Answer the first prompt for a password. Leave any other unanswered: the next attempt replaces this one."""
+        """Handle a keyboard-interactive request: send the password, at most once, in answer to a single prompt for it.
+
+        A request without prompts gets an empty answer. Any other is left unanswered, which ends this login attempt.
+        """
         prompts = _parse_prompts(paramiko.Message(m.get_remainder()))
         is_named = len(prompts) == 1 and b"password" in prompts[0][0].lower()
         # A prompt in another language is the only way in if there is no other method.
@@ -155,7 +161,7 @@ class _LoginAttempts(AuthHandler):
 
 
 def _parse_prompts(request: paramiko.Message) -> list[tuple[bytes, bool]]:
-    """Return the first two prompts, each with whether its answer is shown."""
+    """Return the first two prompts of a keyboard-interactive request, each with whether its answer is echoed."""
     for _ in ("name", "instruction", "language"):
         request.get_string()
     return [(request.get_string(), request.get_boolean()) for _ in range(min(request.get_int(), 2))]

@@ -48,7 +48,10 @@ _SHA1_EXCHANGES: Final = {exchange.name: exchange for exchange in (_Group14Sha1,
 
 
 class PinnedTransport(paramiko.Transport):
-    """A client transport that asks only for the types of the pinned host keys."""
+    """An SSH client transport that negotiates only the host key types of the pinned keys, and SHA-1 only if allowed.
+
+    The caller must still compare the key that the server presents.
+    """
 
     def __init__(
         self, connection: socket.socket | paramiko.Channel, host_keys: tuple[HostKey, ...], *, allow_sha1: bool

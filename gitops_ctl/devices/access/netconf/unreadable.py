@@ -18,16 +18,19 @@ _MESSAGE = (
 
 
 def require_readable(request: etree._Element, *, subject: str) -> None:
-    """Raise NetconfRefused, with the path, if a request other than a read holds an unreadable value."""
+    """Raise NetconfRefused, with the path, if a request other than a read holds an unreadable value.
+
+    That is a value from the device in which bytes that are not UTF-8 text were replaced by marks.
+    """
     if request.tag not in (f"{BASE}get", f"{BASE}get-config") and (leaves := _find_unreadable(request)):
         error = RpcError("application", "invalid-value", "error", _format_path(leaves[0]), _MESSAGE)
         raise NetconfRefused((error,), subject=subject)
 
 
 def drop_unreadable(edit: etree._Element) -> etree._Element:
-    """Return a copy of an edit without its unreadable values, so that the rest of it can be sent.
+    """Return a copy of an edit without the values that the device sent as invalid UTF-8, so that the rest can be sent.
 
-    A first child may be the key of a list entry, so its parent is dropped with it.
+    If such a value is a first child, it may be the key of a list entry, so its parent is dropped with it.
     """
     result = deepcopy(edit)
     for leaf in _find_unreadable(result):

@@ -1,6 +1,6 @@
-"""Vendor-neutral types for the network check: a device's neighbors, interfaces and routes, and a change's impact.
+"""Vendor-neutral types for the check of the network around a configuration change. A driver fills them.
 
-A driver fills them.
+They describe a device's neighbors, interfaces and routes, and what a change can affect.
 """
 
 from collections.abc import Mapping, Sequence
@@ -59,12 +59,12 @@ class HealthEntry(NamedTuple):
 
     @property
     def key(self) -> tuple[str, ...]:
-        """Identifies the entry in another read. A cable stays the same when the device behind it is renamed."""
+        """Identifies the entry across reads. It omits the name of an LLDP or CDP neighbor, which may be renamed."""
         return self.type, "" if self.type in ("LLDP", "CDP") else self.name, self.interface, self.vrf, self.family
 
     @property
     def label(self) -> str:
-        """For example `OSPF 10.0.0.2 on Vlan10`."""
+        """The entry's name in messages, such as `OSPF 10.0.0.2 on Vlan10`."""
         where = f" on {self.interface}" if self.interface not in ("", self.name) else ""
         return f"{self.type} {self.name}{where}" + (f" in VRF {self.vrf}" if self.vrf else "")
 
@@ -88,9 +88,9 @@ class ChangeImpact:
     """What a configuration change can affect in the network. The defaults suit a change of which nothing is known.
 
     Attributes:
-        is_harmless: it cannot affect any entry.
-        settings: for each setting of interfaces that it changes, the interfaces and templates on which it does.
-        logical_settings: those of them that can take a link down only by making the device disable the port.
+        is_harmless: it cannot affect any neighbor, interface or route.
+        settings: for each interface setting that it changes, the interfaces and templates on which it does.
+        logical_settings: those settings that can take a link down only by making the device disable the port.
         affects_guards: it changes a global setting that can make the device disable any port.
         hold_s: the longest hold time that it sets.
         affects_isis: it changes a setting of IS-IS, or a key chain.
@@ -109,14 +109,20 @@ class ChangeImpact:
 
 
 def is_cdp_host(capabilities: str) -> bool:
-    """Return True if CDP capabilities, in words or in the letters of `show cdp neighbors`, are not those of a switch or router."""
+    """Return True if a CDP neighbor's capabilities are those of a host, a phone or an access point.
+
+    They may be words, or the letters of `show cdp neighbors`.
+    """
     roles = {_CDP_LETTERS.get(role, role) for role in capabilities.replace(",", " ").split()}
     # An access point announces Trans-Bridge, and some models Router too.
     return not roles.isdisjoint(("Host", "Phone")) or ("Trans-Bridge" in roles and "Switch" not in roles)
 
 
 def mark_linked_ports(entries: Sequence[HealthEntry]) -> list[HealthEntry]:
-    """Clear `is_edge` of each port that has a switch or router behind it, also by way of a subinterface or its bundle."""
+    """Return the entries with `is_edge` cleared on each interface that has a switch or router as a live neighbor.
+
+    That includes the parent of such a subinterface, and the bundle of such a port with all its members.
+    """
     seen = {
         item.interface for item in entries if item.type not in ("Interface", "LACP") and item.is_up and not item.is_edge
     }

@@ -41,7 +41,10 @@ class InstallCommitObservation:
 
 
 def observe_commit(reading: DeviceReading[InstallState], *, version: str) -> InstallCommitObservation:
-    """Return the commit state of `version`. An incomplete reading always gives UNKNOWN."""
+    """Return whether `version` runs and is committed, as a `CommitState` with a message.
+
+    An incomplete reading gives UNKNOWN.
+    """
     state = reading.value
     if not reading.is_complete:
         return InstallCommitObservation(CommitState.UNKNOWN, reading.gap_summary)
@@ -67,10 +70,11 @@ class InstallAdd:
 
 @dataclass(frozen=True, slots=True)
 class InstallHistory:
-    """The finished adds, in the order in which the device lists them.
+    """A device's history of finished install operations.
 
     Attributes:
         now: the device's clock, or None if it is not reported.
+        adds: the finished `install add` operations, in the order in which the device lists them.
         files: pairs of a version and the base name of a file that it came from.
         results: pairs of the ID of a finished operation, as its request gave it, and whether it succeeded.
     """
@@ -94,7 +98,9 @@ def get_basename(path: str) -> str:
 def explain_unproven_add(
     reading: DeviceReading[InstallHistory], version: str, *, requests: tuple[datetime, ...], now: datetime
 ) -> str:
-    """Return why it is unproven that each request added the version once, or an empty string.
+    """Return an empty string if the install history proves that the install requests succeeded, or else why not.
+
+    The proof is one successful `install add` of the version's file per request, and no other, since the first request.
 
     Args:
         version: as the device reports it.

@@ -52,21 +52,27 @@ class NetworkIntent:
         return None
 
     def list_conditions(self, entry: HealthEntry) -> set[str] | None:
-        """Return the names of the settings that an entry needs and has, such as `not shut down`; None if unknown."""
+        """Return the configured conditions that keep a neighbor or interface up, such as `not shut down`.
+
+        The base class returns None, which means that they are unknown.
+        """
         return None
 
     def runs_level(self, entry: HealthEntry) -> bool:
-        """Return False if the interface of an IS-IS neighbor is set to the other level only."""
+        """Return False if an IS-IS neighbor's interface is set to the other level only. The base class returns True."""
         return True
 
     def ends(self, entry: HealthEntry, before: "NetworkIntent") -> bool:
-        """Return True if the step from `before` to this configuration is meant to end the entry."""
+        """Return True if the change from `before` to this configuration is meant to take a neighbor or port down.
+
+        That is so if it removes one of the entry's `list_conditions`. It is False if either configuration is unknown.
+        """
         old, new = before.list_conditions(entry), self.list_conditions(entry)
         return old is not None and new is not None and bool(old - new)
 
 
 class NetworkState(NamedTuple):
-    """What a device sees at one time, and what it is configured to see."""
+    """A device's observed neighbors, interfaces and routes at one time, and those that its configuration asks for."""
 
     entries: Sequence[HealthEntry] = ()
     intent: NetworkIntent = NetworkIntent()
@@ -74,6 +80,9 @@ class NetworkState(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class HealthReading(DeviceReading[list[HealthEntry]]):
-    """The result of `read_health` together with the configuration's intent, if the driver reads that too."""
+    """A reading of a device's neighbors, interfaces and routes, with those that its configuration asks for.
+
+    `intent` is the unknown configuration unless the driver reads that too.
+    """
 
     intent: NetworkIntent = field(default_factory=NetworkIntent)

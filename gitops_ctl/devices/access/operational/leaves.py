@@ -13,7 +13,7 @@ XmlTrees: TypeAlias = tuple[etree._Element, ...]
 
 
 class GapReader:
-    """Reads YANG leaves by their local names and collects the gaps."""
+    """Reads YANG leaves by their local names, and collects gaps: messages about missing or unreadable values."""
 
     def __init__(self) -> None:
         self.gaps: list[str] = []
@@ -24,14 +24,17 @@ class GapReader:
             self.gaps.append(redacted)
 
     def read_str(self, entry: etree._Element, path: str, *, subject: str) -> str:
-        """Return the leaf at `path`; if it is empty, add a gap."""
+        """Return the text of the leaf at `path`. If it is missing or empty, record that in `gaps`, naming `subject`."""
         value = get_leaf(entry, path)
         if not value:
             self.add_gap(f"{subject} has no {path.rpartition('/')[2]}")
         return value
 
     def read_int(self, entry: etree._Element, path: str, *, subject: str, required: bool = True) -> int | None:
-        """Return the non-negative number at `path`, or None. Add a gap unless it is optional and absent."""
+        """Return the non-negative integer at `path`, or None if it is missing or invalid.
+
+        That is recorded in `gaps`, naming `subject`, unless the leaf is missing and not `required`.
+        """
         value = get_leaf(entry, path)
         if not value and not required:
             return None
@@ -43,7 +46,7 @@ class GapReader:
         return None
 
     def read_enum(self, entry: etree._Element, path: str, *, subject: str, known: tuple[str, ...]) -> str:
-        """Return the entry of `known` that the leaf ends with; otherwise add a gap and return ""."""
+        """Return the word of `known` that ends the leaf, after a hyphen. Otherwise add to `gaps` and return ""."""
         value = self.read_str(entry, path, subject=subject)
         for word in known:
             if value.endswith(f"-{word}"):

@@ -140,11 +140,17 @@ class InstallState:
         return any(version.name in self.partial for version in self.list_matching(version_name))
 
     def expand_running(self, name: str) -> str:
-        """Return the full name of the running version, of which OS.Verify may give only the first parts."""
+        """Return the full name of the running version if `name` is its first dot-separated parts, otherwise `name`.
+
+        OS.Verify may report such a short name.
+        """
         return self.running if self.running.startswith(f"{name}.") else name
 
     def find_version(self, version_name: str, *, states: tuple[VersionState, ...]) -> str:
-        """Return the only matching version in one of `states`; empty if there are none or several."""
+        """Return the full name of the one version in `states` that equals `version_name`, or starts with it and a dot.
+
+        Returns an empty string if there are none or several.
+        """
         matches = [version.name for version in self.list_matching(version_name) if version.state in states]
         return matches[0] if len(matches) == 1 else ""
 
@@ -158,13 +164,19 @@ class InstallState:
 
 
 def find_installed(reading: DeviceReading[InstallState], version_name: str) -> str:
-    """Return the full name of a version that every supervisor has installed, or an empty string."""
+    """Return the full name of the version matching `version_name` that is added or committed on every supervisor.
+
+    Returns an empty string if there are none or several, or if the reading is incomplete.
+    """
     states = (VersionState.ADDED, VersionState.COMMITTED)
     return reading.value.on_all_supervisors.find_version(version_name, states=states) if reading.is_complete else ""
 
 
 def get_inventory_state(reading: DeviceReading[InstallState], version_name: str) -> str:
-    """Return `status.inventoryState` for a version; Unknown if the reading is incomplete or ambiguous."""
+    """Return the state of a version on the device, as a value of `status.inventoryState`, such as Installed or Absent.
+
+    It is Unknown if the reading is incomplete or several versions match.
+    """
     matches = reading.value.list_matching(version_name)
     if not reading.is_complete or len(matches) > 1:
         return "Unknown"
@@ -216,6 +228,6 @@ class HostedApps:
 
 @dataclass(frozen=True, slots=True)
 class SavedConfiguration:
-    """The state of the running configuration: saved, or lost in a reload."""
+    """Whether the running configuration is saved. Unsaved changes would be lost in a reload."""
 
     saved: bool

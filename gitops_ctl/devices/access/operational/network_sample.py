@@ -1,7 +1,7 @@
-"""Builds the network sample of a device from one reading of its interfaces and neighbours. No I/O.
+"""Builds a network sample, the status field that lists a device's interfaces and neighbours at one time. No I/O.
 
 The field order is fixed, because the sample is hashed as written. A sample is incomplete, with a reason, if the reading
-has a gap, failed, or exceeds the size limits.
+failed, lacks values, or exceeds the size limits.
 """
 
 from dataclasses import dataclass, replace
@@ -30,7 +30,7 @@ class SampleCollector:
 
 @dataclass(frozen=True, slots=True)
 class SampleRun:
-    """One collection: its times, its per-device sequence number, and the interfaces that must be in it."""
+    """One collection of a network sample: its times, its per-device number, and the interfaces that must be in it."""
 
     started: datetime
     ended: datetime
@@ -39,7 +39,10 @@ class SampleRun:
 
 
 def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleCollector, run: SampleRun) -> JsonObject:
-    """Return the value of `healthObservation.network`."""
+    """Return the status field `healthObservation.network`: up to 64 each of a reading's interfaces and neighbours.
+
+    It is marked incomplete, with a reason, if the reading is, or if neighbours or required interfaces do not fit.
+    """
     interfaces, neighbors = reading.value.interfaces, _deduplicate_neighbors(reading.value.neighbors)
     selected, gaps = _select_interfaces(interfaces, neighbors, run.required), list(reading.gaps)
     if run.required - {interface.name for interface in selected} and len(interfaces) > _MAX_ENTRIES:
@@ -66,7 +69,10 @@ def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleColle
 def add_routing_neighbors(
     reading: DeviceReading[Connectivity], health: DeviceReading[list[HealthEntry]]
 ) -> DeviceReading[Connectivity]:
-    """Add the BGP, OSPF and IS-IS neighbours. Each is `full` if all its sessions are up by the rules of its protocol."""
+    """Return `reading` with the BGP, OSPF and IS-IS neighbours and the gaps of `health` added.
+
+    A neighbour's state is `full` if all its sessions are up, and otherwise that of a session that is not.
+    """
     found: dict[tuple[str, ...], ObservedNeighbor] = {}
     for entry in sorted(health.value, key=lambda entry: not entry.is_up):
         if entry.type in ("BGP", "OSPF", "ISIS"):
@@ -78,7 +84,10 @@ def add_routing_neighbors(
 
 
 def _deduplicate_neighbors(neighbors: tuple[ObservedNeighbor, ...]) -> tuple[ObservedNeighbor, ...]:
-    """Keep one entry per device and interface, preferring CDP; two protocols are not two paths."""
+    """Keep only the first CDP or LLDP entry for each neighbour and interface, because both describe one link.
+
+    Routing neighbours are dropped only if they are exact duplicates.
+    """
     unique: dict[object, ObservedNeighbor] = {}
     for neighbor in neighbors:
         is_discovered = neighbor.source in DISCOVERY_SOURCES

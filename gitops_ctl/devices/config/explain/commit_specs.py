@@ -80,7 +80,7 @@ def _load_documents(
 
 
 def _read_if_named(store: ObjectStore, path: str, entry: TreeEntry, resources: Collection[Resource]) -> bytes:
-    """Return the content of a file of documents if it names one of the kinds, and otherwise nothing."""
+    """Return the content of a manifest file if it mentions the kind of one of `resources`; otherwise empty bytes."""
     data = store.blob(entry.id) if entry.is_file and is_document_name(path) else b""
     return data if any(item.gvk.kind.encode() in data for item in resources) else b""
 

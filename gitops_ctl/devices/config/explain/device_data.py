@@ -1,4 +1,4 @@
-"""Reads the YANG paths and values of a status back into data, with the tables that `nac import` uses."""
+"""Converts the YANG paths and values in a status back into Network as Code data, with the tables of `nac import`."""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -16,7 +16,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id, set_node
 
 @lru_cache(maxsize=4096)
 def parse_trail(path: str, profile: DeviceProfile) -> Trail:
-    """Return the nodes of a path such as `/vlan/vlan-list[id=10]/name`; none if the model lacks one of them."""
+    """Return the YANG nodes along a path such as `/vlan/vlan-list[id=10]/name`; empty if the schema lacks one."""
     return _parse_below(path, profile.schema) or ()
 
 
@@ -51,7 +51,7 @@ def _has_settings(node: ConfigNode) -> bool:
 
 
 def copy_tree(node: ConfigNode) -> ConfigNode:
-    """Return a copy with only the nodes that exist."""
+    """Return a deep copy of a YANG tree, without the descendants whose `exists` is false."""
     children = {node_id: copy_tree(child) for node_id, child in node.children.items() if child.exists}
     return ConfigNode(node.schema, node.node_id, node.keys, node.value, children, pointer=node.pointer)
 
@@ -67,7 +67,7 @@ def read_data(tables: TableSet, root: ConfigNode, table_keys: Iterable[str]) -> 
 
 @lru_cache(maxsize=4096)
 def list_path_keys(path: str, value: str, profile: DeviceProfile) -> tuple[DataKey, ...]:
-    """Return the keys of the data that produce the YANG node at `path`; none if no key does.
+    """Return the Network as Code keys that produce the YANG node at `path` with `value`; empty if no key does.
 
     Keys that only select the node, such as `action`, come before its own key.
     """
@@ -92,7 +92,7 @@ def _list_last_entry(tree: DataNode) -> list[DataNode]:
 
 
 def find_table_keys(tables: TableSet, trail: Trail) -> tuple[str, ...]:
-    """Return the top-level keys whose tables may write a path."""
+    """Return the top-level Network as Code keys whose mapping tables write below the first YANG node of `trail`."""
     return _index_tables(tables).get(trail[0].node_id[0], ())
 
 
@@ -106,7 +106,10 @@ def _index_tables(tables: TableSet) -> dict[str, tuple[str, ...]]:
 
 
 def _list_roots(variants: Iterable[TableRow | TableGroup], depth: int) -> Iterator[str]:
-    """Yield the children of the root that rows write to, if their base is `depth` nodes below it."""
+    """Yield the names of the top-level YANG nodes that rows of a mapping table write to.
+
+    `depth` is how far below the root the rows' relative paths start.
+    """
     for variant in variants:
         path = variant.path
         start = 0 if path.absolute else depth - path.up

@@ -49,15 +49,15 @@ _REMEMBERED_VALUES: Final = 200_000
 
 @dataclass(frozen=True, slots=True)
 class DeviceDiff:
-    """The differences of one IOSXEConfig.
+    """The differences between two versions of one device configuration.
 
     Attributes:
         notes: what changes besides the configuration, such as the drift policy and CLI blocks.
         changes: the YANG leaves that differ.
         error: why the configurations cannot be compared; `changes` is then empty.
-        data: the same changes in the keys of the data.
-        enforced: if the change turns on enforcing, the content digests of the specs before and after it.
-        pending: what differed on the device before, which that also writes; see `observation.add_comparison`.
+        data: the same changes, in Network as Code keys.
+        enforced: if the change sets `driftPolicy` to `revert`, the content digests of the specs before and after it.
+        pending: what already differed on the device, which such a change writes too; see `observation.add_comparison`.
     """
 
     namespace: str
@@ -72,7 +72,7 @@ class DeviceDiff:
 
     @property
     def data_changes(self) -> Sequence[DataChange]:
-        """The changes in the keys of the data, with the pending ones."""
+        """The changes in Network as Code keys, combined with those of `pending`, the earlier drift on the device."""
         return chain_changes(self.pending.data.changes, self.data.changes) if self.pending else self.data.changes
 
     @property
@@ -100,8 +100,9 @@ def compare_fleets(
     """Pair the configurations of two revisions, and return the diff of each pair that differs, sorted by name.
 
     Args:
-        valid_files: those of `after` that the mapping tables are known to accept.
-        with_trees: False leaves out the data trees, which only the form `cli` shows. All cores are then used.
+        valid_files: the files of `after` that are known to be valid, and need no validation here.
+        with_trees: False leaves out the data trees, which only the output format `cli` needs. A large comparison can
+            then use several cores.
     """
 
     def compare(pairs: Sequence[tuple[DeviceSpec | None, DeviceSpec | None]]) -> list[DeviceDiff]:
@@ -140,7 +141,7 @@ def _pair_specs(
 
 
 def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
-    """Compare two versions of one object; None stands for one that does not exist."""
+    """Return the diff of two versions of one device configuration. None stands for a version that does not exist."""
     return _compare_objects(old, new, _compare_content)
 
 
@@ -178,9 +179,9 @@ def _compare_trees(old: DeviceSpec, new: DeviceSpec, trees: Sequence[DesiredConf
 
 @dataclass(slots=True)
 class _FleetComparer:
-    """Compares configurations by the top-level keys that differ, and a change that devices share only once.
+    """Compares many pairs of configurations quickly: only the top-level keys that differ, and each such change once.
 
-    Whatever is unusual, such as an error or another release, is left to the comparison of the whole configurations.
+    In unusual cases, such as an error or another release, it compares the whole configurations.
     """
 
     valid_files: Collection[str]
@@ -227,7 +228,10 @@ class _FleetComparer:
 
 
 def find_ignored_types(old: DeviceSpec, new: DeviceSpec) -> list[MappingDiagnostic]:
-    """Return a warning for each encryption type that has changed beside `(on device)`. Invalid data has none."""
+    """Return a warning for each secret whose encryption type changes while its value is the placeholder `(on device)`.
+
+    Such a change is not written. The list is empty if either configuration is invalid.
+    """
     try:
         trees = _render_both(old, new)
     except Refused:
@@ -236,7 +240,10 @@ def find_ignored_types(old: DeviceSpec, new: DeviceSpec) -> list[MappingDiagnost
 
 
 def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:
-    """Compare the data of the top-level keys whose YANG nodes differ. `undone` has the pointers into the old data."""
+    """Return the YANG `changes` between two configurations as a diff of their Network as Code data.
+
+    `undone` is the reverse YANG diff, from `new` to `old`, which has the pointers into the old data.
+    """
     names = {change.key for change in (*changes, *undone)}
     dialect = new.profile.dialect
     before, after = (

@@ -36,7 +36,7 @@ _CONSENTS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class DeviceSpec:
-    """The parts of an IOSXEConfig that a reviewer needs to see.
+    """The parts of a device configuration, of any kind, that a reviewer needs to see.
 
     Attributes:
         device: the name of the CiscoDevice.
@@ -78,7 +78,7 @@ class DeviceSpec:
 
 
 def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
-    """Read a device configuration, which need not be valid."""
+    """Return the `DeviceSpec` of a configuration object, which need not be valid. Its kind defaults to IOSXEConfig."""
     obj = {"kind": "IOSXEConfig", **obj}
     spec, annotations = get_object(obj, "spec"), get_object(obj, "metadata", "annotations")
     config = view_config(obj)

@@ -1,7 +1,7 @@
-"""Describes the differences in the status of an IOSXEConfig in the keys of the data.
+"""Describes the drift in the status of a device configuration in Network as Code keys.
 
 The status has YANG leaves. They are applied to the rendered spec, which gives the configuration before and after a
-write. Both are read back into data, so that keys without a leaf of their own, such as `action`, are right too.
+write. Both are converted back into data, so that keys without a leaf of their own, such as `action`, are right too.
 """
 
 from collections.abc import Mapping, Sequence
@@ -41,10 +41,10 @@ UNVERIFIED_NOTE: Final = "unverified: it was written and did not come back, and 
 
 @dataclass(frozen=True)
 class DriftReader:
-    """Translates entries of `status.drift` and `status.rewritten` from YANG paths into keys of the data.
+    """Translates entries of `status.drift` and `status.rewritten` from YANG paths into Network as Code keys.
 
     Attributes:
-        secrets: `secret/key` by pointer.
+        secrets: `secret/key` by pointer into `configuration`.
     """
 
     configuration: JsonObject
@@ -66,7 +66,10 @@ class DriftReader:
         return build_data_tree(self._tables, self.configuration, self.secrets)
 
     def name_place(self, path: str, pointer: str = "", value: str = "") -> DataKey:
-        """Return the key of a YANG node or a pointer; the path itself if the data has no key for it."""
+        """Return the Network as Code key for a YANG `path` with `value`, or for a JSON `pointer` into the data.
+
+        If there is no such key, the result holds the path, or else the pointer, as text.
+        """
         node = self._declared.find_by_pointer(pointer) if pointer else None
         if node is not None and node.is_value:
             return node.key
@@ -78,7 +81,7 @@ class DriftReader:
         return (DataStep(text if text.isprintable() else format_text(text)),)
 
     def describe_entry(self, stored: JsonObject) -> DataChange:
-        """Convert one drift entry into a change in the keys of the data, without regard to the other entries."""
+        """Convert one entry of `status.drift` into a change in Network as Code keys, without regard to the others."""
         entry = view_as(DriftEntry, stored)
         operation: Operation = entry.operation
         old, new = entry.observed or "", entry.desired or ""
@@ -101,7 +104,10 @@ class DriftReader:
         return DataChange(operation, key, old, new, note)
 
     def compare(self, stored: Sequence[JsonObject]) -> DataDiff:
-        """Return the changes in the data that a write of these drift entries makes. No entry is left out."""
+        """Return the changes, in Network as Code keys, that repairing these entries of `status.drift` would make.
+
+        An entry that cannot be applied to the data is described on its own, so none is left out.
+        """
         entries = [view_as(DriftEntry, item) for item in stored]
         trails = [self._find_trail(entry) for entry in entries]
         applied = [(entry, trail) for entry, trail in zip(entries, trails, strict=True) if trail]
@@ -174,7 +180,10 @@ class DriftReader:
         return old, new
 
     def _render(self, names: Sequence[str], trails: Sequence[Trail]) -> tuple[ConfigNode, dict[str, str]]:
-        """Return the tree of some top-level keys, and the source of each secret. No secret value gets into the tree."""
+        """Render the top-level keys `names` into a YANG tree, narrowed to the paths `trails`.
+
+        Also returns the source of each secret, by pointer. No secret value gets into the tree.
+        """
         declared = {name: self.configuration[name] for name in names if name in self.configuration}
         configuration = self.profile.dialect.narrow_data(declared, trails)
         labels = {}
@@ -188,7 +197,10 @@ class DriftReader:
 
 
 def _find_secret_keys(root: ConfigNode, trail: Trail, pointer: str) -> Trail:
-    """Replace the redacted keys of a path with those of the entry that the pointer leads through."""
+    """Return a YANG path in which list entries with redacted keys are replaced by the real entries from `root`.
+
+    The real entry is the one whose data contains the JSON `pointer`.
+    """
     result: list[ConfigNode] = []
     node: ConfigNode | None = root
     for step in trail:

@@ -1,7 +1,7 @@
-"""Foresee from Git and the last status what a change of an enforced device will wait for. No I/O.
+"""Predicts from Git and the last status what will keep a configuration change from being written. No I/O.
 
-The worker decides on the device's running configuration. Git holds only a part of that, so consents are forecast as
-likely, and never as certain.
+The worker decides on the device's running configuration. Git holds only a part of that, so the need for a signed
+consent is reported as likely, and never as certain.
 """
 
 from collections.abc import Iterator
@@ -41,7 +41,7 @@ class PlannedWrite:
 
 
 def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
-    """Yield each blocker and consent that this change will probably wait for.
+    """Yield what will probably keep a change from being written to the device: a blocker, or a consent to be signed.
 
     Those that come from earlier differences on the device are in the notes of the diff instead.
     """

@@ -36,7 +36,7 @@ def is_present(part: Model | None) -> bool:
 
 
 def has_secret_request(config: JsonObject) -> bool:
-    """Return True if the last request to the worker came from `gitops-ctl secret`. This reads only the metadata."""
+    """Return True if a configuration's reconcile request annotation was set by `gitops-ctl secret`."""
     return get_reconcile_request(config).startswith(REQUEST_FOR_SECRET)
 
 
@@ -100,7 +100,10 @@ class LiveConfig:
 
     @property
     def lacks_secret(self) -> bool:
-        """True while an enforced device may not have the value that `gitops-ctl secret` stored."""
+        """True if the drift policy is `revert` and the device may lack the value that `gitops-ctl secret` stored.
+
+        That is so until the worker has compared it, and then while a secret differs and the object is not Ready.
+        """
         if not has_secret_request(self.json) or not self.is_enforced:
             return False
         differs = any(entry.secret for entry in self.drift.entries)
@@ -108,5 +111,8 @@ class LiveConfig:
 
     @property
     def has_unsent_secret(self) -> bool:
-        """True if the device lacks the stored value, and no commit that is on its way will bring it."""
+        """True if the device may lack the value from `gitops-ctl secret`, and no pending spec change explains that.
+
+        That is `lacks_secret`, where the current generation already has an outcome or the value is not compared yet.
+        """
         return self.lacks_secret and (self.last_outcome.generation == self.generation or self.has_uncompared_secret)

@@ -17,18 +17,24 @@ _CONSENT_COMMANDS: Final[dict[ConsentType, str]] = {
 
 
 def build_enforce_step(name: str) -> NextStep:
-    """Return the step that turns on enforcing for a device that is only compared so far."""
+    """Return the suggested command `gitops-ctl commit --enforce`, after which the device `name` is written from Git."""
     return build_checkout_step("To write what Git has, from now on:", "commit", "--enforce", name)
 
 
 def has_transcript(live: LiveConfig) -> bool:
-    """Return True if the newest write did not succeed, so that the worker has kept its requests and replies."""
+    """Return True if the newest write did not succeed, so that the worker has kept its requests and replies.
+
+    It is False if there is no write, or if the newest entry of the history is a completed undo.
+    """
     newest = live.status.history[:1]
     return any(write.result not in ("", "Applied") and write.reason != ConfigReason.UNDONE for write in newest)
 
 
 class DeviceSteps:
-    """Builds the steps for one device configuration. `commit` is the commit that introduced it."""
+    """Builds the commands to suggest to a person for one device configuration, each with an explanation.
+
+    `commit` is the commit that introduced its current spec, or empty if that is not known.
+    """
 
     def __init__(self, live: LiveConfig) -> None:
         self._live, self._device = live, live.spec.device_ref.name
@@ -36,9 +42,10 @@ class DeviceSteps:
         self.commit = live.grant.commit or ""
 
     def list_for_failure(self) -> tuple[NextStep, ...]:
-        """Return the steps after a write that failed. The revert comes first, because the change may be harmful.
+        """Return the commands to suggest after a failed write: revert the commit, see the transcript, and retry.
 
-        If the device has had the commit, then a repair or a new secret failed, and the commit is not at fault.
+        The revert comes first, because the change may be harmful. It is left out if the device has had the commit: then
+        a repair or a new secret failed. The transcript is left out if there is none.
         """
         is_new = self.commit not in ("", self._live.status.last_applied_commit)
         steps = [self._build_revert_step(self.commit)] if is_new else []
@@ -47,7 +54,10 @@ class DeviceSteps:
         return (*steps, self._build_retry_step("If the cause was outside Git, send the same change again:"))
 
     def list_for_halt(self) -> tuple[NextStep, ...]:
-        """Return the steps for a device whose commit failed on another device."""
+        """Return the commands to suggest for a device whose commit failed on another device.
+
+        As far as they apply, they revert the commit, explain the failure, and consent to writing this device anyway.
+        """
         halt = self._live.grant.halt
         steps = [self._build_revert_step(commit)] if (commit := (halt.commit if halt else "") or self.commit) else []
         if halt:
@@ -58,7 +68,10 @@ class DeviceSteps:
         return tuple(steps)
 
     def list_for_decision(self, reason: str) -> tuple[NextStep, ...]:
-        """Return the steps of a decision that is due: the end of a pause, or a consent. Empty if none is."""
+        """Return the commands to suggest if a write waits for a person: to resume it, or to give a consent.
+
+        `reason` is why the configuration is not ready. The result is empty if no such decision is due.
+        """
         if reason == GrantReason.WRITES_PAUSED:
             return (self._build_step("To see what will be written, and to go on:", "resume", self._device),)
         if reason == GrantReason.SUSPENDED and (sync := get_owning_sync(self._live.json)):
@@ -77,14 +90,17 @@ class DeviceSteps:
         )
 
     def list_for_drift(self) -> tuple[NextStep, ...]:
-        """Return the steps for a device that differs from Git, and is only compared."""
+        """Return the commands to suggest for a device that differs from Git, but whose drift is only reported.
+
+        They show the differences, adopt a manual change if the device names its author, and turn on enforcing.
+        """
         steps = [self._build_diff_step()]
         if self._live.drift.last_changed_by:
             steps.append(build_checkout_step("To keep the change that was made by hand:", "nac", "adopt", self._device))
         return (*steps, build_enforce_step(self._name))
 
     def list_for_obstacle(self, reason: str) -> tuple[NextStep, ...]:
-        """Return the steps for a device that cannot be read or written."""
+        """Return the commands to suggest for a device that cannot be read or written for `reason`; usually a retry."""
         if reason == GrantReason.DEVICE_BLOCKED:
             outcome, blockers = self._live.outcome, self._live.last_plan.blockers
             reason = blockers[0].reason if blockers and not is_present(outcome) else outcome.reason
@@ -101,7 +117,10 @@ class DeviceSteps:
         return build_cluster_step("To check that the network worker is running:", "doctor", namespace="")
 
     def _build_revert_step(self, commit: str) -> NextStep:
-        """`-m 1` is for a merge, and does no harm otherwise. `commit` checks and shows the revert, and signs it."""
+        """Return the suggestion to run `git revert` for a commit, and then `gitops-ctl commit` to check and sign that.
+
+        `-m 1` is for a merge, and does no harm otherwise.
+        """
         words = ("git", "revert", "-m", "1", "--no-commit", commit[:12])
         return NextStep("To take the commit back:", words, then=("gitops-ctl", "commit"))
 

@@ -1,6 +1,6 @@
-"""Turns the status of an IOSXEConfig into the differences between its spec and its device.
+"""Turns the status of a device configuration into the differences between its spec and its device.
 
-They are also added to a change that turns on enforcing, because that change writes all of them.
+They are also added to the diff of a change that sets `driftPolicy` to `revert`, because that writes all of them.
 """
 
 from collections.abc import Callable
@@ -57,7 +57,8 @@ def read_observation(
 ) -> DeviceDiff:
     """Return what a write would send to the device, according to the last comparison in the status.
 
-    If this spec has no current comparison, the diff's `error` says why.
+    If this spec has no current comparison, the diff's `error` says why. `locate` turns a pointer into the data into a
+    file location, for notes. With `now`, a comparison that is too old is reported.
     """
     empty = DeviceDiff(config.metadata.namespace, config.metadata.name, config.spec.device_ref.name)
     status, drift = config.status, config.status.drift or DriftStatus()
@@ -116,7 +117,11 @@ def _find_silence(config: IOSXEConfig, now: datetime | None) -> str:
 
 
 def _find_obstacle(status: IOSXEConfigStatus) -> str:
-    """Say what has gone wrong since the last comparison, such as a device that cannot be reached."""
+    """Return a warning that the last comparison with the device may be out of date, or "".
+
+    There is one if Ready is not True for a reason that the plan and the grant do not explain, such as an unreachable
+    device. Routine waiting is no such reason.
+    """
     ready = find_condition(status.conditions, "Ready")
     if ready is None or ready.status == "True" or ready.reason in _WAITING_REASONS:
         return ""
@@ -142,7 +147,10 @@ def _build_change(entry: DriftEntry) -> Change:
 
 
 def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
-    """Return one sentence each for the entries left out, CLI templates, the save, consents and blockers."""
+    """Return notes on a planned write: unlisted changes, CLI templates, the save to startup, consents and blockers.
+
+    The list is empty if the status has no plan.
+    """
     plan, drift, notes = status.plan, status.drift, []
     if plan is None:
         return []
@@ -160,9 +168,10 @@ def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
 
 
 def add_comparison(diff: DeviceDiff, live: JsonObject | None, *, now: datetime) -> DeviceDiff:
-    """Complete the diff of a change that turns on enforcing with the differences that the device already has.
+    """Add the device's existing drift to the diff of a change that sets `driftPolicy` to `revert`, which writes it.
 
-    They come from the status of `live`. If they are not known, a note says why. Any other diff is returned as it is.
+    The drift comes from the status of `live`, the object in the cluster. If it is not known, a note says why. Any other
+    diff is returned as it is.
     """
     if not diff.enforced:
         return diff

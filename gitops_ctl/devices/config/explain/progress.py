@@ -1,8 +1,8 @@
-"""Decide from the status of an IOSXEConfig how far a commit got on its device. No I/O.
+"""Decide from the status of a device configuration how far a commit got on its device. No I/O.
 
-The grant names the commit that introduced the object's current spec. If that is the followed commit, the grant, the
-outcome and the Ready condition tell the stage. Otherwise the commit has either not reached the object yet, or a later
-one has replaced it. Then only the records of earlier writes and halts in the status can tell what became of it.
+`status.grant` names the commit that introduced the object's current spec. If that is the commit in question, the grant,
+the outcome and the Ready condition tell the stage. Otherwise the commit has either not reached the object yet, or a
+later one has replaced it. Then only the records of earlier writes and halts in the status can tell what became of it.
 """
 
 import enum
@@ -88,10 +88,10 @@ _ATTENTION_REASONS: Final = WARNING_REASONS | UNDO_REASONS
 
 @dataclass(frozen=True, slots=True)
 class ConfigProgress:
-    """The stage of one IOSXEConfig. `reason`, `message` and the time `at` are empty where the status has none.
+    """How far a commit got on the device of one configuration. `reason`, `message` and the time `at` may be empty.
 
-    `is_reached` is False while the object still has the spec of an earlier commit. `is_replaced` is True once it has
-    that of a later one, so that the stage is a record of the past.
+    `is_reached` is False while the object still has the spec of an earlier commit. `is_replaced` is True if the stage
+    comes from the record of an earlier write or halt, and not from the current spec.
     """
 
     namespace: str
@@ -127,7 +127,7 @@ def list_commits(config: JsonObject) -> set[str]:
 def assess_progress(
     config: JsonObject, *, commits: Collection[str], later: Collection[str] = (), keeps_spec: bool = False
 ) -> ConfigProgress:
-    """Return how far a commit got on the device of an IOSXEConfig that it changed.
+    """Return how far a commit got on the device of a configuration that it changed.
 
     Args:
         config: the live object.
@@ -153,7 +153,7 @@ def assess_progress(
 
 
 def assess_secret_progress(config: JsonObject) -> ConfigProgress:
-    """Return how far the value that `secret` stored got on an enforced device."""
+    """Return how far a value stored by `gitops-ctl secret` got on a device; Applied if none is outstanding."""
     live = LiveConfig(config)
     return _build_progress(live, _assess_secret(live) or _Finding(CommitStage.APPLIED))
 
@@ -163,7 +163,10 @@ def _build_progress(live: LiveConfig, finding: _Finding) -> ConfigProgress:
 
 
 def _assess_secret(live: LiveConfig) -> _Finding | None:
-    """Return the stage of a new secret value that the device lacks; None if it has it, or a commit brings it."""
+    """Return the stage of a value from `gitops-ctl secret` that the device may lack.
+
+    Returns None if there is no such value, or if a pending commit will write it.
+    """
     if not live.has_unsent_secret:
         return None
     ready, phase = live.last_ready, live.status.phase
@@ -179,7 +182,10 @@ def _assess_secret(live: LiveConfig) -> _Finding | None:
 
 
 def _assess_secret_wait(live: LiveConfig) -> _Finding:
-    """Return what the write of a new secret value waits for: a slot, an obstacle at the worker, or its grant."""
+    """Return the stage and cause for a new secret value that is not yet written to the device.
+
+    It waits for its turn among the writes, for an obstacle at the worker, or for the manager's permission.
+    """
     ready, grant = live.last_ready, live.last_grant
     if ready.reason == ConfigReason.SLOT_PENDING:
         return _quote_ready(CommitStage.WAITING, ready)._replace(message=grant.message)
@@ -191,7 +197,7 @@ def _assess_secret_wait(live: LiveConfig) -> _Finding:
 
 
 def _assess_current_spec(live: LiveConfig) -> _Finding:
-    """Return the stage of the spec that the object has now. The manager has decided about its generation."""
+    """Return how far the object's current spec got on its device. The status must have a grant for its generation."""
     grant, is_observed = live.grant, live.status.observed_generation == live.generation
     ready = live.last_ready if is_observed else view_as(ConditionEntry, None)
     phase = live.status.phase if is_present(ready) else None
@@ -209,7 +215,7 @@ def _assess_current_spec(live: LiveConfig) -> _Finding:
 
 
 def _assess_unfinished_write(grant: Grant, ready: ConditionEntry, phase: Phase | None) -> _Finding:
-    """Return the stage of an enforced spec that has no result yet."""
+    """Return BLOCKED, WRITING or WAITING, with the cause, for a spec that is to be written and has no result yet."""
     if ready.reason in HOLD_REASONS and grant.state == "Granted":  # the manager may be down
         return _quote_ready(CommitStage.BLOCKED, ready)
     if phase in WRITING_PHASES:
@@ -218,7 +224,7 @@ def _assess_unfinished_write(grant: Grant, ready: ConditionEntry, phase: Phase |
 
 
 def _assess_outcome(live: LiveConfig, ready: ConditionEntry, phase: Phase | None) -> _Finding:
-    """Return the stage of an enforced spec for which the worker has reported a result."""
+    """Return how far a spec with the drift policy `revert` got, given that the worker has reported a result for it."""
     if phase in WRITING_PHASES:  # a retry, or the read that tells what came back
         return _quote_ready(CommitStage.WRITING, ready)
     outcome = live.outcome
@@ -233,7 +239,7 @@ def _assess_outcome(live: LiveConfig, ready: ConditionEntry, phase: Phase | None
 
 
 def _assess_warning(live: LiveConfig, grant: Grant) -> _Finding:
-    """Return the stage for a grant that reports an obstacle, a halt or an undo."""
+    """Return how far a commit got on a device whose `status.grant` reports an obstacle, a halted commit or an undo."""
     if grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result != "Blocked" and not live.last_plan.blockers:
         message = "the device is no longer blocked; waiting for the manager to see that"
         return _Finding(CommitStage.WAITING, message=message)
@@ -257,7 +263,7 @@ def _assess_comparison(live: LiveConfig, ready: ConditionEntry, phase: Phase | N
 
 
 def _find_record(live: LiveConfig, commits: Collection[str]) -> _Finding | None:
-    """Return what the status still says about commits whose spec has been replaced."""
+    """Return what became of `commits` by the status's records of earlier writes and halts; None if it has none."""
     for write in live.status.history:
         if (write.commit or "") not in commits:
             continue

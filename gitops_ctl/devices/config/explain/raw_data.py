@@ -1,4 +1,4 @@
-"""Turns the configuration of a device into a raw data file."""
+"""Turns the running configuration of a device into a Network as Code data file."""
 
 import re
 from collections.abc import Callable, Iterator
@@ -31,11 +31,13 @@ class _EnvTag:
 def import_resolvable(
     observed: ConfigNode, profile: DeviceProfile, *, env_secrets: bool = False, mask: SecretMask | None = None
 ) -> ImportResult:
-    """Convert a device's YANG tree into data that a resolved file may hold. It removes nodes from `observed`.
+    """Convert a device's YANG tree into Network as Code data that resolves without changes. It modifies `observed`.
 
     Text that is unreadable or looks like a template is left out and listed as unmapped. So are other keys in which
     `mask` finds the value of a Secret.
-    Secrets stay on the device, and so do the entries that a secret names. With `env_secrets`, both get placeholders.
+
+    Secret values become `(on device)`, and list entries whose key is a secret are left out. With `env_secrets`, both
+    get placeholders instead.
     """
     named = () if env_secrets else tuple(_remove_secret_entries(observed, ""))
     imported = _import_readable(observed, profile, mask)
@@ -47,7 +49,7 @@ def import_resolvable(
 
 
 def _declare_unset_flags(value: Any, defaults: JsonObject) -> None:
-    """Set each absent flag to `false` if the module has a default for it.
+    """Set each absent flag in imported data to `false` if `defaults`, those of Network as Code, has a value for it.
 
     Otherwise resolving would apply the default, and for example shut down each port that is up.
     """
@@ -110,7 +112,10 @@ def _holds_text(node: ConfigNode, matches: Callable[[str], bool], *, deep: bool)
 
 
 def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:
-    """Return the key in the Secret for each secret pointer. All devices of a project may share one Secret."""
+    """Return a Secret key for each pointer to a secret value: the device's name and the pointer, in upper case.
+
+    The name is included because all devices of a project may share one Secret.
+    """
     return {
         pointer: re.sub(r"[^A-Z0-9]+", "_", f"{device[:64]}{pointer}".upper()).strip("_")
         for pointer in imported.secret_pointers
@@ -126,7 +131,10 @@ def format_raw_data(device: str, imported: ImportResult, profile: DeviceProfile)
 
 
 def build_raw_value(value: Any) -> Any:
-    """Return an imported value without secrets for a data file, with `${` and `%{` escaped."""
+    """Return a copy of an imported value for a data file, with `${` and `%{` escaped so that no template is run.
+
+    The value must hold no secrets; none is replaced here.
+    """
     return _convert(value, "", {})
 
 

@@ -1,4 +1,4 @@
-"""The differences of an IOSXEConfig, in the keys of the data, for the JSON of `status` and `explain`."""
+"""The drift of a device configuration in Network as Code keys, for the JSON output of `status` and `explain`."""
 
 from collections.abc import Sequence
 
@@ -55,7 +55,10 @@ def name_kept_values(obj: JsonObject) -> JsonObject:
 
 
 def _list_notes(live: LiveConfig) -> list[str]:
-    """Return the notes on a write. Only the fields that they need are parsed, so that no other can be in the way."""
+    """Return notes on what a write sends or waits for besides the listed differences.
+
+    Only the status fields that they need are parsed. If those are invalid, the one note says that the status is newer.
+    """
     status, entries = get_json(live.status), [{"operation": entry.operation} for entry in live.drift.entries]
     fields = {name: status[name] for name in _NOTE_FIELDS if name in status}
     drift: JsonObject = {"total": live.drift.total, "entries": entries}

@@ -42,9 +42,10 @@ _NOT_CONTACTED: Final = {
 
 
 def summarize_config_state(obj: JsonObject, verdict: DeviceVerdict) -> JsonObject:
-    """Return the keys of `status -o json` that need neither the configuration nor the mapping tables.
+    """Return the entry of `status -o json` for a device configuration: its verdict, next steps, grant and drift.
 
-    `ready` and `reason` are those of a condition, so reported drift and a partial comparison show only in `state`.
+    It has the keys that need no mapping tables. `ready` and `reason` are those of a condition, so a device with only
+    reported drift or a partial comparison counts as ready.
     """
     live = LiveConfig(obj)
     steps = [{"text": step.text, "command": step.format_command()} for step in verdict.steps if not step.needs_file]
@@ -72,10 +73,9 @@ def summarize_config_state(obj: JsonObject, verdict: DeviceVerdict) -> JsonObjec
 
 
 def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObject = EMPTY) -> JsonObject:
-    """Summarize a configuration for a page, with its plan and its last writes. `source` is its GitSource.
+    """Summarize a device configuration for the web view, with its plan and last writes. `source` is its GitSource.
 
-    `ready` and `reason` are those of the verdict. Beyond the keys of `status`, it has:
-
+    `ready` and `reason` are those of `judge_device`. Beyond the keys of `status -o json`, it has:
     - `reachability`: `ready` and `text` for a badge.
     - `pending`: the number of changes that a write would send; None if that is not known.
     """

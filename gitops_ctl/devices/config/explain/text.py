@@ -19,7 +19,7 @@ RENDERING_NOTE: Final = "These commands are a rendering of the data, for reading
 
 
 def format_commands(diff: DataDiff) -> list[str]:
-    """Return the commands that lead from one configuration to the other, and then a comment for each other change."""
+    """Return a diff as device CLI commands, followed by a `!` comment for each change that has no command."""
     lines, others = (
         diff.dialect.render_commands(diff.before, diff.after, diff.changes)
         if diff.dialect
@@ -37,7 +37,7 @@ def format_configuration(spec: DeviceSpec) -> list[str]:
 
 
 def format_yang_change(change: Change) -> str:
-    """Return one line with the YANG path that starts with `+`, `-` or `~`."""
+    """Return one line for a change: `+`, `-` or `~`, then its YANG path and its values."""
     if change.restores:
         return f"{format_yang_change(replace(change, restores=False))} (restored: the device had this before)"
     desired, observed = _format_value(change.desired), _format_value(change.observed)
@@ -53,7 +53,7 @@ def format_yang_change(change: Change) -> str:
 
 
 def _format_value(value: str) -> str:
-    """Quote what would be ambiguous; a node without a value shows none."""
+    """Return a value for a diff line, quoted if it would be ambiguous. It is "" for a node that is only `present`."""
     if value in ("", "present"):
         return ""
     is_plain = value.isprintable() and value == value.strip() and "->" not in value and not value.startswith('"')
@@ -61,7 +61,10 @@ def _format_value(value: str) -> str:
 
 
 def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
-    """Return the lines of one device. Notes start with `!` and come first, so that no limit cuts them off."""
+    """Return one device's diff as lines of text, in data keys, YANG paths or CLI commands according to `form`.
+
+    Notes start with `!` and come first, so that no limit cuts them off.
+    """
     notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
     if form == "yang":
         lines = [
@@ -77,7 +80,8 @@ def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
 def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tuple[list[str], list[str]]]:
     """Group the lines of all diffs by the devices that share them, and return (devices, lines) for each group.
 
-    Groups with notes come first, then larger ones. In the form `cli`, only devices with equal diffs share a group.
+    Groups with notes come first, then larger ones. In the form `cli`, only devices with equal diffs share a group, and
+    the groups keep their order.
     """
     names = name_devices(diffs)
     if form == "cli":

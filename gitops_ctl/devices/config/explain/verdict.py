@@ -1,7 +1,7 @@
 """Judge a device configuration: its state, the cause, and what a person can do next. No I/O.
 
 `status`, `follow`, `explain` and the web view all show this judgement. It decides from fields and reasons, never from
-the text of a message. A device is green only if all of it was compared, recently, and is saved.
+the text of a message. A device is ready only if all of it was compared, recently, and is saved.
 """
 
 from dataclasses import dataclass, replace
@@ -89,7 +89,11 @@ def judge_device(config: JsonObject, *, now: datetime | None, source: JsonObject
 
 
 def is_stale(live: LiveConfig, now: datetime) -> bool:
-    """Return True if the last check is too old. A worker that has stopped leaves its last status behind."""
+    """Return True if the worker's last check of the device is older than an hour plus two drift detection intervals.
+
+    A worker that has stopped leaves its last status behind. It is False if there was no check, the drift policy is
+    `pause`, or the status says that the device is unreachable or refuses the session.
+    """
     checked = live.status.last_device_check
     if not checked or live.spec.drift_policy == "pause":
         return False
@@ -104,9 +108,10 @@ def find_stale_files(source_status: JsonObject) -> JsonObject:
 
 
 def _assess_readiness(live: LiveConfig) -> DeviceVerdict:
-    """Return the readiness with its cause. It is False until an enforced device has the value that `secret` stored.
+    """Return the readiness of a configuration with its cause, taking a new value from `gitops-ctl secret` into account.
 
-    An engineer waits for that before changing the same key on a server, so a write in progress is not enough.
+    An enforced device is not ready until it has that value. An engineer waits for that before changing the same key on
+    a server, so a write in progress is not enough.
     """
     verdict = _assess_grant_and_worker(live)
     if verdict.reason == "LatestGenerationNotObserved":
@@ -118,7 +123,7 @@ def _assess_readiness(live: LiveConfig) -> DeviceVerdict:
 
 
 def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
-    """Return the readiness by the grant, or else by the worker's condition.
+    """Return the readiness by `status.grant` if that reports a problem or a wait, or else by the Ready condition.
 
     The grant comes first, because there may be no worker to repeat what it says.
     """
@@ -142,7 +147,10 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
 
 
 def _doubt_success(live: LiveConfig, verdict: DeviceVerdict, now: datetime | None, source: JsonObject) -> DeviceVerdict:
-    """Lower a Ready verdict if the check is old, the device differs or is unsaved, or a part was not compared."""
+    """Downgrade a Ready verdict if the check is old, the device differs or is unsaved, or the comparison is partial.
+
+    It is partial if a part cannot be compared, or if the resolved files of `source`, the GitSource, are out of date.
+    """
     status = live.status
     if now is not None and is_stale(live, now):
         message = "the network worker has not reported a check for too long, so the device may have changed"
@@ -166,7 +174,10 @@ def _doubt_success(live: LiveConfig, verdict: DeviceVerdict, now: datetime | Non
 
 
 def _add_steps(live: LiveConfig, verdict: DeviceVerdict) -> DeviceVerdict:
-    """Add what a person can do. A failure and a halt also get their cause without the advice in the stored message."""
+    """Return the verdict with the commands that a person can run next, unless it is ready or only partly compared.
+
+    For a failed write or a halted commit, it also sets the commit, and a message with the cause but no advice.
+    """
     if verdict.ready in ("True", PARTIAL):
         return verdict
     steps, phase = DeviceSteps(live), live.status.phase

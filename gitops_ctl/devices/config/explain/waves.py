@@ -66,7 +66,10 @@ class PacedFleet:
         return build_cabling(self.devices, {change.device: change.hostname for change in changes if change.hostname})
 
     def forecast(self, changes: Collection[PendingChange], *, successes: int = 0) -> list[list[NamespacedName]]:
-        """Return the devices of each wave. The limits of zones and risk groups are left out."""
+        """Predict the waves in which these changes are written, and return the devices of each.
+
+        `successes` is the number of devices that have the commit already. Limits of zones and risk groups are ignored.
+        """
         units: dict[object, dict[NamespacedName, bool]] = {}
         for change in changes:
             # Without the setting, nothing is kept apart and the waves do not grow slowly.
@@ -78,7 +81,10 @@ class PacedFleet:
 
 
 def read_device_change(key: NamespacedName, config: JsonObject) -> PendingChange:
-    """Return the change that a live configuration waits for. It counts as disruptive until its plan says otherwise."""
+    """Return the `PendingChange` of a live configuration: its device, its group, and whether it is harmless.
+
+    It is harmless only if the plan for its current generation says so.
+    """
     live = LiveConfig(config)
     device, checks = NamespacedName(key.namespace, live.spec.device_ref.name or key.name), live.spec.checks
     return PendingChange(
@@ -87,7 +93,7 @@ def read_device_change(key: NamespacedName, config: JsonObject) -> PendingChange
 
 
 def read_device_place(device: JsonObject) -> tuple[NamespacedName, DeviceState]:
-    """Return the labels and the neighbors of a live CiscoDevice, which decide about its wave."""
+    """Return the key of a live CiscoDevice, and a state with its labels and neighbors, which decide about its wave."""
     state = DeviceState(labels=get_str_map(device, "metadata", "labels")).with_neighbors(device)
     return NamespacedName.from_object(device), state
 
@@ -147,7 +153,10 @@ async def fetch_policy_limit(client: "KubeClient", devices: Collection[DeviceSta
 
 
 def compute_policy_limit(policy: FleetPolicy, devices: Collection[DeviceState]) -> int:
-    """Return the most devices that the policy allows at once: in the fleet, and in all domains of each label."""
+    """Return the most devices that the fleet policy allows to be written at once.
+
+    That is the smallest of its overall limit and, for each label, its limit per value times the number of values.
+    """
     by_domains = (
         limit * max(1, len({device.labels.get(label) for device in devices} - {None}))
         for label, limit in policy.domain_unavailable.items()
@@ -156,7 +165,7 @@ def compute_policy_limit(policy: FleetPolicy, devices: Collection[DeviceState]) 
 
 
 def format_estimate(seconds: float) -> str:
-    """Round a time up to what an estimate can claim, such as `40 s` or `3 min`."""
+    """Format a duration as a rough estimate, such as `40 s`, `3 min` or `2.5 h`. Seconds are rounded up to tens."""
     if seconds <= _SECONDS_SHOWN:
         return f"{10 * max(1, math.ceil(seconds / 10))} s"
     minutes = math.ceil(seconds / 60)

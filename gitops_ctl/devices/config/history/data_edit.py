@@ -1,8 +1,8 @@
-"""Turns the step from one stored state to another into an edit of the device's own data. It writes no file.
+"""Turns the difference between two stored configurations of a device into an edit of its Network as Code data.
 
-Only the device's own `configuration` is edited, because groups and templates serve other devices too. Whether an edit
-has the wanted effect depends on the merge rules, so the result is resolved: a change stays only if its key then has the
-wanted value, and no other key has changed.
+It writes no file. Only the device's own `configuration` is edited, because groups and templates serve other devices
+too. Whether an edit has the wanted effect depends on the merge rules, so the result is resolved: a change stays only if
+its key then has the wanted value, and no other key has changed.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -50,7 +50,10 @@ class _DeviceEntry:
 
 
 class DataEditor:
-    """Plans one edit. `resolve` returns the device with some files replaced, or None if its data is then invalid."""
+    """Plans one edit of a device's Network as Code data files, towards `target`, a configuration from its history.
+
+    `resolve` returns the device with some files replaced, or None if its data is then invalid.
+    """
 
     def __init__(
         self,
@@ -93,7 +96,7 @@ class DataEditor:
         return edit
 
     def _widen(self, key: DataKey) -> DataKey:
-        """Return the uppermost entry on the way to a key that the target lacks; otherwise the key."""
+        """Return the key of the outermost list entry above `key` that the target state lacks, or else `key`."""
         above = (self._declared.find(key[:length]) for length in range(1, len(key)))
         return next(
             (node.key for node in above if node and node.kind == "entry" and not self._target.data.find(node.key)), key
@@ -114,7 +117,10 @@ class DataEditor:
         return self._edit
 
     def _try_keys(self, keys: Sequence[DataKey]) -> None:
-        """Accept all keys if they work together, and otherwise each half on its own."""
+        """Add the target's values for these keys to the edit. If they fail together, try each half, recursively.
+
+        A single key that fails is recorded in `left_out` with the cause.
+        """
         if not keys or not (problem := self._accept(keys)):
             return
         if len(keys) == 1:
@@ -124,7 +130,10 @@ class DataEditor:
             self._try_keys(keys[len(keys) // 2 :])
 
     def _accept(self, keys: Sequence[DataKey]) -> str:
-        """Add the keys to the edit and return "", or return why they cannot be added."""
+        """Add the target's values for these keys to the edit and return "", or change nothing and return why not.
+
+        The edited files must resolve to exactly those values, with no other key changed.
+        """
         files = dict(self._edit.files)
         try:
             for key in keys:
@@ -170,7 +179,7 @@ class DataEditor:
             self._splice(files, entry, self._build_addition(entry, key, value))
 
     def _build_addition(self, entry: _DeviceEntry, key: DataKey, value: Any) -> YamlEdit:
-        """Add the value with the mappings and entries above it that the device's own data lacks."""
+        """Return the YAML edit that adds a value to the device's own data, with any missing parents."""
         known, nodes = _count_steps(entry.data, key), [self._target.data.find(key[: n + 1]) for n in range(len(key))]
         path = [node for node in nodes[known:] if node is not None]
         for parent, child in reversed(list(pairwise(path))):
@@ -217,7 +226,10 @@ def _read_data(file: str, text: bytes) -> Sequence[Any]:
 
 
 def _list_differences(old: DataNode | None, new: DataNode | None, declared: DataNode | None) -> Iterator[DataKey]:
-    """Yield the keys of the values that differ, and of the entries that are added or removed as a whole."""
+    """Yield the keys of the values that differ from `old` to `new`, and of entries added or removed as a whole.
+
+    An added entry that `declared`, the data in Git, already has is compared value by value instead.
+    """
     members = [node.members if node else {} for node in (old, new, declared)]
     for step, node in (members[0] | members[1]).items():
         before, after, own = (side.get(step) for side in members)

@@ -12,7 +12,11 @@ SETTING: Final = "gitops-ctl.history"
 
 
 def open_location(location: str, device: NamespacedName, scratch: Path, git: Callable[..., str]) -> HistoryRepository:
-    """Open a directory, or fetch from a URL into `scratch`. The namespace may be `*`; with no name, all is fetched."""
+    """Open the configuration history in the directory `location`, or fetch it from that URL into `scratch`.
+
+    Only the branch of `device` is fetched. Its namespace may be `*`, and an empty name matches every device. `git` runs
+    a Git command.
+    """
     if os.path.isdir(location):
         return HistoryRepository(Path(location))
     ref = f"refs/heads/{format_branch(device)}".removesuffix("/")

@@ -23,13 +23,13 @@ FIRST_READ: Final = "first read"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StateOrigin:
-    """What is known about how a configuration came about, and about the device at that time.
+    """What is known about how a recorded configuration came about, and about the device at that time.
 
     Attributes:
-        users: those whom the device named for the changes since the entry before.
+        users: those whom the device named for the changes since the previous history entry.
         trigger: why the worker wrote to the device; empty if it did not.
         commit, signer: of that write.
-        renamed_from: the device's former name, in the entry that marks the new one.
+        renamed_from: the device's former name, in the entry that records a rename.
     """
 
     users: tuple[str, ...] = ()
@@ -78,7 +78,10 @@ class HistoryEntry:
 
 @dataclass(frozen=True, slots=True)
 class DeviceChange:
-    """A history entry with its device. A recent change by hand has its first `lines`, of `line_count` in all."""
+    """A history entry with its device.
+
+    For a recent change that the worker did not make, `lines` has the first lines of its diff, of `line_count` in all.
+    """
 
     device: NamespacedName
     entry: HistoryEntry
@@ -88,7 +91,7 @@ class DeviceChange:
 
 @dataclass(frozen=True, slots=True)
 class LineMatch:
-    """A line of a device's latest configuration."""
+    """A line of a device's latest recorded configuration that matches a search."""
 
     device: NamespacedName
     line: str
@@ -96,7 +99,7 @@ class LineMatch:
 
 @dataclass(frozen=True, slots=True)
 class HistoryGap:
-    """The reason why an answer may be incomplete for one device, or for any if `device` is None."""
+    """Why the answer to a history query may be incomplete for one device, or for any if `device` is None."""
 
     device: NamespacedName | None
     reason: str
@@ -108,7 +111,7 @@ class HistoryGap:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class HistoryPack:
-    """Whole branches, as a Git pack with its index. `tips` has the newest entry of each device."""
+    """The history branches of some devices, as a Git pack with its index. `tips` has each device's newest commit."""
 
     tips: tuple[tuple[NamespacedName, str], ...]
     pack: bytes
@@ -117,13 +120,13 @@ class HistoryPack:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HistoryAnswer:
-    """The answer to a query.
+    """The answer to a query of the configuration history: changes, search matches, or whole branches.
 
     Attributes:
         searched: the devices whose entries were read.
         match_count, matching_devices: of a search, also beyond its limit.
         is_cut: there are more changes or matches than the limit.
-        complete_until: no change before this time is missing, apart from the gaps. None if that is not known.
+        complete_until: no change before this time is missing, apart from `gaps`. None if that is not known.
         workers: the number of network workers that share the devices.
     """
 

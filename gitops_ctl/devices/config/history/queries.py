@@ -32,7 +32,10 @@ _INTERFACE_TYPE_ENDS: Final = "ethernet|gige|eth|channel|ether|loopback|vlan|tun
 def answer_query(
     repository: HistoryRepository, query: HistoryQuery, includes: Callable[[NamespacedName], bool]
 ) -> HistoryAnswer:
-    """Answer a query for those of its devices that `includes` accepts."""
+    """Answer a history query for those of its devices that `includes` accepts.
+
+    Depending on `query.read`, it searches the latest configurations, lists changes, or exports the devices' branches.
+    """
     stored = repository.list_devices() if repository.path.exists() else []  # the first entry creates it
     devices = [key for key in stored if includes(key) and key.name in (query.devices or [key.name])]
     if not devices:
@@ -52,7 +55,10 @@ def list_changes(
     since: datetime | None = None,
     limit: int = DEFAULT_CHANGES,
 ) -> HistoryAnswer:
-    """Return the entries since a time, the newest first."""
+    """Return the newest `limit` history entries of these devices since a time, the newest first.
+
+    The newest 100 changes that the worker did not make come with the first lines of their diff.
+    """
     searched = tuple(devices)
     found: dict[tuple[str, str], tuple[int, DeviceChange]] = {}
     branches = [item for item in repository.walk_branches(searched, since=since, limit=limit + 1) if item[1]]
@@ -72,10 +78,12 @@ def list_changes(
 def search_configurations(
     repository: HistoryRepository, devices: Iterable[NamespacedName], text: str, *, limit: int = DEFAULT_MATCHES
 ) -> HistoryAnswer:
-    """Return the lines of the latest configurations that have every word of `text`. All are counted, also beyond `limit`.
+    """Return up to `limit` lines of the devices' latest configurations that have every word of `text`, ignoring case.
+
+    All matches are counted, also beyond `limit`.
 
     Raises:
-        Refused: USAGE, the text is empty or too long.
+        Refused: USAGE, the text is empty, too long or unprintable.
     """
     patterns, longest = _compile_words(text)
     searched: list[NamespacedName] = []
@@ -106,10 +114,10 @@ def require_search_text(text: str) -> None:
 
 
 def _compile_words(text: str) -> tuple[list[re.Pattern[str]], str]:
-    """Return a pattern for each word, and the longest plain text that a matching line has.
+    """Return a pattern for each word of a search, and the longest lower-case text that any matching line contains.
 
-    A number is matched whole, so `10` is not in `100`. `Vlan10` also matches `Vlan 10`, as stored lines spell it.
-    The type of an interface may be short, as on a console: `Gi1/0/2` matches `GigabitEthernet 1/0/2`.
+    A number is matched whole, so `10` is not in `100`. `Vlan10` also matches `Vlan 10`, as stored lines spell it. The
+    type of an interface may be short, as on a console: `Gi1/0/2` matches `GigabitEthernet 1/0/2`.
     """
     require_search_text(text)
     words = [re.split(r"(?<=[a-z])(?=[0-9])", word) for word in dict.fromkeys(text.lower().split())]

@@ -1,7 +1,8 @@
-"""Reads the history for a command or a page, from any machine.
+"""Reads the configuration history of devices for a CLI command or the web view, from any machine.
 
 It asks the network worker, through a DeviceOperation. Only the worker knows which devices it could not read, and only
-it can reach its volume. If it does not answer, a directory or a Git server is read instead, and a gap says so.
+it can reach its volume. If it does not answer, a configured directory or Git server is read instead, and the answer
+says so.
 """
 
 import asyncio
@@ -54,9 +55,10 @@ _TURN_ON: Final = (
 
 
 class HistoryReader:
-    """The history of one namespace, or of all if `namespace` is empty.
+    """Lists, searches and fetches the configuration history of the devices in `namespace`, or in all if it is empty.
 
-    Without a `client`, only the `locations` are read. They are directories or Git URLs.
+    It asks the network workers through `client`, and falls back to `locations`, which are directories or Git URLs.
+    Without a `client`, only those are read.
     """
 
     def __init__(
@@ -72,7 +74,7 @@ class HistoryReader:
     async def list_changes(
         self, names: Sequence[str] = (), *, since: datetime | None = None, limit: int = DEFAULT_CHANGES
     ) -> HistoryAnswer:
-        """Return the entries of these devices, or of all, the newest first; raises GitopsError."""
+        """Return the history entries of the devices `names`, or of all, the newest first; raises GitopsError."""
         start = to_rfc3339(since) if since else None
         return await self._answer(HistoryQuery(read="Changes", devices=tuple(names), since=start, limit=limit))
 
@@ -82,7 +84,10 @@ class HistoryReader:
         return await self._answer(HistoryQuery(read="Search", devices=tuple(names), text=text, limit=limit))
 
     async def open_device(self, name: str, scratch: Path) -> HistoryRepository:
-        """Return a repository with the entries of a device, if it has any. `scratch` is an empty directory."""
+        """Return a repository with a device's history: from the first of the locations, or else from the worker.
+
+        `scratch` is an empty directory for what is fetched. The repository may have no entry for the device.
+        """
         if self._locations:
             device = NamespacedName(self._namespace or "*", name)
             return await asyncio.to_thread(open_location, self._locations[0], device, scratch, self._git)
@@ -91,7 +96,10 @@ class HistoryReader:
     async def fetch_device(
         self, name: str, scratch: Path, *, refresh: bool = False
     ) -> tuple[HistoryRepository, tuple[HistoryGap, ...]]:
-        """Copy the worker's entries of a device into `scratch`. With `refresh`, the worker first reads the device."""
+        """Copy a device's history from the worker into a repository in `scratch`.
+
+        Returns it, and the reasons why it may be incomplete. With `refresh`, the worker first reads the device.
+        """
         query = HistoryQuery(read="Branch", devices=(name,), refresh=refresh)
         answers = [await self._ask_worker(namespace, name, query) for namespace in await self._list_namespaces()]
         repository = HistoryRepository(scratch)
@@ -126,8 +134,8 @@ class HistoryReader:
     async def _ask_workers(self, query: HistoryQuery) -> list[HistoryAnswer]:
         """Send a query to every network worker of each namespace, and return their answers.
 
-        A request goes to the worker of the device that it names, so each worker is reached by a made-up name in its
-        share. The first answer tells how many workers there are.
+        A request goes to the worker of the device that it names, so each worker is reached by a made-up device name
+        that is assigned to it. The first answer tells how many workers there are.
         """
         answers = []
         for namespace in await self._list_namespaces():

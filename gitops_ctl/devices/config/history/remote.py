@@ -1,4 +1,4 @@
-"""Pushes the branches of the history to a Git server. A branch there only ever grows."""
+"""Pushes the branches of the configuration history to a Git server. It never rewrites a branch there."""
 
 import asyncio
 from collections.abc import Mapping
@@ -21,9 +21,10 @@ class HistoryRemote:
         self._transport = ChildTransport()
 
     async def push(self, device: NamespacedName) -> None:
-        """Bring the device's branch up to date; raises GitopsError.
+        """Push a device's history branch to the Git server; raises GitopsError.
 
-        The remote is ahead after the loss of a volume, or if another worker had the device. Its entries then come first.
+        If the server has entries that are missing here, they are fetched, and the local ones are rebased onto them
+        first. That happens after the loss of a volume, or if another worker had the device.
         """
         repository, request = self._repository, await self._build_request(device)
         tip = await asyncio.to_thread(repository.find_tip, device)

@@ -1,10 +1,10 @@
-"""The Git repository of the history. Each device has a branch of its own.
+"""The Git repository that stores the history of the devices' running configurations, one branch per device.
 
 So a change costs four small objects whatever the size of the fleet, and several workers push to one remote without a
-merge. The prefix keeps the branches apart from any that holds the desired state. All calls block.
+merge. The prefix `history/` keeps the branches apart from any that holds the desired state. All calls block.
 
-An entry has the device's XML, and the same as lines. The lines let a search skip the parsing of a whole fleet. They are
-derived again for an entry of an earlier release, which has none.
+An entry is a commit with the device's XML, and the same as lines of text. The lines let a search skip the parsing of a
+whole fleet. They are derived again for an entry of an earlier release, which has none.
 """
 
 import errno
@@ -58,7 +58,10 @@ def format_branch(device: NamespacedName) -> str:
 
 
 class HistoryRepository:
-    """A bare repository that one worker writes to. Errors of Git and of the disk are raised as Unavailable."""
+    """The Git repository of the configuration history, with a branch per device and a commit per recorded state.
+
+    Only one worker writes to it. Errors of Git and of the disk are raised as Unavailable.
+    """
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -78,9 +81,10 @@ class HistoryRepository:
         at: datetime,
         mask_again: Callable[[bytes], bytes] = bytes,
     ) -> HistoryEntry | None:
-        """Add an entry and return it, or return None if the last entry has this content.
+        """Commit a device's configuration to its branch and return the entry, or None if the last one has this content.
 
-        `mask_again` masks stored content as `content` was. A value that has become a secret is no change of the device.
+        The last entry also counts as equal if it is so after `mask_again`, which masks it as `content` was masked. A
+        value that has become a secret is no change of the device.
         """
         with self._open_to_write() as repository:
             tip = _find_tip(repository, device)
@@ -91,7 +95,10 @@ class HistoryRepository:
             return _read_entry(_commit(repository, device, _write_tree(repository, content, origin), origin, at, tip))
 
     def rename(self, former: NamespacedName, device: NamespacedName, at: datetime) -> None:
-        """Move a branch to the device's new name, with an entry that says so. If that name has one, nothing changes."""
+        """Move the branch of `former` to the new name `device`, and add an entry that records the rename.
+
+        Nothing changes if `device` already has a branch, or `former` has none.
+        """
         with self._open_to_write() as repository:
             if _find_tip(repository, device) is None and (tip := _find_tip(repository, former)) is not None:
                 last = parse_message(tip.message)
@@ -108,7 +115,7 @@ class HistoryRepository:
             return HistoryPack(tuple((device, str(tip.id)) for device, tip in tips.items()), pack, index)
 
     def import_branches(self, *packs: HistoryPack) -> None:
-        """Add the results of `export_branches`. Entries that a device has here already follow the imported ones."""
+        """Import the results of `export_branches`, and rebase entries that exist only here onto the imported ones."""
         with self._open_to_write():
             for pack in packs:
                 # A pack ends with its checksum. The index comes last, because it makes the pack visible.
@@ -122,7 +129,7 @@ class HistoryRepository:
     def continue_from(self, device: NamespacedName, base: str) -> str:
         """Rebase the device's entries onto `base`, the tip of the remote, and return the new tip.
 
-        If the remote was rewritten, its entries take the place of the own ones, whose secrets must not come back.
+        If the remote was rewritten to mask secrets, its entries replace the local ones, so that those do not come back.
         """
         with self._open_to_write() as repository:
             return self._continue_from(repository, device, base)
@@ -146,7 +153,10 @@ class HistoryRepository:
         return str(head.id)
 
     def replace_contents(self, device: NamespacedName, contents: Mapping[str, bytes]) -> None:
-        """Give the entries with these ids another content. They and all later entries get new ids."""
+        """Rewrite a device's branch, with the new `contents` for some entries, by commit ID.
+
+        They and all later entries get new IDs. The old objects stay on disk until `purge_replaced`.
+        """
         with self._open_to_write() as repository:
             (self.path / _REPLACED_FILE).touch()
             parents: list[pygit2.Oid] = []
@@ -204,7 +214,7 @@ class HistoryRepository:
     def walk_branches(
         self, devices: Iterable[NamespacedName], *, since: datetime | None, limit: int
     ) -> Iterator[tuple[NamespacedName, list[HistoryEntry]]]:
-        """Yield each device with its newest entries since a time. Older entries are not read."""
+        """Yield each device with its newest entries since a time, at most `limit`. Older entries are not read."""
         with self._open() as repository:
             for device in devices:
                 entries = map(_read_entry, _walk(_find_tip(repository, device)))
@@ -219,7 +229,7 @@ class HistoryRepository:
                     yield device, _read_lines(tip)
 
     def read_lines_around(self, entry: HistoryEntry) -> tuple[list[str], list[str]]:
-        """Return the lines before and after a change."""
+        """Return a device's whole configuration as lines, before and after an entry. Before the first, it is empty."""
         with self._open() as repository:
             commit = repository[entry.id].peel(pygit2.Commit)
             before = _read_lines(commit.parents[0]) if commit.parent_ids else ""
@@ -277,7 +287,7 @@ def _format_ref(device: NamespacedName) -> str:
 
 
 def _find_tip(repository: pygit2.Repository, device: NamespacedName) -> pygit2.Commit | None:
-    """Return the newest commit of a device's branch, or None. In a clone, the branch that a fetch moves comes first."""
+    """Return the newest commit of a device's branch, or None. `origin`'s remote-tracking branch is preferred."""
     for name in (f"refs/remotes/origin/{format_branch(device)}", _format_ref(device)):
         if (reference := repository.references.get(name)) is not None:
             return reference.peel(pygit2.Commit)

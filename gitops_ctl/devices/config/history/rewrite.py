@@ -1,4 +1,4 @@
-"""Masks the values of Secrets in states that are stored already."""
+"""Masks the values of Secrets in the configurations that a device's history already stores."""
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import build_profile, load_driver
@@ -11,7 +11,10 @@ from gitops_ctl.devices.yang.secret_mask import is_masked
 def plan_rewrite(
     repository: HistoryRepository, device: NamespacedName, origins: SecretOrigins, *, key: bytes
 ) -> dict[str, bytes]:
-    """Return the new content of each entry that has a secret in clear, by id. Nothing is written."""
+    """Return the masked content of each history entry that has a secret in clear text, by ID. Nothing is written.
+
+    `origins` has the device's secret values and where they go. `key` is that of the fingerprints that replace them.
+    """
     entries = repository.list_entries(device)
     # What the worker has left at a place was the Secret's value then, so it is looked for in all other keys too.
     written = [entry for entry in entries if entry.origin.trigger]

@@ -17,7 +17,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 @dataclass(frozen=True)
 class StoredState:
-    """An entry and its masked configuration."""
+    """An entry of a device's history, and the running configuration that it stores, with secrets masked."""
 
     entry: HistoryEntry
     content: bytes
@@ -52,7 +52,10 @@ def list_lines(content: bytes, origin: StateOrigin) -> list[str]:
 
 
 def diff_states(old: StoredState, new: StoredState) -> list[str]:
-    """Return the differences between any two states, also of two devices, declared or not."""
+    """Return the `-` and `+` lines that differ between two stored configurations, which may be of two devices.
+
+    All stored values are compared, whether or not Git declares them.
+    """
     return diff_lines(old.lines, new.lines)
 
 
@@ -69,7 +72,10 @@ def diff_lines(old: list[str], new: list[str]) -> list[str]:
 
 
 def list_differences_without_data(old: StoredState, new: StoredState) -> Iterator[tuple[str, str]]:
-    """Yield the place and the cause of each difference that no edit of a key expresses."""
+    """Yield the path and the cause of each difference between two states that cannot be written into the data files.
+
+    Those are secrets, YANG nodes without a Network as Code key, and the order of list entries.
+    """
     before, after = (dict(_list_values(state.parse(), "", is_secret=False)) for state in (old, new))
     unmapped = {*old.imported.unmapped, *new.imported.unmapped}
     found: dict[str, str] = {}
@@ -90,7 +96,10 @@ def list_differences_without_data(old: StoredState, new: StoredState) -> Iterato
 
 
 def list_masked_lists(node: ConfigNode, path: str) -> Iterator[str]:
-    """Yield the start of the paths into each list that has an entry with a masked key."""
+    """Yield `<path>[`, the prefix of its entries' paths, for each YANG list that has an entry with a masked key.
+
+    `path` is that of `node`.
+    """
     for child in node.children.values():
         if any(map(has_masked, child.keys)):
             yield f"{path}/{child.schema.name}["

@@ -34,7 +34,10 @@ class _Place(NamedTuple):
 
 
 def build_cabling(devices: Mapping[NamespacedName, DeviceState], hostnames: Mapping[NamespacedName, str]) -> "Cabling":
-    """Return the cabling. `hostnames` has the name that a device announces, as an object name, if that is known."""
+    """Return the graph of the cables between these devices, from their CDP and LLDP neighbors.
+
+    `hostnames` has the name that a device announces, as an object name, if that is known.
+    """
     return _build_once(
         frozenset(
             _Place(
@@ -56,7 +59,10 @@ def _build_once(places: frozenset[_Place]) -> "Cabling":
 
 
 class Cabling:
-    """The links between devices. A neighbor that is not managed counts if several devices see it."""
+    """The graph of the cables between devices, which decides whether some may be disrupted at the same time.
+
+    A neighbor that is not managed is part of it only if several devices see it.
+    """
 
     def __init__(self, devices: Mapping[NamespacedName, _Place]) -> None:
         self._devices = devices
@@ -87,7 +93,11 @@ class Cabling:
         return self.count_neighbors(device) > 0 and self._devices[device].neighbors is not None
 
     def may_join(self, members: Set[NamespacedName], busy: Set[NamespacedName]) -> bool:
-        """Return True if `members`, one device or a declared group, may be disrupted while the `busy` devices are."""
+        """Return True if `members`, one device or a declared group, may be disrupted while the `busy` devices are.
+
+        That is always so if none is busy. Otherwise the cabling of all must be known, and no member may be cabled to a
+        busy device or share its redundancy domain. Losing both must also cut off no more than losing `members`.
+        """
         if not busy:
             return True
         if not all(self.is_known(member) and self._cables[member].isdisjoint(busy) for member in members):

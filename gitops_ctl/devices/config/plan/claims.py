@@ -1,7 +1,7 @@
-"""Decides which of the IOSXEConfigs of a device has each top-level key.
+"""Decides which configuration object of a device owns each top-level Network as Code key, if several declare it.
 
-Only what Git declares counts. An object that merely reports has no say about one that is enforced, because anyone with
-`edit` on any path can point it at the device.
+Only what Git declares counts. An object that merely reports drift never wins over one that is enforced, because anyone
+with `edit` on any path can point it at the device.
 """
 
 from collections.abc import Iterable, Mapping
@@ -23,14 +23,17 @@ class _Claim(NamedTuple):
 
     @property
     def rank(self) -> tuple[object, ...]:
-        """The order in which claims win: enforced objects, those that already have their keys, older ones."""
+        """The sort key by which claims win: enforced objects, then those that have their keys, then older ones."""
         grant = self.config.grant
         has_lost = grant is not None and grant.reason == GrantReason.CONFLICT
         return not self.is_enforced, has_lost, self.config.current_grant is None, self.config.created, self.config.key
 
 
 class KeyClaims:
-    """Gives each key of a device to one object. `conflicts` has a message for each object that lost a key."""
+    """Assigns each top-level configuration key of a device to one of the objects that declare it.
+
+    `conflicts` has a message for each object that lost a key. Such an object gets none of its keys.
+    """
 
     def __init__(self, configs: Iterable[ConfigState], declarations: Mapping[NamespacedName, DeclaredConfig]) -> None:
         claims = filter(None, (_find_claim(config, declarations.get(config.key)) for config in configs))
@@ -63,7 +66,11 @@ class KeyClaims:
 
 
 def _find_claim(config: ConfigState, declaration: DeclaredConfig | None) -> _Claim | None:
-    """Return an object's claim, or None if Git does not declare it. If the live spec differs, the one in Git counts."""
+    """Return the device and the top-level keys that a configuration claims, or None if Git does not declare it.
+
+    If the live spec differs, the one in Git counts. If Git is not read yet, the live spec counts if its last grant
+    names a commit.
+    """
     is_enforced = config.drift_policy == "revert"
     if declaration is None:  # its source has not been read yet, so the last grant tells whether it came from Git
         commit = config.grant.commit if config.grant is not None else None

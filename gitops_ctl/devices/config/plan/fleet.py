@@ -1,15 +1,16 @@
-"""Decides which IOSXEConfigs may be written to their devices now.
+"""Decides which device configurations may be written to their devices now.
 
 A worker holds the credentials of its devices, but sees neither Git nor the other namespaces. The manager sees both, and
 has no credentials. So the manager decides, and stores its decision in `status.grant` of each object. A grant names one
 generation, which `authorization` has found in the signed revision: whoever edits an object in the cluster makes a new
-generation, which has no grant. The worker stores its first step only if the object is unchanged since it read the grant,
-and the manager withdraws a grant only while no step is stored. So exactly one of the two wins.
+generation, which has no grant. The worker stores its first step only if the object is unchanged since it read the
+grant, and the manager withdraws a grant only while no step is stored. So exactly one of the two wins.
 
-Objects whose spec was introduced by the same commit form a wave. One device of a wave goes first. Once it reports
-`Applied`, the others follow as `slots` allows, until one of them fails. An object that the Sync applies
-late simply joins its wave, so the planner never needs to know how many devices a commit changes. Repairs and retries
-need no canary, but take the same slots. The members of a group go, and pass the canary, together.
+A slot is a grant that lets the worker change the device now; `slots` limits their number. Objects whose spec was
+introduced by the same commit form a wave. One device of a wave, the canary, goes first. Once it reports `Applied`, the
+others follow as slots are free, until one of them fails. An object that the Sync applies late simply joins its wave, so
+the planner never needs to know how many devices a commit changes. Repairs and retries need no canary, but take the same
+slots. The members of a group go, and pass the canary, together.
 
 In a large wave, a slot that no planned device needs goes to one that has not been read yet, which saves that device a
 read and a status write. The worker checks blockers and consents itself, and returns such a slot by publishing its plan.
@@ -74,12 +75,16 @@ _MEMBER_READY: Final = SLOT_REASONS | {GrantReason.NO_CHANGES, GrantReason.COMPL
 
 
 def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
-    """Return the grants that differ from the stored ones."""
+    """Decide which device configurations may be written now, and return each `status.grant` that has to change."""
     return _GrantPlanner(fleet).plan()
 
 
 class _GrantPlanner:
-    """Makes one plan. Its methods return a decision, or None if the object needs nothing but a free slot."""
+    """Computes `status.grant`, the permission to write a device, for all configurations at one time.
+
+    A slot is a grant to write now, of which the number is limited. A decision of None means that the object needs
+    nothing but a free slot.
+    """
 
     def __init__(self, fleet: FleetState) -> None:
         self._fleet = fleet
@@ -98,10 +103,10 @@ class _GrantPlanner:
         self._overdue_note = describe_overdue(fleet.overdue)
 
     def plan(self) -> dict[NamespacedName, Grant]:
-        """Decide for each object, and return the grants that differ from the stored ones.
+        """Decide for each configuration whether it may be written, and return the grants that differ from the stored.
 
-        First comes all that does not depend on a free slot. Then the slots that are kept are counted, before any new
-        one is given. The free slots go to undos first, and then to the objects that are queued.
+        First comes all that does not depend on a free write slot. Then the slots that are kept are counted, before any
+        new one is given. The free slots go to undos first, and then to the objects that are queued.
         """
         self._decided |= {
             config.key: self._decide(config)
@@ -134,7 +139,10 @@ class _GrantPlanner:
         return {config.key: grant for config, grant in grants if grant != config.grant}
 
     def _admit_all(self, queued: Sequence[ConfigState]) -> dict[NamespacedName, GrantDecision]:
-        """Give the free slots to the queued objects. Those without a plan get only what the others leave."""
+        """Give the free write slots to the queued configurations, and return a decision for each.
+
+        Those whose worker has published no plan get only what the others leave.
+        """
         decisions: dict[NamespacedName, GrantDecision] = {}
         unplanned = {config.key: config for config in queued if config.plan is None and config.outcome is None}
         for config in self._sort_queue([config for config in queued if config.key not in unplanned]):
@@ -148,7 +156,10 @@ class _GrantPlanner:
         return self._fleet.devices.get(config.device, _UNKNOWN_DEVICE)
 
     def _decide(self, config: ConfigState) -> GrantDecision | None:
-        """Decide everything that does not depend on a free slot; None if the object only needs one."""
+        """Decide a configuration's grant by Git, its drift policy, its device and its earlier results.
+
+        Returns None if it needs nothing but a free write slot.
+        """
         declaration = self._fleet.declarations[config.key]
         if problem := self._check_declaration(config, declaration):
             return problem
@@ -163,7 +174,10 @@ class _GrantPlanner:
         return self._check_restore(config, declaration) or self._decide_write(config, declaration)
 
     def _decide_by_group(self, config: ConfigState) -> GrantDecision | None:
-        """Return the object's decision, unless it is in a group whose other members cannot all go too."""
+        """Return a configuration's decision, or one to wait if another member of its `checks.group` is not ready.
+
+        None means that it needs nothing but a free write slot.
+        """
         decision = self._decided[config.key]
         if config.group is None or (decision is not None and not _has_slot(decision)):
             return decision
@@ -183,7 +197,7 @@ class _GrantPlanner:
         return f"it failed; run {format_retry(member)}" if member.has_failed else decision.reason
 
     def _check_restore(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
-        """Return the decision to wait, if the object is held after a restore from a backup."""
+        """Return the decision to wait if a configuration has a plan and is held after a backup restore, or None."""
         if config.plan is None or decide_restore_state(config, declaration) != "Held":
             return None  # without a plan a held object gets no slot, and so no write
         if blocker := describe_blocker(config, self._get_device(config)):
@@ -191,7 +205,10 @@ class _GrantPlanner:
         return GrantDecision("Waiting", GrantReason.RESTORED, describe_restore_hold(config, declaration))
 
     def _decide_write(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
-        """Decide for an enforced object. One that has an outcome needs a slot only if its worker asks for one."""
+        """Decide the grant of a configuration with the drift policy `revert`; None if it only needs a write slot.
+
+        One whose generation already has an outcome needs a slot only if its worker asks for one.
+        """
         if config.outcome is None:
             return self._decide_by_plan(config, declaration)
         decision = self._decide_by_outcome(config, config.outcome, declaration)
@@ -201,7 +218,7 @@ class _GrantPlanner:
         return decision._replace(message=closed) if closed else self._decide_by_slot(config)
 
     def _check_declaration(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
-        """Return the decision to refuse or wait, if Git lacks this spec or another object has its keys."""
+        """Return the decision to refuse or wait if Git lacks the live spec or another object has its keys, or None."""
         if declaration.is_outdated and self._waves.find_commit(config) is not None:
             window = self._fleet.get_window(config)
             # A pause holds only the write. A closed window or a suspension keeps the commit from being applied.
@@ -215,7 +232,10 @@ class _GrantPlanner:
         return None
 
     def _check_device(self, config: ConfigState) -> GrantDecision | None:
-        """Return the decision to wait, if the CiscoDevice is missing, is not managed, or differs from Git."""
+        """Return the decision to wait if the CiscoDevice is missing or outside the fleet policy, or None.
+
+        With the drift policy `revert`, it also waits if the device's identity, address or credentials differ from Git.
+        """
         device, policy = self._fleet.devices.get(config.device), self._fleet.policy
         if device is None:
             return GrantDecision(
@@ -251,7 +271,10 @@ class _GrantPlanner:
         return self._describe_halt(halt, config, declaration)
 
     def _find_halt(self, config: ConfigState, declaration: DeclaredConfig) -> Halt | None:
-        """Return the halt of the object's commit, unless a consent lets the object through."""
+        """Return the failed write that halts the rollout of a configuration's commit.
+
+        Returns None if there is none, or if a signed consent lets this configuration go on.
+        """
         halt = self._halts.get(self._waves.find_commit(config))
         return halt if halt is not None and halt.digest != declaration.allowed_halt else None
 
@@ -260,7 +283,11 @@ class _GrantPlanner:
         return GrantDecision("Halted", GrantReason.COMMIT_FAILED, message)
 
     def _decide_by_plan(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
-        """Decide for a generation that has no result yet."""
+        """Decide the grant of a generation that has no result yet, from the plan that its worker published.
+
+        It is granted if nothing changes, and halted if its commit failed elsewhere. It waits for a missing plan or an
+        obstacle. None means that it needs nothing but a free write slot.
+        """
         if config.plan is not None and config.plan.counts.total == 0:
             return GrantDecision("Granted", GrantReason.NO_CHANGES)
         # The device that failed may always try again, for example after its object was created anew. So may its group.
@@ -272,9 +299,11 @@ class _GrantPlanner:
         return self._find_obstacle(config, declaration) or self._decide_by_slot(config)
 
     def _may_precede_plan(self, config: ConfigState, declaration: DeclaredConfig) -> bool:
-        """Return True if the object may have a slot before its plan is known, which only a large wave allows.
+        """Return True if a configuration may have a write slot before its worker has published a plan.
 
-        It gets that offer once, and only before it was told to wait.
+        That needs a fleet policy and a commit of more than LARGE_CHANGE objects. It excludes a member of a group, a
+        device in an upgrade, and an object held after a restore. The slot is offered only as the first grant of a
+        generation, and expires after UNPLANNED_TIMEOUT.
         """
         if (
             self._fleet.policy is None
@@ -297,7 +326,10 @@ class _GrantPlanner:
         )
 
     def _find_obstacle(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
-        """Return the decision to wait for a blocker, a consent, a pause, a window or an upgrade, in that order."""
+        """Return the decision to wait for a blocker, a consent, a pause, a window or an upgrade, in that order.
+
+        Returns None if none of them keeps the configuration from being written.
+        """
         if blocker := describe_blocker(config, self._get_device(config)):
             return GrantDecision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
         if consent := describe_missing_consents(config, declaration):
@@ -312,7 +344,10 @@ class _GrantPlanner:
         return None
 
     def _decide_by_slot(self, config: ConfigState) -> GrantDecision | None:
-        """Let an object keep the slot that it has, or take it away if the worker has not started in time."""
+        """Let a configuration keep its write slot, or make it wait if the worker has not started the write in time.
+
+        It then waits until the worker has read the device again. None means that it has to queue for a slot.
+        """
         grant = config.current_grant
         if grant is None or not config.fits_slot:
             return None
@@ -344,11 +379,11 @@ class _GrantPlanner:
         return grant.since if grant is not None and grant.since else to_rfc3339(self._fleet.now)
 
     def _rank(self, config: ConfigState) -> tuple[object, ...]:
-        """Order changes: canaries, then the least critical devices."""
+        """Return the sort key of a queued change: those whose commit still needs a canary, then the least critical."""
         return self._waves.is_proven(config), *self._slots.rank(config)
 
     def _admit(self, config: ConfigState) -> GrantDecision:
-        """Give a slot to a change, unless it has to wait for the canary or for room in the budgets."""
+        """Give a write slot to a new change and return that decision, or one to wait for the canary or a free slot."""
         wave, is_proven = self._waves.get(config), self._waves.is_proven(config)
         is_joining = self._slots.is_taken(config) or self._groups.has_started(config)
         if not is_proven and not is_joining and (wave.has_active_write or self._canaries.awaits_better(config)):
@@ -364,7 +399,11 @@ class _GrantPlanner:
         )
 
     def _admit_again(self, config: ConfigState) -> GrantDecision:
-        """Give a slot to a repair or a retry. Without a free one it stays Granted, so that the worker keeps asking."""
+        """Give a write slot to a repair or a retry, and return the decision.
+
+        Without a free slot, the state is Granted too, but with a reason that allows no write. So the worker keeps
+        asking.
+        """
         if shortage := self._take_slot(config):
             return GrantDecision(
                 "Granted", GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED, shortage
@@ -374,7 +413,10 @@ class _GrantPlanner:
         )
 
     def _take_slot(self, config: ConfigState, successes: int | None = None) -> str:
-        """Give a slot to the object and to the rest of its group. Return why it has to wait, or "" on success."""
+        """Take write slots for a configuration and the due members of its group. Return why it must wait, or "".
+
+        `successes` is the number of devices on which its commit has succeeded, for the limit that grows with them.
+        """
         if self._slots.is_taken(config):
             return ""
         others = [] if config.is_settled else self._groups.list_others(config)
@@ -388,7 +430,10 @@ class _GrantPlanner:
         return shortage and shortage + self._overdue_note
 
     def _build_grant(self, config: ConfigState, decision: GrantDecision) -> Grant:
-        """Complete a decision with what the worker needs to know, and with the halt that later plans must find."""
+        """Build `status.grant` from a decision, adding the commit, consents, Secrets and limits for the worker.
+
+        It also stores the failure that halts the commit, if any, because later plans read it from there.
+        """
         declaration, stored = self._fleet.declarations[config.key], config.current_grant
         commit, signer = self._waves.find_commit(config), self._waves.find_signer(config)
         # `since` times a slot and a worker's silence, so it restarts when either begins.

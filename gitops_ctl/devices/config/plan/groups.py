@@ -1,4 +1,7 @@
-"""Finds the objects that are written together. The workers keep their writes in step; the planner starts them at once."""
+"""Finds the device configurations that `checks.group` declares to be written together.
+
+The planner starts them at once, and the workers keep their writes in step.
+"""
 
 from collections.abc import Callable, Iterable
 
@@ -9,7 +12,7 @@ from gitops_ctl.devices.config.plan.state import holds_slot
 
 
 def is_under_way(member: ConfigState) -> bool:
-    """Return True if the member has a slot for its current spec, and not for a repair or an earlier change."""
+    """Return True if a configuration holds permission to write its current spec, which its device has not had yet."""
     grant = member.current_grant
     return grant is not None and grant.reason in SLOT_REASONS and not member.is_settled and holds_slot(member)
 
@@ -21,23 +24,26 @@ class ChangeGroups:
         self._grouped = {config.key: config for config in configs if config.group is not None}
 
     def list_others(self, config: ConfigState) -> list[ConfigState]:
-        """Return the other members that exist."""
+        """Return the other members of a configuration's `checks.group` that exist and declare the same group."""
         if config.group is None:
             return []
         found = (self._grouped.get(NamespacedName(config.key.namespace, name)) for name in config.group.members)
         return [other for other in found if other and other.group == config.group and other.key != config.key]
 
     def has_started(self, config: ConfigState) -> bool:
-        """Return True if another member has a slot for the group's change."""
+        """Return True if another member of a configuration's group holds permission to write the group's change."""
         return any(map(is_under_way, self.list_others(config)))
 
     def is_retried(self, config: ConfigState, failed: str) -> bool:
-        """Return True if the object `failed` is another member, and is asked to try again."""
+        """Return True if `failed`, as `namespace/name`, is another member of the group that failed and is retrying."""
         others = (other for other in self.list_others(config) if str(other.key) == failed and other.has_failed)
         return any(other.wants_slot or is_under_way(other) for other in others)
 
     def describe_wait(self, config: ConfigState, find_obstacle: Callable[[ConfigState], str]) -> str:
-        """Say which member keeps the object from starting; "" if none does."""
+        """Say which member of its group keeps a configuration from being written, and why; "" if none does.
+
+        `find_obstacle` says what keeps one member from being written, or returns "".
+        """
         if config.group is None or config.is_settled:
             return ""
         others = {other.key.name: other for other in self.list_others(config)}

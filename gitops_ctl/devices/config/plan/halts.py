@@ -1,9 +1,10 @@
-"""Finds the commits that are halted by a failed write.
+"""Finds the commits whose rollout to devices is halted by a failed write.
 
-A halt is stored in the grant of every object that it stops, so it outlasts a change or the deletion of the object that
-failed. It ends when the change succeeds under a grant that named the halt: in a retry, or on a device that a consent let
-through. A write that was already running when the failure came has no such grant, so its success ends nothing. A halt
-whose change broke the network goes before the other halts of its commit, and the retry of one of those does not end it.
+A halt is stored in `status.grant` of every object that it stops, so it outlasts a change or the deletion of the object
+that failed. It ends when the change succeeds under a grant that named the halt: in a retry, or on a device that a
+consent let through. A write that was already running when the failure came has no such grant, so its success ends
+nothing. A halt whose change broke the network takes precedence over the other halts of its commit, and the retry of one
+of those does not end it.
 """
 
 from collections.abc import Collection, Iterable
@@ -36,9 +37,10 @@ def build_halt(config: ConfigState, failure: Outcome | ApplyRecord, commit: str)
 
 
 def build_deletion_halt(config: ConfigState, at: str) -> Halt | None:
-    """Return the halt that a deleted object leaves behind, in case no grant has recorded it yet.
+    """Return the halt for the commit of a deleted configuration whose write failed, or None if none failed.
 
-    A change that was still being written counts as failed: it may be the reason why the device did not answer.
+    No other grant may have recorded it yet. A change that was still being written counts as failed: it may be the
+    reason why the device did not answer.
     """
     grant = config.grant
     if grant is None or grant.commit is None or config.is_settled:
@@ -52,7 +54,10 @@ def build_deletion_halt(config: ConfigState, at: str) -> Halt | None:
 
 
 class CommitHalts:
-    """The newest failure of each commit that no success has followed."""
+    """For each commit, the failed device write that halts its rollout, until a later success ends that.
+
+    Of several failures, one that broke the network counts first, and then the newest.
+    """
 
     def __init__(self, configs: Collection[ConfigState], failures: Iterable[Halt]) -> None:
         """Combine the halts in the stored grants with `failures`, which are those that the objects report now."""
@@ -70,7 +75,7 @@ class CommitHalts:
         }
 
     def get(self, commit: str | None) -> Halt | None:
-        """Return the halt of a commit."""
+        """Return the failed write that halts a commit's rollout, or None if it is not halted."""
         return self._active.get(commit) if commit else None
 
     def find_harmful(self) -> dict[str, Halt]:
@@ -81,7 +86,11 @@ class CommitHalts:
         return max(self._active.values(), key=_order_by_time, default=None)
 
     def select(self, config: ConfigState, commit: str | None) -> Halt | None:
-        """Return the halt to store in the next grant of an object whose spec is from `commit`."""
+        """Return the halt to store in the next `status.grant` of a configuration whose spec is from `commit`, or None.
+
+        That is the halt of `commit`, or else one from an earlier spec that is still active. A configuration that has
+        succeeded keeps its stored halt, as proof that it ended, while any other object still has it.
+        """
         if config.is_settled:
             # The success is evidence for as long as another object still has the halt.
             halt = config.grant.halt if config.grant is not None and config.grant.reason not in UNDO_REASONS else None
@@ -94,7 +103,10 @@ class CommitHalts:
         return held if config.has_failed and held.commit == commit else self.get(held.commit)
 
     def was_halted(self, config: ConfigState, commit: str | None) -> bool:
-        """Return True if the spec replaces one that was halted, so that it may still contain the change that failed."""
+        """Return True if a configuration's spec, from `commit`, replaces one that another device's failure halted.
+
+        The new spec may then still contain the change that failed.
+        """
         halt = self.select(config, commit)
         if halt is None or halt.commit == commit:
             return False
@@ -106,7 +118,7 @@ def _order_by_time(halt: Halt) -> tuple[str, str]:
 
 
 def _get_held(config: ConfigState) -> Halt | None:
-    """Return the stored halt of an object that has not had a successful write since."""
+    """Return the halt in a configuration's `status.grant`, or None if it has succeeded since and needs no undo."""
     grant = config.grant
     if grant is None or grant.reason in SETTLED_REASONS:
         return None
