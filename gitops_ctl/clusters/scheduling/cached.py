@@ -56,7 +56,7 @@ def trim_node(obj: JsonObject) -> CachedNode:
 
 
 def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:
-    """Return the cache entry of a NodeFeature."""
+    """Return the cache entry of a NodeFeature. `awaited_until_s` is the deadline for its labels to reach the Node."""
     owner = get_controller(obj)
     source = get_str(obj, "metadata", "labels", SOURCE_UID) if owner is None else get_str(owner, "uid")
     requested = get_object(obj, "spec", "labels")
@@ -65,7 +65,7 @@ def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:
 
 
 def last_write_time(obj: JsonObject) -> datetime:
-    """Return when an object was last written, by the API server's clock."""
+    """Return the latest time in an object's `managedFields` and creation time, or `datetime.min` if it has none."""
     times = [get_time(entry, "time") for entry in get_objects(obj, "metadata", "managedFields")]
     return max(filter(None, (*times, get_time(get_object(obj, "metadata"), "creationTimestamp"))), default=_NEVER)
 
@@ -76,5 +76,5 @@ def trim_to_nothing(_obj: JsonObject) -> None:
 
 
 def node_object(cached: CachedNode | None) -> JsonObject | None:
-    """Return a minimal Node object for planners that take whole objects."""
+    """Return a Node object that has only the cached labels, for planners that take whole objects. None gives None."""
     return None if cached is None else {"metadata": {"labels": cached.labels}}

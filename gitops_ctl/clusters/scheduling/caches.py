@@ -47,10 +47,10 @@ NODE_INDEX = "node"
 
 
 class SchedulingCaches:
-    """One informer per kind.
+    """The informers of the scheduling controller, one for each kind, and which reconcilers have complete caches.
 
     Attributes:
-        missed: the areas in which a reconcile was skipped because the caches were not ready.
+        missed: the areas, such as `flavors`, in which a reconcile was skipped because the caches were not ready.
     """
 
     def __init__(self, client: KubeClient, *, options: SchedulingOptions, timing: InformerTiming | None = None) -> None:
@@ -81,19 +81,22 @@ class SchedulingCaches:
         self._needs_checks = bool(options.admission_checks)
 
     def _trim_feature(self, obj: JsonObject) -> CachedFeature:
-        """Trim a NodeFeature and set the deadline for its labels. The wall clock is used only for the initial list."""
+        """Return the cache entry of a NodeFeature, with the deadline for its labels to appear on the Node.
+
+        The wait starts now, but for the initial list at the object's last write, by the wall clock.
+        """
         is_new = self.features.synced.is_set()
         age_s = None if is_new else (self._clock.wall() - last_write_time(obj)).total_seconds()
         return trim_feature(obj, awaited_until_s=self._clock.boot_s() + remaining_wait_s(age_s))
 
     @property
     def inventory(self) -> tuple[Informer[Any], ...]:
-        """The informers that start once scheduling is in use."""
+        """The informers of Nodes, ConfigMaps and Secrets, which start only once scheduling is in use."""
         return (self.nodes, self.config_maps, self.secrets)
 
     @property
     def is_needed(self) -> bool:
-        """True if scheduling is in use: there is a source, a managed queue, or an object created for one."""
+        """True if scheduling is in use: there is a TopologySource, or a managed ClusterQueue, flavor or Topology."""
         managed_types = ((self.queues, QUEUE_MARK), (self.flavors, FLAVOR_MARK), (self.topologies, TOPOLOGY_MARK))
         return bool(self.sources.cache) or any(
             has_resource_type(obj, resource_type)
@@ -103,28 +106,28 @@ class SchedulingCaches:
 
     @property
     def sources_ready(self) -> bool:
-        """True if sources can be reconciled."""
+        """True if the caches that the TopologySource reconciler needs are complete enough to use."""
         is_settled = self.features.settled.is_set() or self.nfd.is_absent
         return self.nodes.usable and self.sources.usable and is_settled
 
     @property
     def profiles_ready(self) -> bool:
-        """True if Nodes can get their profiles and Topologies."""
+        """True if the caches of Nodes, TopologySources and Topologies are usable, which profiles need."""
         return self.nodes.usable and self.sources.usable and self.topologies.usable
 
     @property
     def flavors_ready(self) -> bool:
-        """True if flavors can be reconciled."""
+        """True if the caches of Nodes and ResourceFlavors are usable, which the flavor reconciler needs."""
         return self.nodes.usable and self.flavors.usable
 
     @property
     def queues_ready(self) -> bool:
-        """True if queues can be planned."""
+        """True if all caches that the ClusterQueue reconciler needs are usable."""
         checks = self.checks.usable or not self._needs_checks
         return self.profiles_ready and self.flavors_ready and self.features_ready and self.queues.usable and checks
 
     def readiness(self) -> Mapping[str, bool]:
-        """Return whether each area can be reconciled."""
+        """Return whether the caches are ready, for each area: sources, features, profiles, flavors and queues."""
         return {
             "sources": self.sources_ready,
             "features": self.features.usable,
@@ -134,7 +137,10 @@ class SchedulingCaches:
         }
 
     def check_ready(self, area: str) -> bool:
-        """Return whether an area can be reconciled. If not, record it so that it is requeued once it can."""
+        """Return whether the caches of an area, such as `flavors`, are ready.
+
+        If not, the area is added to `missed`, so that its work is requeued once they are.
+        """
         is_ready = self.readiness()[area]
         if not is_ready:
             self.missed.add(area)

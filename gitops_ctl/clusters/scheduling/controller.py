@@ -40,7 +40,7 @@ log = structlog.get_logger(__name__)
 
 
 class SchedulingController(ManagedController):
-    """Keeps profiles, Topologies, flavors and queues in line with sources and Nodes until `stop` is called."""
+    """Keeps Node labels and Kueue's Topologies, ResourceFlavors and ClusterQueues in line with the TopologySources."""
 
     def __init__(
         self,
@@ -91,7 +91,7 @@ class SchedulingController(ManagedController):
         return self.caches.kueue.problem is not None
 
     def drains(self) -> Mapping[str, float | None]:
-        """Return the age in seconds of each running drain, by queue name. An age is None if it is unknown."""
+        """Return the age in seconds of each running drain of a ClusterQueue, by queue name; None if it is unknown."""
         now = self._clock.wall()
         return {
             key.name: drain_age_s(queue, now=now) for key, queue in self._handlers.pools.items() if is_draining(queue)
@@ -113,7 +113,7 @@ class SchedulingController(ManagedController):
         ]
 
     def _build_optional(self, deps: SchedulingDependencies, timing: InformerTiming | None) -> Iterator[WiredController]:
-        """Yield the controllers that an option enables."""
+        """Yield the controllers that options enable: the mirror of the devices' profile, and ModelDeployments."""
         client, require_leader, intervals = deps.client, deps.require_leader, self._intervals
         if self.options.mirror_devices_profile:
             yield build_mirror_controller(
@@ -136,7 +136,10 @@ class SchedulingController(ManagedController):
         return None if requeue_after_s is None else max(requeue_after_s, DEDUPLICATION_S)
 
     def _on_source_status(self, change: CacheChange[JsonObject]) -> None:
-        """Requeue a source whose status another writer changed, such as a stopped manager. Profiles depend on it."""
+        """Requeue a TopologySource whose status another writer changed, such as a stopped manager.
+
+        Profiles depend on that status. What is remembered of a deleted source is dropped.
+        """
         _, new = change.values
         if new is None:
             self._sources.forget(change.key.name)

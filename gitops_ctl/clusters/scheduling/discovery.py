@@ -19,7 +19,7 @@ FORBIDDEN: Final = "the manager may not read it"
 
 
 class OptionalApi:
-    """An optional API group whose kinds are watched while they are served.
+    """Tracks whether the cluster serves an optional API group, such as Kueue's, and holds the informers of its kinds.
 
     Attributes:
         state: why the group is unavailable; empty if it is available.
@@ -36,11 +36,14 @@ class OptionalApi:
 
     @property
     def is_absent(self) -> bool:
-        """True if the group is known not to be installed, which means that it has no objects."""
+        """True if the group is known to be missing, or served only at other versions, so that it has no objects."""
         return self.state not in ("", UNKNOWN, FORBIDDEN)
 
     async def discover(self) -> bool:
-        """Return True if the server serves every kind. A failed request leaves the state unchanged."""
+        """Ask the API server whether it serves every kind of the informers, update `state`, and return the answer.
+
+        A request that fails, other than with "not found", returns False and leaves the state unchanged.
+        """
         try:
             served = await self._client.get(f"/apis/{self._group}/{self._version}")
         except NotFound:
@@ -54,7 +57,7 @@ class OptionalApi:
         return is_complete
 
     def refresh_state(self) -> None:
-        """Update the state from the running informers."""
+        """Mark the group as available once all its informers have synced, or as forbidden if one may not list."""
         states = {informer.health.state for informer in self.informers if not informer.synced.is_set()}
         if not states:
             self.state = ""
@@ -66,7 +69,7 @@ class OptionalApi:
         return any(informer.health.state is InformerState.ABSENT for informer in self.informers)
 
     async def _discover_other_versions(self) -> None:
-        """Distinguish a group that is not installed from one that is served only at other versions."""
+        """Mark the group as not installed or, for a Kueue that is served only at other versions, as unsupported."""
         self.state, self.problem = NOT_INSTALLED, None
         if self._group != KUEUE_GROUP:
             return

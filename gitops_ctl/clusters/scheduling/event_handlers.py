@@ -76,7 +76,10 @@ class EventHandlers:
         caches.checks.add_handler(self.on_admission_check)
 
     def on_node(self, change: CacheChange[CachedNode]) -> None:
-        """Handle a Node that was added, deleted or relabelled."""
+        """Enqueue a Node that was added, deleted or relabelled, and the sources, flavors and queues that it affects.
+
+        It also updates the indexes, and enqueues the Topology of a profile that the Node has left.
+        """
         old, new = change.values
         if old == new:
             return
@@ -93,7 +96,10 @@ class EventHandlers:
             self._work.topologies.add_after(cluster_key(topology_name(before)), FLAVOR_S)
 
     def on_source(self, change: CacheChange[JsonObject]) -> None:
-        """Handle a TopologySource change. A status change affects profiles but enqueues no source."""
+        """Enqueue the TopologySources that a source's change affects, and all Nodes if it may change their profiles.
+
+        A change of only the status can affect profiles, but enqueues no source.
+        """
         old, new = change.values
         self._enqueue_sources(sources_for_source(self._caches.objects(self._caches.sources), old, new))
         if self._profiles.update_source(change.key.name, new):
@@ -113,7 +119,7 @@ class EventHandlers:
             self._enqueue_node_queues(node, None, self._caches.nodes.cache.get(cluster_key(node)))
 
     def on_topology(self, change: CacheChange[JsonObject]) -> None:
-        """Enqueue a changed Topology, the Nodes of its profile, and the queues."""
+        """Enqueue a changed Topology. If it is new, deleted or has other levels, also its Nodes and managed queues."""
         old, new = change.values
         if new is not None:
             self._profiles.remember_topology(new)
@@ -130,7 +136,10 @@ class EventHandlers:
             self._work.queues.add_after(key, QUEUE_S)
 
     def on_flavor(self, change: CacheChange[JsonObject]) -> None:
-        """Enqueue a changed flavor and its queues, and its Topology if the flavor was deleted."""
+        """Enqueue a changed ResourceFlavor and its queues, and its Topology if the flavor was deleted.
+
+        A change of only the status is ignored.
+        """
         old, new = change.values
         if old is not None and new is not None and _content(old) == _content(new):
             return
@@ -142,10 +151,10 @@ class EventHandlers:
             self._work.topologies.add(cluster_key(name))
 
     def on_queue(self, change: CacheChange[JsonObject]) -> None:
-        """Enqueue a queue on any change except Kueue's status, which is polled instead.
+        """Update the list of managed ClusterQueues, and enqueue a queue on any change except of Kueue's status.
 
-        Our own condition counts as a change: a manager that was suspended just before a write may send it long after
-        another has taken over.
+        That status is polled instead. Our own condition counts as a change: a manager that was suspended just before a
+        write may send it long after another has taken over.
         """
         old, new = change.values
         if new is None or not is_managed(new):
@@ -160,7 +169,7 @@ class EventHandlers:
             self._work.queues.add(change.key)
 
     def on_admission_check(self, change: CacheChange[JsonObject]) -> None:
-        """Enqueue all queues when an AdmissionCheck becomes active or inactive, since each may list it."""
+        """Enqueue all managed queues when an AdmissionCheck becomes active or inactive, since each may list it."""
         was, now = (obj is not None and is_true(get_object(obj, "status"), "Active") for obj in change.values)
         if was != now:
             for key in self._pools:
@@ -180,7 +189,10 @@ class EventHandlers:
             self._work.sources.add_after(cluster_key(name), DEDUPLICATION_S)
 
     def _enqueue_node_queues(self, node: str, old: CachedNode | None, new: CachedNode | None) -> None:
-        """Enqueue the queues whose pool contained or contains the Node, after its flavors have been reconciled."""
+        """Enqueue the managed queues whose pool of Nodes contained or contains this Node.
+
+        They are delayed, so that the Node's flavors are reconciled first.
+        """
         for key, queue in self._pools.items():
             if any(
                 pool_nodes(queue, {node: cached.labels}, options=self._options)

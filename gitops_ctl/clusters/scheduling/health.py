@@ -10,7 +10,7 @@ _TOPOLOGY_READY: Final = "TopologyReady"
 
 
 def source_pending_reason(source: JsonObject) -> str:
-    """Return why a TopologySource is not current; empty if its latest generation is observed and Ready."""
+    """Return why a TopologySource is not healthy yet; empty if its latest generation is observed and it is Ready."""
     observed = get_object(source, "status").get("observedGeneration")
     if observed != get_int(source, "metadata", "generation"):
         return "its latest generation has not been observed yet"
@@ -18,7 +18,7 @@ def source_pending_reason(source: JsonObject) -> str:
 
 
 def queue_pending_reason(queue: JsonObject) -> str:
-    """Return why a managed ClusterQueue is not current; empty if its plan is applied, even an empty plan."""
+    """Return why a managed ClusterQueue is not healthy yet; empty if its condition TopologyReady is True."""
     return _unmet_condition(queue, _TOPOLOGY_READY)
 
 

@@ -1,7 +1,8 @@
-"""Start informers on demand, and signal when an area becomes ready to reconcile.
+"""Start the scheduling controller's informers on demand, and signal when a reconciler's caches become ready.
 
 While scheduling is not in use, only sources and, if Kueue is installed, its objects are watched, so a cluster that does
-not use this feature pays almost nothing for it. Once an informer has been needed, it runs until the process ends.
+not use this feature pays almost nothing for it. Once an informer has been needed, it runs for as long as its kind is
+served.
 """
 
 import asyncio
@@ -25,10 +26,10 @@ IDLE_DISCOVERY_S: Final = 300.0
 
 
 class InformerManager:
-    """Runs the informers.
+    """Starts the scheduling informers when they are needed, and stops those whose API group disappears.
 
-    `on_ready` is called with the areas that became ready, and `on_availability` when an API group appears or
-    disappears.
+    `on_ready` is called with the areas, such as `flavors`, whose caches became ready, and `on_availability` when the
+    state of Kueue or Node Feature Discovery changes.
     """
 
     def __init__(

@@ -66,7 +66,7 @@ def is_label_value(text: str) -> bool:
 
 
 def is_blank(text: str) -> bool:
-    """Return True if `text` is only whitespace, as either Python or Go defines it.
+    """Return True if `text` is empty or only whitespace, as either Python or Go defines it.
 
     The two definitions differ in U+001C to U+001F, which only Python trims. No character is trimmed by Go alone.
     """

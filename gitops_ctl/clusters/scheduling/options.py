@@ -10,7 +10,7 @@ ShortStaleness = Literal["off", "warn", "refuse"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SchedulingOptions:
-    """One field per command-line flag.
+    """Settings of the scheduling controller, one field for each command-line flag.
 
     Attributes:
         snapshot_drop_percent: reject a revision that removes a larger share of a source's NodeFeatures; 100 disables

@@ -94,7 +94,10 @@ def previous_step(operation: ClusterOperation) -> OperationStep:
 
 
 def steps_since_mode(operation: ClusterOperation) -> int:
-    """Return how many steps the operation is past the one that sets the mode; negative before it or without one."""
+    """Return how many steps a migration is past the step that sets the cluster's kube-proxy mode.
+
+    The result is 0 in that step, negative before it, and -1 for a maintenance operation.
+    """
     if operation.maintenance is not None:
         return -1
     steps = list_steps(operation)

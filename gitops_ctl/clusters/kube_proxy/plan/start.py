@@ -26,15 +26,16 @@ _BROKEN = "LockBroken"
 
 
 def is_pending(cluster: Cluster) -> bool:
-    """Return True if the consent names the mode in the spec and no migration has set that mode yet."""
+    """Return True if the consent annotation names the spec's kube-proxy mode, and no migration has set it yet."""
     return cluster.consent == cluster.mode.value and cluster.record.mode is not cluster.mode
 
 
 def detect_inherited_consent(cluster: Cluster, authorization: ClusterAuthorization) -> str | None:
-    """Return the inherited consent to record for a new object: its commit, or an empty string if there is none.
+    """Return the commit of a consent that is already in Git when a TalosCluster is first seen, so that it is not used.
 
-    Return None if there is nothing to record. A void consent has no commit and a later policy may validate it, so
-    recording waits until it becomes valid or is removed.
+    Returns an empty string if Git has no consent. Returns None if there is nothing to record: it is already recorded,
+    no revision is accepted, or the consent is not valid. An invalid one has no commit and a later policy may validate
+    it, so recording waits until it becomes valid or is removed.
     """
     if cluster.record.inherited is not None or not authorization.revision:
         return None
@@ -46,7 +47,11 @@ def detect_inherited_consent(cluster: Cluster, authorization: ClusterAuthorizati
 def find_usable_consent(
     cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
 ) -> ConsentCommit | ClusterProblem | None:
-    """Return the consent for a new operation, a Problem if it is not usable, or None if none is requested."""
+    """Return the signed consent that starts a new kube-proxy migration of the cluster.
+
+    Returns a ClusterProblem if a migration is requested but its consent is missing, used or not from Git. Returns None
+    if none is requested, or nothing can start yet.
+    """
     if cluster.deleted or not authorization.revision or not _is_requested(cluster, operations, authorization):
         return None
     if authorization.mode is not cluster.mode or authorization.consent != cluster.consent:
@@ -96,9 +101,10 @@ def is_consumed(cluster: Cluster, operations: Sequence[ClusterOperation], commit
 def check_consent_recorded(
     cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
 ) -> ConsumedConsent | ClusterProblem | None:
-    """Return the consent to record before the operation may start, or None if it is already recorded.
+    """Return the consent to record as used before a migration may start, or None if it is already recorded.
 
-    Return a Problem if the operation was not created by this controller from a valid consent.
+    Returns a ClusterProblem if the accepted revision has no consent for the operation, another operation used it, or it
+    predates the TalosCluster.
     """
     consumed = cluster.record.consumed
     if consumed is not None and consumed.uid == operation.uid:
@@ -130,7 +136,7 @@ def check_helm_authorized(cluster: Cluster, authorization: ClusterAuthorization)
 
 
 def newest_operation(operations: Iterable[ClusterOperation]) -> ClusterOperation | None:
-    """Return the most recently created operation."""
+    """Return the most recently created operation, or None if there is none."""
     return max(operations, key=lambda item: (item.created, item.key.name), default=None)
 
 
@@ -163,7 +169,10 @@ def _is_requested(
 def _is_requested_again(
     cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
 ) -> bool:
-    """Return True if a new consent resumes a half-done migration, even one that was deleted or cancelled."""
+    """Return True if an unused consent asks to complete a migration that ended half done, while no operation runs.
+
+    The earlier operation may have been cancelled or deleted.
+    """
     if cluster.record.consumed is None or authorization.introduced is None or authorization.consent != cluster.consent:
         return False
     is_incomplete = all(operation.is_finished for operation in operations) and not is_mode_reached(cluster, operations)
@@ -171,7 +180,10 @@ def _is_requested_again(
 
 
 def _was_lock_broken(cluster: Cluster, operations: Sequence[ClusterOperation]) -> bool:
-    """Return True if the lock was broken. The same target may then be requested again although its mode is set."""
+    """Return True if the newest migration was to the spec's mode and ended by `breakLock`.
+
+    The same target may then be requested again although its mode is set.
+    """
     newest = newest_operation(_list_migrations(operations))
     if newest is None or newest.state.phase is not Phase.CANCELLED:
         return False

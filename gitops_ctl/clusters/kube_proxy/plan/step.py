@@ -1,4 +1,4 @@
-"""Inputs, outcomes, requests and timers shared by all migration steps.
+"""Inputs, outcomes, requests and timers shared by the steps of migrations and maintenance on Talos clusters.
 
 A step is a pure function of its inputs and a fresh observation of the cluster. An observation is fresh if it was
 requested in this step, after the last receipt and after the last resume. The pending `observe` request identifies it.
@@ -89,7 +89,7 @@ class StepOutcome:
 
 @dataclass(frozen=True, slots=True)
 class StepInputs:
-    """The inputs of a step.
+    """What a step of a TalosOperation decides from, besides the worker's observation of the cluster.
 
     Attributes:
         machines: the cluster's machines, control planes first, each group sorted by name.
@@ -112,7 +112,7 @@ class StepInputs:
         return self.operation.target
 
     def is_claimed(self, request: WorkerRequest) -> bool:
-        """Return True if the worker may have acted on a request whose result is not known yet."""
+        """Return True if the worker has started the request and has not reported its result yet."""
         return request.id in self.operation.claims and request.id not in self.operation.receipts
 
 
@@ -120,12 +120,15 @@ StepFunction = Callable[[StepInputs, ClusterObservation], StepOutcome]
 
 
 def pass_step(note: str = "", *, reason: str = "") -> StepOutcome:
-    """Return the outcome of a completed step. After the last step, `reason` replaces `Succeeded`."""
+    """Return the outcome of a completed step.
+
+    If it is the last step, `note` is added to the final message, and `reason` replaces `Succeeded`.
+    """
     return StepOutcome(StepVerdict.PASS, StatusMessage(reason, ""), note=note)
 
 
 def wait_step(message: str, *timeouts: Timeout, reason: str = "") -> StepOutcome:
-    """Return an outcome that waits for a change, or fails when the first timeout expires."""
+    """Return the outcome of a step that keeps waiting. The operation pauses when one of the `timeouts` expires."""
     return StepOutcome(StepVerdict.WAIT, StatusMessage(reason, message), timeouts=timeouts)
 
 
@@ -137,7 +140,11 @@ def pause_step(reason: str, message: str) -> StepOutcome:
 def new_request(
     inputs: StepInputs, action: Action, *, machine: str = "", hashes: tuple[str, str] = ("", ""), ahead: int = 0
 ) -> WorkerRequest:
-    """Return a request with a number that is unique in the operation. `ahead` counts others made in this reconcile."""
+    """Return a request to the cluster worker, with a number that is unique in the operation.
+
+    Without `machine`, it is for the whole cluster. `hashes` are those of the machine's active and desired
+    configuration. `ahead` is the number of other requests made in this reconcile.
+    """
     subject = machine or inputs.cluster.key.name
     request_id = f"{inputs.state.step}/{subject}#{next_request_number(inputs.operation) + ahead}"
     return WorkerRequest(request_id, action, inputs.target, machine, hashes[0], hashes[1])
@@ -181,7 +188,10 @@ def start_timer(name: str, seconds: float, *, now: datetime) -> Timer:
 
 
 def sync_timers(state: OperationState, timeouts: Iterable[Timeout], *, now: datetime) -> tuple[Timer, ...]:
-    """Return the timers for these timeouts, starting the missing ones. The worker and operation timers are kept."""
+    """Return one timer for each of `timeouts`, keeping those that run and starting the others.
+
+    The worker and operation timers of `state` are kept too. Its other timers are dropped.
+    """
     kept = [timer for timer in state.timers if timer.name in (WORKER_TIMER, OPERATION_TIMER)]
     running = {timer.name: timer for timer in state.timers}
     by_name = {timeout.name: timeout for timeout in timeouts}
@@ -191,7 +201,10 @@ def sync_timers(state: OperationState, timeouts: Iterable[Timeout], *, now: date
 
 
 def clamp_timers(state: OperationState, *, now: datetime) -> tuple[Timer, ...]:
-    """Restart timers that begin in the future, so that setting the wall clock back does not prolong a wait."""
+    """Return the timers of `state`, with those that begin in the future restarted at `now`.
+
+    Setting the wall clock back then does not prolong a wait.
+    """
     return tuple(
         start_timer(timer.name, (timer.deadline - timer.started).total_seconds(), now=now)
         if timer.started > now
@@ -201,7 +214,7 @@ def clamp_timers(state: OperationState, *, now: datetime) -> tuple[Timer, ...]:
 
 
 def find_expired(state: OperationState, timeouts: Iterable[Timeout], *, now: datetime) -> Timeout | None:
-    """Return the first timeout whose timer has expired."""
+    """Return the first of `timeouts` whose timer in `state` has expired, or None."""
     for timeout in timeouts:
         timer = state.timer(timeout.name)
         if timer is not None and now >= timer.deadline:

@@ -1,4 +1,4 @@
-"""Read-only steps: the preflight, and waiting for the CNI's owner to reconfigure Cilium."""
+"""Read-only steps of a kube-proxy migration: the preflight, and waiting until Cilium is reconfigured and restarted."""
 
 from gitops_ctl.clusters.kube_proxy import messages
 from gitops_ctl.clusters.kube_proxy.helm.job import DEADLINE_S
@@ -35,7 +35,8 @@ HELM_S = DEADLINE_S + 300.0
 def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Run a migration's preflight checks. Pass if all succeed, or finish early if there is nothing to do.
 
-    If checks fail, pause with all of them, or wait if all are transient.
+    If checks fail, pause with all of them, or wait if all are transient. Before the checks, wait while a Helm Job runs
+    or `spec.cni.helm` is not authorized.
     """
     if (waiting := wait_for_helm(inputs, observed)) is not None:
         return waiting
@@ -53,7 +54,10 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 
 def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until Cilium's live mode matches the target, whoever changed it and whatever became of the pull request."""
+    """Wait until Cilium's live mode matches the target, whoever changed it and whatever became of the pull request.
+
+    On the way back to kube-proxy, pause if an enabled Cilium feature needs the replacement.
+    """
     if is_configured_for(observed.cilium, inputs.target):
         return pass_step()
     if inputs.target is Mode.ENABLED and (blocked := check_features(inputs.cluster, observed)) is not None:
@@ -87,12 +91,12 @@ def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
 
 
 def verify_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until every agent runs the target mode."""
+    """Wait until Cilium is ready and every one of its agents runs the target mode, and then pass the step."""
     return wait_for_agents(inputs, observed) or pass_step()
 
 
 def wait_if_unreadable(observed: ClusterObservation) -> StepOutcome | None:
-    """Return a wait if the target cluster's objects cannot be read, since nothing can be concluded then."""
+    """Return a waiting outcome if the worker could not read the cluster's kube-proxy objects; otherwise None."""
     if observed.proxy is not None:
         return None
     reason = observed.problems[0].reason if observed.problems else "ClusterNotReadable"
@@ -101,7 +105,7 @@ def wait_if_unreadable(observed: ClusterObservation) -> StepOutcome | None:
 
 
 def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Return a wait while an agent may still run the other mode, or None if none does."""
+    """Return a waiting outcome until Cilium is ready and all its agents run the target mode; then None."""
     missing = check_cilium(observed, inputs.target, inputs.state.baseline)
     if not missing:
         return None

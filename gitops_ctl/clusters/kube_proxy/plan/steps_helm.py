@@ -16,7 +16,11 @@ _NOT_STARTED: Final = "HelmJobNotStarted"
 
 
 def change_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Run the Helm Job if the cluster has opted in. Otherwise wait for the CNI's owner."""
+    """Evaluate the step that gives Cilium the target mode.
+
+    With `spec.cni.helm`, it has the worker run the Helm Job and checks the result. Otherwise it waits for someone else
+    to change Cilium.
+    """
     if inputs.cluster.helm is None:
         return await_cni(inputs, observed)
     request = inputs.state.request(Action.HELM)
@@ -50,7 +54,11 @@ def _check_result(inputs: StepInputs, receipt: Receipt, cilium: ObservedCilium |
 
 
 def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Repeat the preflight checks that may have changed, before the Helm Job. Return None if it may start."""
+    """Repeat the checks that may have changed since the preflight. Return None if the Helm Job may start.
+
+    A denied version pauses. On the way back to kube-proxy, so does a feature that needs the replacement, and a
+    kube-proxy that is not ready sends the operation one step back.
+    """
     problem = next(check_denied_versions(inputs.cluster, observed), None)
     if inputs.target is Mode.ENABLED:
         if check_kube_proxy(observed.proxy):

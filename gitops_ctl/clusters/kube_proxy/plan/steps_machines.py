@@ -1,9 +1,9 @@
-"""The step that migrates the machines: control planes one at a time, then workers.
+"""The step of a kube-proxy migration that reconfigures the machines: control planes one at a time, then workers.
 
-At most one machine is between its request and passing its gates. If the cluster allows more, workers are migrated in
-waves: the gates of a wave are checked once all of it is applied, and the next wave starts when all have passed, so one
-timer per gate is valid for every machine. A request carries exactly the hashes that were checked, and the worker
-rejects it if it finds others.
+A machine must pass its health checks, the "gates", before the next one starts. If the cluster allows more than one,
+workers are migrated in waves: the gates of a wave are checked once all of it is applied, and the next wave starts when
+all have passed, so one timer per gate is valid for every machine. A request carries exactly the configuration hashes
+that were checked, and the cluster worker rejects it if it finds others.
 """
 
 from collections.abc import Iterator
@@ -56,7 +56,10 @@ _ACTIVITIES = {
 
 @dataclass
 class MachinesContext:
-    """The machines' progress, requests and timeouts while the step is being evaluated."""
+    """Collects the machines' progress, the worker requests and the timeouts while a step that changes machines runs.
+
+    `stop` is an outcome that ends the evaluation, such as a pause. `observe` asks for a fresh observation first.
+    """
 
     progress: dict[str, MachineProgress]
     requests: list[WorkerRequest] = field(default_factory=list)
@@ -67,7 +70,7 @@ class MachinesContext:
     stop: StepOutcome | None = None
 
     def add_request(self, request: WorkerRequest) -> None:
-        """Make or keep a request for a machine, and wait for its receipt."""
+        """Add a new or still pending request for a machine, with a status message and a timeout for its result."""
         self.requests.append(request)
         self.message = f"the cluster worker is {_ACTIVITIES.get(request.action, 'configuring')} {request.machine}"
         self.timeouts.append(worker_timeout(f"{request.id} has no receipt"))
@@ -84,7 +87,11 @@ class MachinesContext:
 
 
 def migrate_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Advance the machines. The step passes when every machine that is not on hold is done."""
+    """Evaluate the step that gives each machine the target's kube-proxy setting, control planes first.
+
+    It verifies the machines that were changed and requests the next ones. The step passes when every machine that is
+    not on hold is done.
+    """
     context = read_receipts(inputs)
     if context.stop is None and not context.observe and not context.requests:
         for machine in inputs.machines:
@@ -99,7 +106,10 @@ def migrate_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOu
 
 
 def read_receipts(inputs: StepInputs) -> MachinesContext:
-    """Return the progress of the declared machines after the worker's receipts."""
+    """Return a new context with each machine's progress, updated with the results that the worker has reported.
+
+    It keeps the requests that have no result yet. Its `stop` is set if a machine failed or a needed one was deleted.
+    """
     context = MachinesContext({entry.name: entry for entry in _current_progress(inputs)})
     context.stop = check_missing_machines(inputs)
     for request in inputs.state.requests if context.stop is None else ():
@@ -109,10 +119,10 @@ def read_receipts(inputs: StepInputs) -> MachinesContext:
 
 
 def check_missing_machines(inputs: StepInputs) -> StepOutcome | None:
-    """Return a pause if a machine that may still render kube-proxy is no longer declared, otherwise None.
+    """Return a pause if the cluster has no control plane, or a machine was deleted too early; otherwise None.
 
-    That applies to a control plane that was removed from the cluster and to a machine that was being migrated. The
-    reconcile that reports it also drops it from the progress list, so a resume continues without it.
+    Too early is before a control plane is done, or while a worker is being changed. Such a machine may still render
+    kube-proxy. The reconcile that reports it also drops it from the progress list, so a resume continues without it.
     """
     if not any(machine.is_control_plane for machine in inputs.machines):
         return pause_step("NoControlPlane", "the cluster no longer has a control plane TalosMachine")
@@ -133,7 +143,7 @@ def _may_render_proxy(entry: MachineProgress) -> bool:
 
 
 def reset_failed(progress: tuple[MachineProgress, ...]) -> tuple[MachineProgress, ...]:
-    """Return the progress after a resume: machines that failed start again."""
+    """Return the progress after a resume: machines that failed, or are in their second attempt, are Pending again."""
     retried = (MachinePhase.FAILED, MachinePhase.PREPARING)
     return tuple(
         replace(entry, state=MachinePhase.PENDING, message="") if entry.state in retried else entry
@@ -158,7 +168,10 @@ def _current_progress(inputs: StepInputs) -> Iterator[MachineProgress]:
 
 
 def _handle_request(inputs: StepInputs, context: MachinesContext, request: WorkerRequest) -> None:
-    """Wait for a request's receipt, process the receipt, or withdraw the request if the machine is now on hold."""
+    """Update `context` for one request to the worker: process its result, or keep waiting for it.
+
+    A request that the worker has not started is withdrawn if its machine is now on hold.
+    """
     entry, receipt = context.progress[request.machine], inputs.operation.receipts.get(request.id)
     is_held = any(machine.held and machine.name == entry.name for machine in inputs.machines)
     if receipt is None and is_held and not inputs.is_claimed(request):
@@ -197,7 +210,10 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
 
 
 def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, observed: ObservedMachine | None) -> None:
-    """Check the gates of a migrated machine, and that a finished machine has not been reverted."""
+    """Mark a migrated machine as done in `context` once it passes its health checks, or add their timeouts.
+
+    The machine fails if someone else has changed its configuration, or has reverted it after it was done.
+    """
     entry = context.progress[machine.name]
     if entry.state is MachinePhase.DONE:
         if _is_reverted(inputs, observed) and not machine.held:
@@ -303,6 +319,6 @@ def _is_waiting(context: MachinesContext, entry: MachineProgress) -> bool:
 
 
 def fail_machine(context: MachinesContext, entry: MachineProgress, reason: str, message: str) -> None:
-    """Mark a machine as failed, and pause the operation."""
+    """Mark a machine as failed in `context`, and make the step pause with `reason` unless it already stops."""
     context.progress[entry.name] = replace(entry, state=MachinePhase.FAILED, message=message)
     context.stop = context.stop or pause_step(reason, message)

@@ -27,10 +27,11 @@ _VERIFY = "verify"
 
 
 def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Remove kube-proxy after all machines, unless an agent may run the old mode or a control plane renders it.
+    """Evaluate the step that has the worker delete the kube-proxy objects. It passes once they are gone.
 
-    A hold applies even if the objects are already gone, because a control plane that still renders them recreates them
-    at its next sync.
+    It goes one step back if a machine is not migrated. It waits while a Cilium agent may run the old mode or a control
+    plane may render kube-proxy. A control plane on hold pauses it, even if the objects are already gone, because one
+    that still renders them recreates them at its next sync.
     """
     request = inputs.state.request(Action.REMOVE)
     if (unreadable := wait_if_unreadable(observed)) is not None:
@@ -76,7 +77,7 @@ def require_kube_proxy(step: StepFunction) -> StepFunction:
 
 
 def verify_both_dataplanes(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until every Cilium agent has turned the replacement off and kube-proxy is still ready."""
+    """Pass once every Cilium agent has turned its kube-proxy replacement off and kube-proxy is ready; else wait."""
     missing = check_kube_proxy(observed.proxy)
     return wait_for_agents(inputs, observed) or (
         wait_step("; ".join(missing), _ready_timeout(observed, missing)) if missing else pass_step()
@@ -123,7 +124,10 @@ def _ready_timeout(observed: ClusterObservation, missing: tuple[str, ...]) -> Ti
 
 
 def wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome | None:
-    """Return the wait for a pending request, or None once an observation made after its receipt has arrived."""
+    """Return a waiting outcome until a request has a result and a newer observation was requested; then None.
+
+    A step runs only on the answer to its latest observe request, so that observation then shows the effect.
+    """
     if request.id not in inputs.operation.receipts:
         message = f"waiting for the cluster worker to run {request.action}"
         timeout = worker_timeout(f"{request.id} is not claimed")
@@ -137,7 +141,10 @@ def wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome 
 
 
 def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepOutcome | None:
-    """Handle a receipt whose work is not done: return None to retry after a first failure, or else a pause."""
+    """Decide what follows a request that did not have the wanted effect: None to retry, or a pause with `reason`.
+
+    A failed request is retried once, and again once after each resume. A reported success pauses at once.
+    """
     if receipt.result is RequestResult.DONE:
         return pause_step(
             reason, f"the worker reported success, but the kube-proxy objects are unchanged: {receipt.message}"
@@ -154,7 +161,8 @@ def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepO
 def _check_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
     """Return a wait or a pause while kube-proxy must not be removed, or None if it may be.
 
-    It must stay while an agent runs the old mode, or while a control plane would recreate it.
+    A control plane on hold pauses. The step waits while Cilium is not ready in the new mode, or while a control plane
+    may recreate kube-proxy.
     """
     if (held := check_holds(inputs.machines)) is not None:
         return pause_step(held.reason, held.message)
@@ -162,7 +170,7 @@ def _check_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutc
 
 
 def _has_unmigrated(inputs: StepInputs) -> bool:
-    """Return True if a machine remains that was on hold or absent while the others were migrated."""
+    """Return True if a machine that is not on hold has not been migrated, such as one that was added later."""
     return any(not machine.held and machine.name not in _migrated_machines(inputs) for machine in inputs.machines)
 
 
@@ -183,7 +191,7 @@ def _wait_for_control_planes(inputs: StepInputs, observed: ClusterObservation) -
 
 
 def request_action(inputs: StepInputs, action: Action, message: str) -> StepOutcome:
-    """Return a wait with a new request for the cluster as a whole."""
+    """Return a waiting outcome with a new request that the worker run `action` for the cluster as a whole."""
     request = new_request(inputs, action)
     timeout = worker_timeout(f"{request.id} is not claimed")
     return replace(wait_step(message, timeout), requests=(request,))

@@ -24,7 +24,10 @@ class _Interval:
 
 
 def parse_version(text: str) -> Triple | None:
-    """Parse a version such as `v1.19.4` or `1.36.3+build`. Return None if it is invalid."""
+    """Parse a version such as `v1.19.4` or `1.36.3+build` into major, minor and patch, or None if it is invalid.
+
+    A part that is missing or a wildcard is 0.
+    """
     match = _VERSION.fullmatch(text.strip())
     if match is None:
         return None
@@ -78,12 +81,15 @@ def _parse_interval(sign: str, text: str) -> _Interval:
 
 
 def _caret_width(low: Triple, width: int) -> int:
-    """Return how many leading parts of a version a `^` range fixes: all up to the first that is not zero."""
+    """Return how many leading parts of `low` a `^` range fixes: up to and including the first that is not zero.
+
+    `width` is the number of parts that were written, and is the result if all of them are zero.
+    """
     return next((number + 1 for number in range(width) if low[number]), width)
 
 
 def _parse_parts(text: str) -> tuple[Triple, int]:
-    """Return the numeric parts, padded with zeros, and how many were given."""
+    """Return a version's three numbers, padded with zeros, and how many were written before any wildcard."""
     match = _VERSION.fullmatch(text)
     if match is None:
         return (0, 0, 0), 0
@@ -97,7 +103,7 @@ def _parse_parts(text: str) -> tuple[Triple, int]:
 
 
 def _upper_bound(low: Triple, width: int) -> Triple | None:
-    """Return the first version after all that share the first `width` parts, or None if `width` is 0."""
+    """Return the first version after all that share the first `width` parts of `low`, or None if `width` is 0."""
     if width == 0:
         return None
     parts = [*low[:width]]

@@ -20,7 +20,10 @@ _SIMILARITY: Final = 0.85
 
 
 def check_annotations(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Yield warnings about annotation names and values. They never hold the object: the annotations are optional."""
+    """Yield a warning for each `ichor.maesh.dev` annotation that is misspelled, on the wrong kind or has a bad value.
+
+    Warnings do not keep the object from being applied, because the annotations are optional.
+    """
     for name, value in get_object(document.tree, "metadata", "annotations").items():
         if name.startswith(f"{ICHOR_GROUP}/"):
             yield from _check_annotation(document, name, value)

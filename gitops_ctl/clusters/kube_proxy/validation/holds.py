@@ -1,7 +1,7 @@
-"""Hold a TalosCluster that changes its kube-proxy mode without consent, or while a migration is running.
+"""Keep a Sync from applying a change of a TalosCluster's kube-proxy mode without consent, or during a migration.
 
-The consent rule is `policies/kube-proxy-consent.yaml`, the same policy that the API server enforces. Where provenance
-is available, a consent that is void or that no signer introduced counts as missing.
+The consent rule is `policies/kube-proxy-consent.yaml`, the same policy that the API server enforces. Where the signers
+of the commits are known, a consent that is void or that no signer introduced counts as missing.
 """
 
 from functools import cache
@@ -29,12 +29,16 @@ _CNI: Final = "cni"
 
 
 def get_mode(obj: JsonObject) -> str:
-    """Return the kube-proxy mode in the object's spec."""
+    """Return `spec.cni.kubeProxy` of a TalosCluster, which defaults to `enabled`."""
     return get_str(obj, "spec", "cni", "kubeProxy", default=_DEFAULT)
 
 
 def check_migration_in_progress(request: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold the object while a migration to another mode has the lock and can no longer be cancelled."""
+    """Return an error if a TalosCluster's kube-proxy mode is changed during a migration; otherwise None.
+
+    The change is allowed if it is to that migration's target, or if the migration has not set the mode yet and can be
+    cancelled.
+    """
     old = request.old
     if old is None or get_mode(request.new) == get_mode(old) or get_str(old, "status", "lock", "kind") != _CNI:
         return None
@@ -61,7 +65,11 @@ def _running_target(obj: JsonObject) -> str:
 
 
 def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold the object until the accepted revision contains an authorized consent to the new mode."""
+    """Return an error if an update of a TalosCluster changes its kube-proxy mode without consent; otherwise None.
+
+    The update must pass the consent policy. Where the signers are known, one must have introduced the consent
+    annotation.
+    """
     if request.old is None:
         return None
     subject = AdmissionSubject(request.new, request.old, ICHOR_GROUP, VERSION, "talosclusters")
@@ -82,7 +90,7 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
 
 @cache
 def consent_policy() -> "PolicyEngine":
-    """Return the compiled consent policy.
+    """Compile and cache the bundled admission policy that requires consent to a change of kube-proxy mode.
 
     Raises:
         FileNotFoundError: the installation has no policies.

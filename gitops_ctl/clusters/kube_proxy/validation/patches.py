@@ -24,14 +24,20 @@ CONFIG_PATCH: Final = GroupKind(ICHOR_GROUP, "TalosConfigPatch")
 
 
 def check_patches(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Check each patch in `spec.machineConfig` of a TalosCluster."""
+    """Yield an error for each patch in a TalosCluster's `spec.machineConfig` that the worker would refuse.
+
+    It also warns about each section that a running cluster does not fully apply.
+    """
     for index, entry in enumerate(get_objects(document.tree, "spec", "machineConfig", "patches")):
         pointer = f"/spec/machineConfig/patches/{index}/patch"
         yield from _check_text(get_str(entry, "patch"), name=get_str(entry, "name"), pointer=pointer)
 
 
 def check_config_patch(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Check a TalosConfigPatch that is rolled out, and warn about one that does not say who applies it."""
+    """Yield the errors and warnings of a TalosConfigPatch's text if `spec.rollOut` is true.
+
+    Without that field, warn that the patch is not applied. If it is false, yield nothing.
+    """
     spec = get_object(document.tree, "spec")
     if get_bool(spec, "rollOut"):
         yield from _check_text(get_str(spec, "patch"), name=document.id.name, pointer="/spec/patch")
@@ -42,7 +48,10 @@ def check_config_patch(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def find_clusters(documents: Sequence[Document]) -> frozenset[ObjectId]:
-    """Return the TalosClusters that roll these TalosConfigPatches out."""
+    """Return the IDs of the TalosClusters that the TalosConfigPatches with `rollOut` among `documents` target.
+
+    Each is listed in the patch's namespace and without one, because a manifest may leave its namespace to the Sync.
+    """
     return frozenset(
         ObjectId(ICHOR_GROUP, "TalosCluster", namespace, name)
         for document in documents
@@ -52,7 +61,11 @@ def find_clusters(documents: Sequence[Document]) -> frozenset[ObjectId]:
 
 
 def check_rollouts(documents: Sequence[Document], namespace: str) -> Iterator[Diagnostic]:
-    """Require that each TalosConfigPatch that is rolled out has its TalosCluster, and fits into its rollout."""
+    """Yield an error for each TalosConfigPatch with `rollOut` whose TalosCluster is not among `documents`.
+
+    A patch whose name is invalid or taken, or that exceeds a limit of the rollout, is an error too. `namespace` is the
+    default for documents without one.
+    """
     clusters, patches = {}, dict[tuple[str, str], list[Document]]()
     for document in (document for document in documents if document.id.group == ICHOR_GROUP):
         if document.id.kind == "TalosCluster":

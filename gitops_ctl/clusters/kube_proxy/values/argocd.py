@@ -16,7 +16,11 @@ from gitops_ctl.documents.edit.editor import EmbeddedLocation
 
 
 def find_argo(repository: RepositoryFiles, umbrellas: Mapping[str, UmbrellaChart]) -> list[CiliumDeployment]:
-    """Return every Application that deploys the Cilium chart, and such ApplicationSets as not editable."""
+    """Return each Argo CD Application that deploys Cilium, with the places that its Helm values come from.
+
+    `umbrellas` are the charts in the repository that have Cilium as a dependency, by directory. An ApplicationSet that
+    deploys Cilium is returned too, marked as not editable.
+    """
     deployments = []
     for document in repository.candidates():
         if document.kind == "Application" and document.group == "argoproj.io":
@@ -69,7 +73,7 @@ def _sources(spec: JsonObject, pointer_prefix: str) -> list[tuple[str, JsonObjec
 
 
 class _LayerBuilder:
-    """Builds the value layers of one Application, highest precedence first."""
+    """Lists the places that one Argo CD Application takes Helm values from, highest precedence first."""
 
     def __init__(self, repository: RepositoryFiles, document: YamlDocument, sources: Sequence[JsonObject]) -> None:
         self._repository = repository

@@ -32,7 +32,7 @@ _AT_LEAST: Final = re.compile(r"(?:>=?|\^) *v?([0-9]{1,9})\.([0-9]{1,9})(?![^|]*
 
 @dataclass(frozen=True, slots=True)
 class DesiredValues:
-    """The desired values for one direction of the migration.
+    """The Cilium Helm values that a kube-proxy migration to `target` needs, and the live facts that they depend on.
 
     Attributes:
         kube_prism_port: the KubePrism port of the machines.
@@ -51,7 +51,7 @@ class DesiredValues:
 
     @property
     def sets_host(self) -> bool:
-        """True if the host must be set.
+        """True if Cilium is to replace kube-proxy and its agents are not known to have an API server host.
 
         A working host and its port are kept, since the preflight checked only those.
         """
@@ -68,9 +68,10 @@ class DesiredValues:
         return values
 
     def describe(self, *, old_chart: bool = False, has_host: bool = False) -> str:
-        """Describe the values in one sentence without a period.
+        """Return an instruction that names the Helm values to set, as a sentence without a period.
 
-        `has_host` means that Git sets a host, which is kept.
+        `old_chart` spells the mode `strict` or `disabled`, for charts before 1.14. `has_host` means that Git sets a
+        host, which is kept.
         """
         replaced = self.target == "replaced"
         value = ("strict" if replaced else "disabled") if old_chart else to_token(replaced)
@@ -81,9 +82,9 @@ class DesiredValues:
 
 
 def chart_version(written: str, live: str | None) -> tuple[int, int] | None:
-    """Return the chart's major and minor version from Git, or else from the live cluster; None if unknown.
+    """Return the Cilium chart's major and minor version from `written` in Git, else from `live`; None if unknown.
 
-    A range counts as its minimum if that is a supported version.
+    A range counts as its minimum if that is 1.14 or newer.
     """
     for version in (written.strip(), (live or "").strip()):
         exact = _VERSION.fullmatch(version)
@@ -97,14 +98,14 @@ def chart_version(written: str, live: str | None) -> tuple[int, int] | None:
 
 @dataclass(frozen=True, slots=True)
 class LayerSetting:
-    """A layer that sets a key, and its value."""
+    """A source of Helm values that sets a certain key, and the value that it gives the key."""
 
     layer: ValuesLayer
     value: MaybeValue
 
 
 class LayerStack:
-    """The layers of one deployment and the values they set.
+    """Reads and edits the Helm values of one Cilium deployment across its layers, such as files and inline values.
 
     Attributes:
         title: the title of the deployment.
@@ -121,7 +122,10 @@ class LayerStack:
             self._index_layer(index, layer)
 
     def setters(self, key: str) -> list[LayerSetting]:
-        """Return the layers that set a key, highest precedence first."""
+        """Return the readable layers that set `key`, with their values, highest precedence first.
+
+        Only the four Helm values that a migration changes are indexed; any other key gives an empty list.
+        """
         return [LayerSetting(self._layers[index], value) for index, value in self._set.get(key, ())]
 
     def lookup(self, name: str) -> JsonValue:
@@ -131,7 +135,10 @@ class LayerStack:
 
     @property
     def has_host_ref(self) -> bool:
-        """True if the address comes from a ConfigMap. The chart's validate.yaml then rejects `k8sServiceHost`."""
+        """True if `k8sServiceHostRef` takes the API server address from a ConfigMap.
+
+        The chart's validate.yaml then rejects `k8sServiceHost`.
+        """
         return all(self.lookup(f"{HOST_REF}.{field_name}") for field_name in ("name", "key"))
 
     @property
@@ -154,11 +161,11 @@ class LayerStack:
         return self.unreadable.get(self._layers.index(layer), (layer.blocked_reason, layer.blocked_message))
 
     def preferred(self) -> ValuesLayer | None:
-        """Return the layer to which keys are added if no layer sets them."""
+        """Return the highest layer that may receive the keys which no layer sets, or None if there is none."""
         return next((layer for layer in self._layers if layer.preferred), None)
 
     def edits(self, layer: ValuesLayer, values: Mapping[str, JsonScalar]) -> list[YamlEdit]:
-        """Return the edits that make one layer set these values, in the order of `values`."""
+        """Return the YAML edits that make `layer` set `values`: first those that replace, then those that add."""
         if layer.form == "list":
             return self._list_edits(layer, values)
         missing = {key: value for key, value in values.items() if isinstance(self._value(layer, key), Absent)}
@@ -252,7 +259,11 @@ class LayerStack:
 def compute_changes(
     layers: LayerStack, desired: DesiredValues, target: ValuesLayer
 ) -> tuple[dict[ValuesLayer, dict[str, JsonScalar]], list[str]]:
-    """Return the values to set in each layer, and notes about host and port. `target` is the main key's layer."""
+    """Return the Helm values that must be set, by layer, and notes for the reviewer about API server host and port.
+
+    `kubeProxyReplacement` and keys that no layer sets go to `target`. Any other key is changed in the highest layer
+    that sets it. Values that are already right, and an existing host, are left alone.
+    """
     changes: dict[ValuesLayer, dict[str, JsonScalar]] = {}
     kept: list[str] = []
     for key, value in desired.values.items():

@@ -20,7 +20,7 @@ _KEYWORDS: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class YamlDocument:
-    """One document of a file. `index` is zero-based, as in an `Edit`."""
+    """One document of a YAML file, with its zero-based `index` in that file."""
 
     file: str
     index: int
@@ -54,7 +54,10 @@ class RepositoryOrigin:
 
 
 class RepositoryFiles:
-    """File contents by path relative to the root; never reads from disk. `origin` is None if it is unknown."""
+    """An in-memory view of a repository's files, by path relative to its root, that parses YAML on demand.
+
+    `origin` is the repository that they come from, or None if that is unknown.
+    """
 
     def __init__(self, files: Mapping[str, bytes], origin: RepositoryOrigin | None = None) -> None:
         self.origin = origin
@@ -79,7 +82,10 @@ class RepositoryFiles:
         return self._files[file].decode("utf-8", errors="replace")
 
     def documents(self, file: str) -> tuple[YamlDocument, ...]:
-        """Return the mappings in a YAML file. If it cannot be parsed, return none and record why in `unreadable`."""
+        """Return the documents of a YAML file that are mappings.
+
+        If the file cannot be parsed, return an empty tuple and record why in `unreadable`.
+        """
         if file not in self._read:
             try:
                 objects = self._text(file).read_documents()
@@ -91,7 +97,7 @@ class RepositoryFiles:
         return self._read[file]
 
     def candidates(self) -> Iterator[YamlDocument]:
-        """Yield the documents of all YAML files that may be related to Cilium."""
+        """Yield the documents of the YAML files that contain a keyword such as `cilium` or `HelmRelease`."""
         for file in self.paths:
             if file.endswith(YAML_SUFFIXES) and _KEYWORDS.search(self._files[file]):
                 yield from self.documents(file)
@@ -108,7 +114,9 @@ class RepositoryFiles:
         return [item for item in self.containing(kind, name) if (item.kind, item.name) == (kind, name)]
 
     def value(self, file: str, document: int, pointer: str, inner: tuple[EmbeddedLocation, ...] = ()) -> MaybeValue:
-        """Return the value at a pointer in an existing file.
+        """Return the value at a JSON pointer in one document of an existing file, or ABSENT if there is none.
+
+        `inner` leads further into YAML that is embedded in a string.
 
         Raises:
             SpliceRefused: the file cannot be parsed, or an embedded document is not in a literal block.
@@ -116,7 +124,7 @@ class RepositoryFiles:
         return self._text(file).get_value(document, pointer, inner)
 
     def is_encrypted(self, file: str) -> bool:
-        """Return True if SOPS authenticates the whole file, including values that are not encrypted."""
+        """Return True if the file is encrypted with SOPS. Its MAC also covers plain values, so no edit is safe."""
         return any("mac" in get_object(document.obj, "sops") for document in self.documents(file))
 
     def line(self, file: str, document: int, pointer: str, inner: tuple[EmbeddedLocation, ...] = ()) -> int:
@@ -134,11 +142,11 @@ class RepositoryFiles:
 
 
 def resolve_sibling(file: str, path: str) -> str:
-    """Resolve `path` relative to the directory of `file`. Return an empty string if it leaves the repository."""
+    """Resolve `path` relative to the directory of `file`. Empty if the result is the root or outside the repository."""
     return resolve_path(posixpath.dirname(file), path)
 
 
 def resolve_path(directory: str, path: str) -> str:
-    """Resolve `path` relative to a directory. Return an empty string if it leaves the repository."""
+    """Resolve `path` relative to a directory. Empty if the result is the root or outside the repository."""
     joined = posixpath.normpath(posixpath.join(directory, path))
     return "" if joined.startswith("..") or joined.startswith("/") or joined == "." else joined

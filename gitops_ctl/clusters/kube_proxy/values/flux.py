@@ -60,9 +60,10 @@ def _find_chart(
 
 
 def _resolve_chart_ref(repository: RepositoryFiles, release: YamlDocument, reference: JsonObject) -> _Chart | None:
-    """Resolve an OCIRepository or HelmChart reference, going by its name if the object is not in the repository.
+    """Return the Cilium chart behind a HelmRelease's `chartRef`, or None if it refers to another chart.
 
-    If several objects match and they differ, the version is unknown.
+    If the OCIRepository or HelmChart is not in the repository, its name decides. If several objects match and they
+    differ, Cilium of an unknown version is assumed.
     """
     charts = {_parse_chart_source(item.document) for item in resolve_reference(repository, release, reference)}
     if not charts:
@@ -103,7 +104,10 @@ def _build_deployment(repository: RepositoryFiles, document: YamlDocument, chart
 
 
 def _umbrella_files(repository: RepositoryFiles, document: YamlDocument, umbrella: UmbrellaChart) -> list[ValuesLayer]:
-    """Return the values files that the release lists, last one first, or the chart's own if it lists none."""
+    """Return a layer for each values file that a HelmRelease lists for its umbrella chart, last one first.
+
+    If it lists none, the chart's own `values.yaml` is the only layer.
+    """
     files = get_strings(get_object(document.obj, "spec", "chart", "spec"), "valuesFiles")
     if not files:
         return [umbrella_values(repository, umbrella)]
@@ -112,7 +116,10 @@ def _umbrella_files(repository: RepositoryFiles, document: YamlDocument, umbrell
 
 
 def _check_source(repository: RepositoryFiles, release: YamlDocument, layer: ValuesLayer) -> ValuesLayer:
-    """Return the layer, blocked if the release's GitRepository deploys it from another repository or revision."""
+    """Return `layer`, marked as not editable if the release's GitRepository has another URL or revision.
+
+    It is returned unchanged if that GitRepository cannot be identified.
+    """
     matches = resolve_reference(repository, release, get_object(release.obj, "spec", "chart", "spec", "sourceRef"))
     if len(matches) != 1 or matches[0].document.kind != "GitRepository":
         return layer
@@ -196,7 +203,7 @@ def _flatten(path: str, value: JsonValue) -> Iterator[tuple[str, JsonValue]]:
 
 
 def _find_patches(repository: RepositoryFiles, release: CiliumDeployment) -> Iterator[tuple[str, JsonValue]]:
-    """Yield the kustomize and Flux patches that target the release, each with its file."""
+    """Yield the file and the content of each kustomize or Flux patch that targets the HelmRelease `release`."""
     for document in repository.candidates():
         if document.kind != "Kustomization" and not is_kustomization(document):
             continue
@@ -234,7 +241,10 @@ def _read(text: bytes) -> tuple[JsonValue, ...]:
 
 
 def _sets_migration_values(patch: JsonValue) -> bool:
-    """Return True if a JSON patch or merge patch sets one of the values that a migration needs."""
+    """Return True if a patch of a HelmRelease touches a Helm value that a kube-proxy migration changes.
+
+    A JSON patch on all of `/spec` or `/spec/values` counts too.
+    """
     if isinstance(patch, list):
         return any(_SPLITTING.fullmatch(get_str(op, "path")) for op in patch if isinstance(op, Mapping))
     if isinstance(patch, Mapping):

@@ -49,7 +49,7 @@ def find_umbrellas(repository: RepositoryFiles) -> Mapping[str, UmbrellaChart]:
 
 
 def is_copy_of_chart(repository: RepositoryFiles, file: str) -> bool:
-    """Return True if the file is part of a vendored Cilium chart, whose defaults a chart update overwrites."""
+    """Return True if the file is in the top directory of a vendored Cilium chart, which a chart update overwrites."""
     directory = posixpath.dirname(file)
     chart = f"{directory}/Chart.yaml".lstrip("/")
     return chart in repository and any(
@@ -71,7 +71,7 @@ def build_umbrella_deployment(repository: RepositoryFiles, umbrella: UmbrellaCha
 
 
 def find_kustomize(repository: RepositoryFiles) -> list[CiliumDeployment]:
-    """Return every `helmCharts` entry for Cilium."""
+    """Return a deployment for each entry of Cilium in the `helmCharts` of a kustomization."""
     deployments = []
     for document in repository.candidates():
         if is_kustomization(document):
@@ -91,7 +91,11 @@ def is_kustomization(document: YamlDocument) -> bool:
 def _parse_helm_chart(
     repository: RepositoryFiles, document: YamlDocument, chart: JsonObject, index: int
 ) -> CiliumDeployment:
-    """Parse one entry. Kustomize merges the inline values into the file; additional files override both."""
+    """Parse the entry `index` of a kustomization's `helmCharts` into a deployment with its layers of values.
+
+    `additionalValuesFiles` override `valuesInline`, which overrides `valuesFile`. With a `valuesMerge` other than
+    `override`, the deployment is marked as not editable.
+    """
     at = f"/helmCharts/{index}"
     files = get_strings(chart, "additionalValuesFiles")
     layers = [_values_file(repository, document, file) for file in reversed(files)]

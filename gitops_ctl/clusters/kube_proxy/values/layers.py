@@ -1,4 +1,4 @@
-"""Helpers for value layers that are shared by all deployment tools."""
+"""Helpers for layers, the files and inline mappings from which a deployment tool takes Cilium's Helm values."""
 
 import re
 from dataclasses import replace
@@ -23,9 +23,10 @@ def is_cilium(chart: str) -> bool:
 def file_layer(
     repository: RepositoryFiles, file: str, *, shape: str, description: str, prefix: str = ""
 ) -> ValuesLayer:
-    """Return the layer for a whole values file. `prefix` is the dependency key above the values.
+    """Return the layer of Helm values for a whole file. `prefix` is the key under which the values are nested.
 
-    The layer is blocked if the file is missing, unreadable, a template or encrypted.
+    `shape` is the letter of the layout. The layer is marked as not editable if the file is missing, unreadable, a
+    template or encrypted.
     """
     layer = ValuesLayer(shape, file, description, pointer=format_pointer((prefix,)) if prefix else "")
     if file.endswith(TEMPLATE_SUFFIXES):
@@ -42,9 +43,10 @@ def file_layer(
 
 
 def check_layer_source(repository: RepositoryFiles, layer: ValuesLayer, *, url: str, revision: str) -> ValuesLayer:
-    """Check a file that a deployer fetches from `url`; the local file at the same path may be a different one.
+    """Return `layer`, marked as not editable if a pull request to this repository would not change what is deployed.
 
-    The layer is blocked if a pull request to this repository's branch would not change what is deployed.
+    The deployment tool fetches the layer's file from `url` at `revision`, which may be another repository, another
+    branch or a pinned version. If this repository's origin is unknown, a layer that is not pinned gets a note instead.
     """
     origin, branch = repository.origin, revision.removeprefix("refs/heads/")
     if origin is not None and _normalize_url(url) != _normalize_url(origin.url):
@@ -64,14 +66,17 @@ def check_layer_source(repository: RepositoryFiles, layer: ValuesLayer, *, url: 
 
 
 def _normalize_url(url: str) -> str:
-    """Return host and path, ignoring the URL style (https, ssh, `user@host:path`) and a `.git` suffix."""
+    """Return a Git URL as `host/path` in lower case, without scheme, user, port and a `.git` suffix, for comparison."""
     match = _URL.fullmatch(url.lower())
     parts = [part.strip("/") for part in match.groups() if part] if match else [url]
     return "/".join(parts).removesuffix(".git")
 
 
 def nest_layer(layer: ValuesLayer, prefix: str) -> ValuesLayer:
-    """Return the layer nested one key deeper, where an umbrella chart keeps the values of its dependency."""
+    """Return the layer nested under the key `prefix`, where an umbrella chart keeps the values of its dependency.
+
+    An empty `prefix` leaves it unchanged.
+    """
     if not prefix:
         return layer
     if layer.inner:

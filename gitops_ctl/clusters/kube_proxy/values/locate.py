@@ -55,7 +55,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class ValuesPlan:
-    """The changes to make.
+    """The edits to Cilium's Helm values that a kube-proxy migration needs, with explanations for the reviewer.
 
     Attributes:
         shape: the layout of the values, `A` to `J`; see docs/howto/cilium.md.
@@ -81,14 +81,16 @@ def plan_values(
     desired: DesiredValues,
     origin: RepositoryOrigin | None = None,
 ) -> ValuesPlan:
-    """Locate the values and compute the edits.
+    """Find Cilium's Helm values in a repository's files, and compute the edits that give them the `desired` state.
 
     Args:
         files: contents by path relative to the repository root, without symlinks.
+        locator: the user's hints about where the values are; None to search everywhere.
         origin: where the files come from; None when offline.
 
     Raises:
-        ValuesRefused: no location was found, or it cannot be edited.
+        ValuesRefused: there is no single location that can be edited, the chart is too old, or an enabled feature needs
+            the kube-proxy replacement.
     """
     return _Planner(RepositoryFiles(files, origin), locator or ValuesLocator(), desired).plan()
 
@@ -114,7 +116,7 @@ def search(repository: RepositoryFiles) -> ValuesSearch:
 
 
 class _Planner:
-    """Turns the result of one search into a plan."""
+    """Searches a repository for Cilium's Helm values, chooses one deployment, and computes the edits to it."""
 
     def __init__(self, repository: RepositoryFiles, locator: ValuesLocator, desired: DesiredValues) -> None:
         self._repository = repository
@@ -175,7 +177,10 @@ class _Planner:
         raise self._error("NoCandidate", "nothing here deploys the Cilium chart or sets its values")
 
     def _explicit_file(self) -> CiliumDeployment | None:
-        """Return the values file that the locator names, if its shape or key prefix marks it as a values file."""
+        """Return the file that the user's locator names as a deployment, or None.
+
+        The file must exist, and the locator must have a key prefix or a shape that stands for a values file.
+        """
         locator = self._locator
         if locator.path not in self._repository or not (
             locator.key_prefix or locator.shape in ("A", "C", "G", "H", "I")
@@ -188,7 +193,10 @@ class _Planner:
         return CiliumDeployment("values file", "", locator.path, layer.document, (layer,))
 
     def _named_file(self) -> CiliumDeployment | None:
-        """Return the file that the locator names, if it looks like Cilium values at the top level or under `cilium`."""
+        """Return the file that the user's locator names as a deployment if it looks like Cilium values; else None.
+
+        The values may be at the top level or under `cilium`.
+        """
         file = self._locator.path
         documents = self._repository.documents(file) if file in self._repository else ()
         if not documents or documents[0].kind:
@@ -227,7 +235,11 @@ class _Planner:
             raise ValuesRefused("ChartTooOld", message, manual_steps=manual_steps, subject=deployment.file)
 
     def _check_features(self, deployment: CiliumDeployment, layers: LayerStack) -> list[str]:
-        """Raise if an enabled feature needs the replacement; return notes about features that do not block."""
+        """Raise ValuesRefused if a return to kube-proxy would break a Cilium feature that the values turn on.
+
+        Ignored features do not block, and none does if the replacement is already off in Git. Returns warnings about
+        those, and about layers that cannot be read.
+        """
         if self._desired.target != "enabled":
             return []
         version = chart_version(deployment.version, self._desired.chart_version)
@@ -290,7 +302,10 @@ class _Planner:
         return layers.edits(layer, values)
 
     def _edit_copy(self, file: str) -> tuple[list[tuple[str, YamlEdit]], list[str]]:
-        """Return the edits and notes that set the same values in another file named by the locator."""
+        """Return the edits and notes that set the desired Helm values in `file`, one of the locator's `also_sets`.
+
+        Raises ValuesRefused if the file cannot be edited.
+        """
         layer = file_layer(self._repository, file, shape="A", description=file)
         if layer.blocked_reason:
             raise self._error(layer.blocked_reason, layer.blocked_message, subject=file)
@@ -299,7 +314,7 @@ class _Planner:
         return [(file, edit) for item, values in changes.items() for edit in layers.edits(item, values)], notes
 
     def _verify_edits(self, edits: Sequence[tuple[str, YamlEdit]]) -> list[str]:
-        """Try the edits on the files, discarding the result, and return their notes."""
+        """Apply the edits to copies of the files, and return their notes. Raises ValuesRefused if one fails."""
         notes: list[str] = []
         for file in dict.fromkeys(file for file, _ in edits):
             own = [edit for name, edit in edits if name == file]

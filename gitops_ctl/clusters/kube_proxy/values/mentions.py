@@ -36,7 +36,7 @@ _DEPLOYERS: Final = {
 
 
 def find_helmfile(repository: RepositoryFiles) -> list[CiliumDeployment]:
-    """Return the Cilium releases of Helmfiles. Their values files are plain files."""
+    """Return a deployment for each Cilium release in a Helmfile, with its values files and inline values."""
     deployments = []
     for document in repository.candidates():
         if document.kind:
@@ -53,7 +53,10 @@ def find_helmfile(repository: RepositoryFiles) -> list[CiliumDeployment]:
 
 
 def find_plain(repository: RepositoryFiles) -> list[CiliumDeployment]:
-    """Return the files whose first document sets the key at the top level and is not a Kubernetes object."""
+    """Return a deployment for each plain values file that sets `kubeProxyReplacement` at its top level.
+
+    Only a file's first document counts. Kubernetes objects and the defaults of a vendored chart are left out.
+    """
     deployments = []
     for document in repository.candidates():
         is_values = not document.kind and document.index == 0 and _KEY in document.obj
@@ -64,7 +67,10 @@ def find_plain(repository: RepositoryFiles) -> list[CiliumDeployment]:
 
 
 def find_mentions(repository: RepositoryFiles) -> list[ValuesMention]:
-    """Return everything that sets the key but cannot be edited here."""
+    """Return the places that deploy Cilium or set `kubeProxyReplacement` but cannot be edited automatically.
+
+    Examples are templates, scripts, rendered manifests and encrypted files.
+    """
     mentions = [trace for document in repository.candidates() for trace in _find_in_object(repository, document)]
     for file in repository.paths:
         data = repository.data(file)

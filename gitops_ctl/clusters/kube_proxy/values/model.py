@@ -57,7 +57,10 @@ class ValuesLocator:
 
 @dataclass(frozen=True, slots=True)
 class ValuesLocation:
-    """Where the effective value is, or will be, set."""
+    """The place in a YAML file where Cilium's effective `kubeProxyReplacement` is, or will be, set.
+
+    `inner` leads further into YAML that is embedded in a string. `shape` is the letter of the layout.
+    """
 
     file: str
     document: int
@@ -101,9 +104,10 @@ class ValuesLayer:
 
 @dataclass(frozen=True, slots=True)
 class CiliumDeployment:
-    """Something that deploys the Cilium chart, with its layers, highest precedence first.
+    """Something in Git that deploys the Cilium chart, such as a HelmRelease or an Argo CD Application.
 
     Attributes:
+        layers: the sources of its Helm values, highest precedence first.
         version: the chart version as written; empty if unspecified.
         refusal: the reason and message if its values cannot be changed in one place.
         warnings: what the reviewer should know.
@@ -142,12 +146,12 @@ class ValuesMention:
 
 @dataclass(slots=True)
 class ValuesSearch:
-    """The results of a search.
+    """Everything that a search of a repository found that deploys Cilium or sets its Helm values.
 
     Attributes:
         deployments: deployments by Flux, Argo CD, kustomize or an umbrella chart.
-        fallbacks: plain values files, Helmfile releases and Talos manifests; used if there are no deployments.
-        mentions: everything else.
+        fallbacks: plain values files, Helmfile releases and Talos manifests; used if no deployment matches.
+        mentions: places that cannot be edited automatically.
     """
 
     deployments: list[CiliumDeployment] = field(default_factory=list)

@@ -25,7 +25,11 @@ class ReferencedObject:
 def resolve_reference(
     repository: RepositoryFiles, release: YamlDocument, reference: JsonObject
 ) -> list[ReferencedObject]:
-    """Return the nearest object that matches a reference's kind, name and namespace; several if there is a tie."""
+    """Return the objects that a HelmRelease's reference may mean: those that match and are in the nearest directory.
+
+    Kind, name and namespace must match; a kustomize generator counts as its ConfigMap. The result has several if there
+    is a tie, and none if nothing matches or the only match belongs to another release.
+    """
     kind, name = get_str(reference, "kind"), get_str(reference, "name")
     namespace = get_str(reference, "namespace") or release.namespace
     candidates = [ReferencedObject(item, item.namespace) for item in repository.objects(kind, name)]
@@ -78,7 +82,7 @@ def _belongs_to_other_release(repository: RepositoryFiles, release: YamlDocument
 
 
 def _is_above(first: YamlDocument, other: YamlDocument) -> bool:
-    """Return True if the directory of `first` contains `other`, at any depth."""
+    """Return True if the file of `other` is in the directory of `first`, or in a directory below it."""
     return _common_depth(first, other) == len(_path_parts(first))
 
 

@@ -24,7 +24,10 @@ _Chain = tuple[tuple[str, str], ...]
 
 
 def find_consumers(repository: RepositoryFiles, deployments: Iterable[CiliumDeployment]) -> list[str]:
-    """Return one title for each time that one of `deployments` is deployed; empty if that happens only once."""
+    """Return a sorted title for each separate chain of references that deploys one of the Cilium `deployments`.
+
+    Each chain probably stands for a cluster. The result is empty if there is only one and no ApplicationSet is in it.
+    """
     references = _ReferenceIndex(repository)
     starts = [(deployment.title, deployment.file) for deployment in deployments]
     chains = list(islice(references.walk(starts), _MAX_CHAINS))
@@ -40,16 +43,16 @@ def find_consumers(repository: RepositoryFiles, deployments: Iterable[CiliumDepl
 
 
 def _name_chain(chain: _Chain, uses: Counter[tuple[str, str]]) -> str:
-    """Return a title for a chain of references, made of the links that no other chain has.
+    """Return a title for a chain of references, made of the links that no other chain has, or else its last link.
 
-    Any of those links may carry the cluster's name.
+    `uses` counts the chains that each link is in. Any of the unique links may carry the cluster's name.
     """
     own = [link[0] for link in chain if uses[link] == 1] or [chain[-1][0]]
     return own[0] if len(own) == 1 else f"{own[0]} (below {format_list(own[1:])})"
 
 
 class _ReferenceIndex:
-    """Index of the objects that include each file or directory.
+    """Index of the kustomizations, Flux Kustomizations and Argo CD Applications that include each file or directory.
 
     Attributes:
         deployers: the titles of the Flux and Argo CD objects among them.
@@ -68,7 +71,10 @@ class _ReferenceIndex:
                 self._add(document)
 
     def walk(self, starts: Sequence[tuple[str, str]]) -> Iterator[_Chain]:
-        """Yield each chain from a start to an object that nothing else includes."""
+        """Yield each chain of including objects, from one of `starts` up to an object that nothing else includes.
+
+        Each start and each link of a chain is a title and a file.
+        """
         stack: list[_Chain] = [(start,) for start in starts]
         while stack:
             chain = stack.pop()

@@ -27,7 +27,7 @@ _GENERATED: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class _EmbeddedText:
-    """The location of a string that embeds YAML: its document in the file and the path within it."""
+    """A location in a YAML document, which `inner` may continue into YAML that is embedded in strings."""
 
     document: YamlDocument
     pointer: str
@@ -47,7 +47,7 @@ class _EmbeddedText:
 
 
 def find_talos(repository: RepositoryFiles) -> tuple[list[CiliumDeployment], list[ValuesMention]]:
-    """Return the inline manifests that install Cilium, and the mentions of kube-proxy settings."""
+    """Return the Talos inline manifests that may install Cilium, and the places that configure Talos's kube-proxy."""
     deployments: list[CiliumDeployment] = []
     mentions: list[ValuesMention] = []
     for document in repository.candidates():
@@ -69,7 +69,10 @@ def _may_install(text: str) -> bool:
 
 
 def _find_configurations(document: YamlDocument) -> Iterator[tuple[_EmbeddedText, JsonObject]]:
-    """Yield the machine configuration in a document: itself, a TalosConfigPatch's patch, or a list of patches."""
+    """Yield each mapping in a document that may be Talos machine configuration, with its location.
+
+    These are the document itself, and the YAML in the strings of `spec.patch`, `patches` and `controlPlane.patches`.
+    """
     yield _EmbeddedText(document, ""), document.obj
     texts = [(("spec", "patch"), get_str(document.obj, "spec", "patch"))]
     for steps in (("patches",), ("controlPlane", "patches")):

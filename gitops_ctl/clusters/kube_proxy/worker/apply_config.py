@@ -1,8 +1,9 @@
-"""Apply or stage a configuration on one machine: read, compute, compare, dry-run, claim, apply once, read back.
+"""Apply or stage a configuration on one Talos machine, at most once, and read it back.
 
-The reconciler approved two hashes, and the machine is changed only if reading and computing again gives exactly those.
-A lost reply is resolved by reading back, never by applying again: the configuration is then as desired, unchanged after
-the apply's deadline, or unknown.
+The request has the hashes of the active and the desired configuration that the reconciler approved. The machine is
+changed only if reading and computing again gives exactly those, a dry run passes, and the worker has recorded its claim
+on the request. A lost reply is resolved by reading back, never by applying again: the configuration is then as desired,
+unchanged after the apply's deadline, or unknown.
 """
 
 import enum
@@ -53,7 +54,10 @@ class ApplyAttempt:
 
 
 class MachineUnavailable(Exception):
-    """The machine could not be reached before the claim. Nothing was changed, and `error` is transient."""
+    """A Talos machine was unreachable before the worker claimed the request, so nothing was changed.
+
+    `error` is the transient cause.
+    """
 
     def __init__(self, error: TransientError) -> None:
         super().__init__(error.message)
@@ -69,11 +73,14 @@ async def apply_mode(
     claim: Callable[[], Awaitable[RequestClaim]],
     settle: Callable[[ApplyAttempt], Awaitable[RequestOutcome]],
 ) -> RequestOutcome:
-    """Execute an apply request. The caller must hold the machine's lock.
+    """Apply or stage the desired configuration on one Talos machine, at most once, and return the outcome.
+
+    A machine whose hashes differ from the request's, or that fails the dry run, gives a refused outcome. The caller
+    must hold the machine's lock.
 
     Args:
-        snapshots: the latest snapshots of the cluster's machines, which determine the configuration form.
-        claim: writes the claim. The machine is changed only afterwards.
+        snapshots: the latest snapshots of the cluster's machines, which determine the configuration format.
+        claim: records that the request is about to be executed. The machine is changed only afterwards.
         settle: reads the configuration back.
 
     Raises:
@@ -140,13 +147,16 @@ async def _prepare_config(
 
 
 def require_hash(description: str, actual: str, approved: str) -> None:
-    """Raise PreconditionFailed unless a hash is the one that the reconciler approved."""
+    """Raise PreconditionFailed unless the hash `actual` equals `approved`. `description` starts the error message."""
     if actual != approved:
         raise PreconditionFailed("HashChanged", f"{description} {actual[:19]}, but the request expects {approved[:19]}")
 
 
 async def _send(watch: MachineWatch, desired: bytes, *, staged: bool) -> ApplyAttempt:
-    """Apply or stage the configuration once, over a new connection, and return the machine's response."""
+    """Apply or stage the configuration once, over a new connection, and return the machine's response.
+
+    A failure other than a rejection, such as a lost connection, gives an attempt with an unknown result.
+    """
     try:
         async with watch.connect() as machine:
             result = await machine.apply_configuration(desired, dry_run=False, staged=staged)
@@ -160,9 +170,10 @@ async def _send(watch: MachineWatch, desired: bytes, *, staged: bool) -> ApplyAt
 async def read_back(
     request: WorkerRequest, watch: MachineWatch, *, attempt: ApplyAttempt, clock: Clock, settle_s: float
 ) -> RequestOutcome:
-    """Determine the result of an apply by reading the machine. Machine errors are never raised.
+    """Poll a machine's configuration for up to `settle_s` to learn whether an apply, stage or reboot took effect.
 
-    An apply without a reply may still be running, so "unchanged" counts only after its deadline.
+    The outcome is done, refused or unknown; machine errors are never raised. An `attempt` without a reply may still be
+    running, so an unchanged machine counts as refused only when the time is up.
     """
     end_s = clock.boot_s() + settle_s
     while True:

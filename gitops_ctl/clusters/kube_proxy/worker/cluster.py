@@ -1,7 +1,8 @@
-"""The worker's loop for one TalosCluster: observe, execute requests and write the three kinds of status.
+"""The cluster worker's loop for one TalosCluster: observe it, execute requests, and write what it observes.
 
-An observation is written only when more than its timestamp changed, and to an operation at most once per 10 s. An
-observe request is fulfilled only by observations that all began after the request was seen.
+Observations go to the status of the cluster, its machines and its operation. One is written only when more than its
+timestamp changed, and to an operation at most once per 10 s. An observe request is fulfilled only by observations that
+all began after the request was seen.
 """
 
 import asyncio
@@ -58,13 +59,13 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class WorkerIntervals:
-    """The worker's intervals, in seconds.
+    """The cluster worker's intervals, in seconds.
 
     Attributes:
         observe_s: between observations while an operation runs.
         idle_s: between observations otherwise.
         write_s: between writes of one operation's observation.
-        drain_s: how long effects may continue after the worker is asked to stop.
+        drain_s: how long running requests may continue after the worker is asked to stop.
     """
 
     observe_s: float = 10.0
@@ -76,7 +77,7 @@ class WorkerIntervals:
 
 @dataclass(frozen=True, slots=True)
 class WorkerDependencies:
-    """The dependencies shared by all runners.
+    """The clients, credentials and settings that the cluster worker shares among all TalosClusters.
 
     Attributes:
         own: the client for the worker's own cluster.
@@ -103,7 +104,7 @@ class WorkerCaches(Protocol):
 
 
 class ClusterRunner:
-    """Serves one TalosCluster until `stop` is called."""
+    """Observes one TalosCluster and its machines, and executes its operation's requests, until `stop` is called."""
 
     def __init__(self, key: NamespacedName, *, deps: WorkerDependencies, caches: WorkerCaches) -> None:
         self.key = key
@@ -135,7 +136,7 @@ class ClusterRunner:
         self._triggered.set()
 
     def stop(self) -> None:
-        """Stop starting new work. `run` returns when the running effects have finished."""
+        """Stop starting new work. `run` returns when the requests that are being executed have finished."""
         self._stopping = True
         self.trigger()
 
@@ -168,11 +169,11 @@ class ClusterRunner:
     # ClusterAccess implementation.
 
     def machine(self, name: str) -> MachineWatch | None:
-        """Return the watch of the named machine."""
+        """Return the observer of the TalosMachine `name`, or None if the cluster has no such machine."""
         return self._watches.get(name)
 
     def machines(self) -> Sequence[MachineWatch]:
-        """Return all machines, sorted by name."""
+        """Return the observer of each of the cluster's machines, sorted by name."""
         return [watch for _, watch in sorted(self._watches.items())]
 
     def control_planes(self) -> Sequence[MachineWatch]:
@@ -181,7 +182,7 @@ class ClusterRunner:
         return sorted(watches, key=lambda watch: watch.latest is None or not watch.latest.reachable)
 
     def snapshots(self) -> Sequence[MachineSnapshot]:
-        """Return the latest snapshot of each machine, sorted by name."""
+        """Return the latest snapshot of each machine that has been observed, sorted by name."""
         return [watch.latest for watch in self.machines() if watch.latest is not None]
 
     def desired_mode(self, mode: Mode, edit: MaintenanceEdit | None = None) -> DesiredMode:
@@ -227,7 +228,7 @@ class ClusterRunner:
         return self._caches.cluster(self.key) or EMPTY
 
     def _operation(self) -> ClusterOperation | None:
-        """Return the operation to observe. This is called often, so operations are parsed only when they change."""
+        """Return the operation to observe, or None. This is called often, so they are parsed only when they change."""
         objects = self._caches.operations(self.key)
         if objects != self._parsed[0]:
             self._parsed = objects, [operation for obj in objects if (operation := parse_operation(obj)) is not None]
@@ -317,7 +318,7 @@ class ClusterRunner:
         self._executions[request.id] = asyncio.create_task(self._execute(request, executor), name=request.id)
 
     def _has_observed_all(self) -> bool:
-        """Return True if everything was observed once. Observations have a deadline, and a failed one counts."""
+        """Return True once the target cluster and every machine have been observed, successfully or not."""
         return self._target_snapshot is not None and all(watch.latest is not None for watch in self._watches.values())
 
     async def _execute(self, request: WorkerRequest, executor: RequestExecutor) -> None:
@@ -338,7 +339,10 @@ class ClusterRunner:
             self.trigger()
 
     async def _settle_orphans(self, operation: ClusterOperation) -> None:
-        """Write a receipt for each claim whose request was withdrawn, since no worker will act on it."""
+        """Record the result Unknown for each claimed request that was withdrawn and is not being executed.
+
+        No worker will act on it any more.
+        """
         pending = {request.id for request in operation.state.requests} if not operation.is_finished else set()
         for orphan in operation.claims - operation.receipts.keys() - pending - self._executions.keys():
             await self._store(operation).settle(
@@ -348,7 +352,7 @@ class ClusterRunner:
     # The target cluster.
 
     async def _kubeconfig(self) -> bytes:
-        """Return the mounted kubeconfig, or else one from a control plane, which is cached while in use."""
+        """Return the target cluster's kubeconfig: the mounted one, or else a control plane's admin one, cached."""
         mounted = self._deps.credentials.kubeconfig(self._cluster())
         if mounted is not None:
             return mounted

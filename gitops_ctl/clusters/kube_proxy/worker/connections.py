@@ -10,7 +10,10 @@ from gitops_ctl.core.clock import Clock
 
 
 def build_connector(clock: Clock) -> Connect:
-    """Return a function that opens a new connection per use. Invalid credentials or addresses fail before sending."""
+    """Return a function that opens a new Talos API connection from a machine's spec and a talosconfig.
+
+    Invalid credentials or addresses fail before anything is sent.
+    """
     # The cache is keyed by content, so a replaced talosconfig takes effect immediately.
     parsed = lru_cache(maxsize=8)(parse_talosconfig)
 

@@ -19,13 +19,13 @@ MAX_BYTES: Final = 4 * 1024 * 1024
 
 
 class CredentialNotMounted(BlockedError):
-    """A Secret that an object refers to is not mounted."""
+    """The file of a Secret that a TalosCluster or TalosMachine refers to is missing, unreadable, empty or too large."""
 
     code = ErrorCode.CREDENTIAL_NOT_MOUNTED
 
 
 class MountedCredentials:
-    """The credential files below one directory."""
+    """Reads the talosconfigs, kubeconfigs and machine configurations that are mounted below one directory."""
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory

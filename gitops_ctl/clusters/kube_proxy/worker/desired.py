@@ -52,10 +52,10 @@ _FORMS: Mapping[str, Contract] = {"document": "v1.14", "legacy": "v1.13"}
 
 @dataclass(frozen=True, slots=True)
 class DesiredMode:
-    """The settings that an operation requires on its machines.
+    """What an operation wants in the machines' configurations: a kube-proxy mode, or a maintenance edit.
 
     Attributes:
-        contract: the configuration form in the cluster's spec; None to use the form that the machines have.
+        contract: the configuration format in the cluster's spec; None to use the one that the machines have.
         image: the kube-proxy image if a configuration has none; empty if the Kubernetes version is unknown.
         edit: the change of a maintenance operation, which ignores the other attributes.
     """
@@ -69,7 +69,10 @@ class DesiredMode:
 def build_desired_mode(
     cluster: JsonObject, *, mode: Mode, kubernetes: str, edit: MaintenanceEdit | None = None
 ) -> DesiredMode:
-    """Return the desired settings of an operation. `kubernetes` is the running version, or empty if unknown."""
+    """Return what an operation wants on the machines: `mode` or `edit`, with the TalosCluster's format and image.
+
+    `kubernetes` is the running version, which completes the name of the kube-proxy image; empty if unknown.
+    """
     template = get_str(cluster, "spec", "cni", "proxyImage", default=DEFAULT_PROXY_IMAGE)
     version = kubernetes.removeprefix("v")
     image = template.replace("{version}", version) if version or "{version}" not in template else ""
@@ -79,7 +82,9 @@ def build_desired_mode(
 
 
 def resolve_contract(desired_mode: DesiredMode, snapshots: Iterable[MachineSnapshot]) -> Contract:
-    """Return the configuration form for all machines of a cluster.
+    """Return the Talos configuration format, `v1.13` or `v1.14`, in which all machines get their kube-proxy setting.
+
+    It is that of `desired_mode`, or else detected from the machines' configurations and their oldest Talos version.
 
     Raises:
         ConfigRefused: it cannot be determined.
@@ -98,7 +103,9 @@ def resolve_contract(desired_mode: DesiredMode, snapshots: Iterable[MachineSnaps
 def build_desired_config(
     configuration: MachineConfigs, spec: MachineSpec, *, desired_mode: DesiredMode, snapshots: Iterable[MachineSnapshot]
 ) -> bytes:
-    """Return the machine's desired configuration. It contains the same secrets as the current one.
+    """Return a machine's desired configuration: with the maintenance edit, or else with the kube-proxy mode set.
+
+    It contains the machine's secrets.
 
     Raises:
         ConfigRefused, PatchRefused, ProxyImageUnknown: it cannot be built.
@@ -147,7 +154,11 @@ def build_operation_machine(
     nodes: Mapping[str, JsonObject],
     mirrors: Sequence[JsonObject],
 ) -> OperationMachine:
-    """Return one entry of `TalosOperation.status.observed.machines`."""
+    """Return a machine's entry of `TalosOperation.status.observed.machines`: its state, hashes and health checks.
+
+    `snapshots` are those of all machines, `nodes` the Nodes by name, and `mirrors` the mirror Pods of the static Pods.
+    An error in computing the desired configuration becomes the entry's `problem`.
+    """
     configuration, identity, problem = snapshot.configuration, snapshot.identity, snapshot.problem
     node = nodes.get(snapshot.spec.node, EMPTY)
     hash_desired: str | None = None
@@ -192,7 +203,10 @@ def _list_removed(configuration: MachineConfigs | None, edit: MaintenanceEdit | 
 
 
 def _list_edited_paths(active: bytes, desired: bytes) -> tuple[PendingConfigPath, ...]:
-    """Return the first changed paths. Those that need a reboot come first, because they decide how to apply."""
+    """Return up to 20 paths at which two machine configurations differ, each classed as `reboot` or `safe`.
+
+    Those that need a reboot come first, because they decide how to apply.
+    """
     paths = sorted(list_changed_paths(active, desired), key=lambda path: not needs_reboot(path))[:_MAX_LISTED]
     return tuple(PendingConfigPath(path=path, cls="reboot" if needs_reboot(path) else "safe") for path in paths)
 
@@ -200,7 +214,10 @@ def _list_edited_paths(active: bytes, desired: bytes) -> tuple[PendingConfigPath
 def _evaluate_gates(
     snapshot: MachineSnapshot, desired_mode: DesiredMode, *, node: JsonObject, mirrors: Sequence[JsonObject]
 ) -> tuple[Gate, ...]:
-    """Evaluate the health gates. For a machine that could not be observed, only `api` and `node` are reported."""
+    """Return the result of each health check that applies to a machine, such as `api`, `services` and `node`.
+
+    For a machine that could not be observed, only `api` and `node` are reported.
+    """
     if not snapshot.reachable or snapshot.problem is not None:
         return (_gate("api", "" if snapshot.reachable else "the Talos API does not respond"), _node_gate(node))
     gates = [_gate("api", ""), _gate("services", _format_names("not running and healthy", snapshot.failing))]

@@ -1,7 +1,7 @@
-"""Drain a Node before its machine reboots, and open it again afterwards.
+"""Drain a Node before its Talos machine reboots, and uncordon it afterwards.
 
 As in Talos's own upgrade, Pods leave through the eviction API, which respects PodDisruptionBudgets, and those that
-nothing would recreate elsewhere stay. Both actions can be repeated, so they need no claim.
+nothing would recreate elsewhere stay. Both actions are safe to repeat, so the worker records no claim before them.
 """
 
 from collections.abc import Awaitable, Callable
@@ -27,14 +27,17 @@ log = structlog.get_logger(__name__)
 
 
 def is_cordoned_by_us(node: JsonObject) -> bool:
-    """Return True if an operation has cordoned the Node. A cordon that a person set is never removed."""
+    """Return True if the Node has the annotation that a TalosOperation sets when it cordons the Node."""
     return ANNOTATION_CORDONED_BY in get_object(node, "metadata", "annotations")
 
 
 async def drain_node(
     client: KubeClient, name: str, *, operation: str, timeout_s: float, require_pending: Callable[[], Awaitable[object]]
 ) -> RequestOutcome:
-    """Cordon a Node and evict its Pods. If they do not leave in time, open the Node again and refuse.
+    """Cordon a Node and evict its Pods, and return the outcome.
+
+    If they do not leave within `timeout_s`, or an error is permanent, the Node is uncordoned and the outcome is
+    refused. `operation` is the name of the TalosOperation, which is recorded on the Node.
 
     Raises:
         RequestWithdrawn: from `require_pending`, which is called before each round of evictions.
@@ -64,7 +67,10 @@ async def drain_node(
 
 
 async def uncordon_node(client: KubeClient, name: str) -> RequestOutcome:
-    """Remove the cordon that an operation has set, if there is one."""
+    """Remove the cordon that an operation has set on a Node, if any. A cordon that someone else set stays.
+
+    Transient errors are retried for a minute. A failure is returned as a refused outcome.
+    """
     end_s = client.clock.boot_s() + _UNCORDON_S
     while True:
         try:
@@ -82,7 +88,10 @@ async def uncordon_node(client: KubeClient, name: str) -> RequestOutcome:
 
 
 async def _evict_pods(client: KubeClient, name: str, *, operation: str) -> list[str]:
-    """Cordon the Node and request the eviction of its Pods. Return a description of each Pod that was still there."""
+    """Cordon the Node and request the eviction of the Pods that must leave. Return a description of each.
+
+    A Pod that is already terminating is left out if the Node is not Ready.
+    """
     node = await client.get(NODE.path(name=name))
     if not get_bool(node, "spec", "unschedulable"):
         await _set_cordon(client, node, operation=operation)

@@ -25,7 +25,10 @@ from gitops_ctl.core.conditions import format_list
 
 @dataclass(frozen=True, slots=True)
 class MaintenanceEdit:
-    """What an operation changes in `step`. `mode` is the kube-proxy mode that it must keep."""
+    """Computes the machine configuration that a patch rollout, or one `step` of a Kubernetes upgrade, wants.
+
+    `mode` is the kube-proxy mode that the change must keep.
+    """
 
     request: MaintenanceRequest
     mode: Mode
@@ -50,7 +53,7 @@ class MaintenanceEdit:
 
 
 def find_edit(operation: ClusterOperation) -> MaintenanceEdit | None:
-    """Return the edit of a maintenance operation, or None for a migration."""
+    """Return the configuration change of a maintenance operation in its current step, or None for a migration."""
     request = operation.maintenance
     return MaintenanceEdit(request, operation.target, operation.state.step) if request is not None else None
 
@@ -97,9 +100,10 @@ def merge_config(active: bytes, patches: Sequence[ConfigMapping]) -> bytes:
 
 
 def _require_allowed(active: bytes, desired: bytes, mode: Mode) -> None:
-    """Raise PatchRefused if patches turn kube-proxy on or off, or change a version or a KubePrism that is in use.
+    """Raise PatchRefused if `desired` turns kube-proxy on or off, or changes a Kubernetes component's version.
 
-    The result is checked, because a new KubeProxyConfig document enables kube-proxy without naming the field.
+    While Cilium replaces kube-proxy, a change of KubePrism is refused too. The result of the patches is checked,
+    because a new KubeProxyConfig document enables kube-proxy without naming the field.
     """
     if parse_kube_proxy_settings(active).enabled != parse_kube_proxy_settings(desired).enabled:
         raise PatchRefused("they change whether kube-proxy runs, which only a migration may; use spec.cni.kubeProxy")

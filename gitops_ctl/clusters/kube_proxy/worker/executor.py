@@ -1,8 +1,9 @@
-"""Execute one request: check, claim, act once, read back and write the receipt.
+"""Execute one request of a TalosOperation: check, claim, act once, read back and write the receipt.
 
-All possible checks run before the claim; if one fails, nothing has changed and the receipt says `Refused`. After the
-claim, the mutating call is made once. A claim without a receipt, left by a worker that was killed, is settled by
-observing, never by acting again.
+The claim records in the status that the worker is about to act, and the receipt records the result. All possible checks
+run before the claim; if one fails, nothing has changed and the receipt says `Refused`. After the claim, the mutating
+call is made once. A claim without a receipt, left by a worker that was killed, is settled by observing, never by acting
+again.
 """
 
 from collections.abc import Mapping, Sequence
@@ -119,18 +120,24 @@ class RequestExecutor:
         self._timeouts = timeouts
 
     async def execute(self, request: WorkerRequest) -> RequestOutcome:
-        """Execute a request, or settle an earlier claim on it, and write the receipt.
+        """Execute a request, record its result in the TalosOperation's status, and return that result.
+
+        If a worker has already claimed the request, the result is found by observing, and nothing is done again.
 
         Raises:
-            RequestWithdrawn: the request is no longer pending; nothing was done.
-            GitopsError: the worker's own cluster does not respond; the request is retried from the start.
+            RequestWithdrawn: the request is no longer pending, writes are paused, or the worker is stopping.
+            GitopsError: a cluster does not respond; the request is retried from the start.
         """
         outcome = await self._execute_with_retry(request)
         await self._store.settle(request.id, outcome)
         return outcome
 
     async def _execute_with_retry(self, request: WorkerRequest) -> RequestOutcome:
-        """Retry for a while if the machine is unreachable before the claim, repeating all checks each time."""
+        """Execute a request and return its outcome, or observe the outcome if the request is already claimed.
+
+        While the machine is unreachable before the claim, it is retried with all checks for `unreachable_s`, and then
+        refused.
+        """
         clock = self._own.clock
         end_s = clock.boot_s() + self._timeouts.unreachable_s
         while True:
@@ -168,7 +175,7 @@ class RequestExecutor:
                 raise AssertionError(f"{request.action} is not an effect")
 
     async def _require_no_hold(self) -> None:
-        """Raise RequestWithdrawn if a pause or a suspended Sync holds the cluster.
+        """Raise RequestWithdrawn if the TalosCluster's Sync is suspended or has paused writes to it.
 
         The manager withdraws the request in that case, but it may be down.
         """
@@ -177,7 +184,10 @@ class RequestExecutor:
             raise RequestWithdrawn(hold.message)
 
     async def _require_allowed(self, request: WorkerRequest, operation: ClusterOperation) -> None:
-        """Require that this operation holds the cluster lock and, for a migration, has set the request's mode."""
+        """Raise PreconditionFailed unless the operation holds the cluster lock and the action belongs to its kind.
+
+        A migration must also have set the request's kube-proxy mode in the cluster's status.
+        """
         cluster = await read_cluster(self._own, self._cluster)
         require_lock(cluster, operation)
         if request.action.is_maintenance != (operation.maintenance is not None):
@@ -188,7 +198,7 @@ class RequestExecutor:
             _require_mode(cluster, request)
 
     async def _recover_claim(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
-        """Determine the result of a request that an earlier worker process claimed."""
+        """Find the outcome of a request that is claimed but has no result, by observing and without acting again."""
         match request.action:
             case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT:
                 watch = self._access.machine(request.machine)
@@ -309,7 +319,10 @@ class RequestExecutor:
             )
 
     async def _wait_until_gone(self, partial: RequestOutcome) -> RequestOutcome:
-        """Wait until kube-proxy is gone and return Done, or return Unknown on timeout."""
+        """Wait until all kube-proxy objects and pods are gone, and return a Done outcome.
+
+        On a timeout, return `partial`, the outcome of the removal so far, with what remains.
+        """
         clock = self._own.clock
         end_s = clock.boot_s() + self._timeouts.removal_s
         while True:
@@ -324,7 +337,10 @@ class RequestExecutor:
             await clock.sleep(self._timeouts.poll_s)
 
     async def _read_remaining(self) -> tuple[str, tuple[ProxyObject, ...] | None]:
-        """Return a summary of what remains of kube-proxy, and its objects or None if they cannot be read."""
+        """Return a summary of what remains of kube-proxy, empty if nothing does, and its objects.
+
+        The objects are None if they cannot be read.
+        """
         try:
             kube_proxy = await read_kube_proxy(await self._access.target.client())
         except GitopsError as error:
@@ -384,10 +400,10 @@ class RequestExecutor:
         return RequestOutcome(RequestResult.UNKNOWN, names, reason="RestoreNotFinished")
 
     async def _read_rendered(self) -> Mapping[ObjectId, JsonObject]:
-        """Return the manifests of the first control plane that renders kube-proxy; empty if none does.
+        """Return the kube-proxy manifests of the first control plane that renders any, by ID; empty if none does.
 
         Raises:
-            GitopsError: no control plane responds.
+            GitopsError: none was found, and the last control plane that was asked could not be read.
         """
         failure: GitopsError | None = None
         for watch in self._access.control_planes():
@@ -407,7 +423,10 @@ class RequestExecutor:
 
 
 def _require_mode(cluster: JsonObject, request: WorkerRequest) -> None:
-    """Require that the request matches the mode that the operation has set, and the action matches that mode."""
+    """Raise PreconditionFailed unless the request has the kube-proxy mode in the TalosCluster's status.
+
+    Removing kube-proxy also needs the mode `replaced`, and restoring it the mode `enabled`.
+    """
     mode = get_str(cluster, "status", "cni", "kubeProxy")
     if mode != request.mode.value:
         raise PreconditionFailed(

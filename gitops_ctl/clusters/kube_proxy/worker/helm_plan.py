@@ -1,6 +1,6 @@
-"""Decide which Helm run the target cluster needs, from one observation of it.
+"""Decide which run of Cilium's Helm Job the target cluster needs, from one observation of it.
 
-The mode of a run is the live one. Only the request of a migration passes another.
+A run keeps the live kube-proxy mode, unless a migration requests another.
 """
 
 from collections.abc import Sequence
@@ -26,15 +26,18 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 
 
 def uses_helm(cluster: JsonObject) -> bool:
-    """Return True if the cluster has opted in, or has opted out while a Job may still be running."""
+    """Return True if a TalosCluster deploys Cilium with a Helm Job, or still has a Helm status from doing so.
+
+    After it opts out, a Job may still be running.
+    """
     return parse_helm_spec(cluster) is not None or bool(get_object(cluster, "status", "cni", "helm"))
 
 
 def require_spec(cluster: JsonObject) -> HelmSpec:
-    """Return the live `spec.cni.helm` if it is the one that the manager found signed in Git.
+    """Return a TalosCluster's live `spec.cni.helm` if it is the one that the manager found signed in Git.
 
     Raises:
-        PreconditionFailed: it must not be deployed.
+        PreconditionFailed: it is absent, not authorized, or has a forbidden setting.
     """
     spec = parse_helm_spec(cluster)
     if spec is None or spec.hash != get_str(cluster, "status", "cni", "authorizedHelmHash"):
@@ -69,7 +72,9 @@ def find_mode_to_keep(cluster: JsonObject, cilium: CiliumObjects, *, has_proxy: 
 
 
 def plan_run(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, machines: Sequence[MachineSnapshot]) -> HelmRun:
-    """Return the run that deploys `spec` in `mode`.
+    """Return the inputs of the Helm Job that deploys Cilium from `spec` in the kube-proxy mode `mode`.
+
+    The live `cilium` objects and the `machines` give the API server's address and the KubePrism port.
 
     Raises:
         PreconditionFailed: the agents need an address of the API server, and none is known.
@@ -81,7 +86,11 @@ def plan_run(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, machines: Seq
 
 
 def _choose_address(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, prism_port: int) -> JsonObject:
-    """Return the values that give the agents the API server's address: the user's, else the live one, else KubePrism."""
+    """Return the Helm values to add so that Cilium's agents reach the API server: the live address, else KubePrism.
+
+    The result is empty if `spec` sets an address itself, or if there is no live one and kube-proxy runs. Raises
+    PreconditionFailed if KubePrism is needed and `prism_port` is 0.
+    """
     if spec.values.get("k8sServiceHost") or get_str(spec.values, "k8sServiceHostRef", "name"):
         return EMPTY
     live, reference = observe_cilium(cilium), find_host_reference(cilium.daemonset)
@@ -105,10 +114,10 @@ def _choose_address(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, prism_
 
 
 def find_job(run: HelmRun, cilium: CiliumObjects, *, cluster: NamespacedName) -> HelmJobObservation | None:
-    """Return the Job of this run, or None if it is missing or other Jobs exist, which may have run after it.
+    """Return the existing Helm Job of `run`, or None if it is missing or other Jobs exist, which may have run later.
 
     Raises:
-        PreconditionFailed: another TalosCluster deploys Cilium to this cluster.
+        PreconditionFailed: a Helm Job in the target cluster belongs to another TalosCluster than `cluster`.
     """
     for job in cilium.helm_jobs:
         owner = get_str(job, "metadata", "annotations", ANNOTATION_CLUSTER)

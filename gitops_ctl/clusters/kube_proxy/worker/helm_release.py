@@ -51,7 +51,7 @@ log = structlog.get_logger(__name__)
 
 
 class HelmRelease:
-    """Cilium's Helm release in one target cluster."""
+    """Deploys Cilium in one target cluster by creating Helm Jobs there, and reports their state."""
 
     def __init__(
         self,
@@ -61,7 +61,7 @@ class HelmRelease:
         target: TargetCluster,
         machines: Callable[[], Sequence[MachineSnapshot]],
     ) -> None:
-        """Create the release. `own` is the client for the cluster that holds the TalosCluster `key`."""
+        """Create the object. `own` is the client for the cluster that holds the TalosCluster `key`."""
         self._key = key
         self._own = own
         self._target = target
@@ -69,9 +69,10 @@ class HelmRelease:
         self._lock = asyncio.Lock()
 
     async def reconcile(self) -> str:
-        """Deploy the signed values in the live mode, unless a migration holds the lock, and write the status.
+        """Start a Helm Job if the signed values are not deployed yet, and write `status.cni.helm`.
 
-        Return the reason in the status, or `Applied` if the cluster has opted out.
+        The Job keeps the live kube-proxy mode. None starts while another runs or an operation holds the cluster lock.
+        Returns the reason in the status, or `Applied` if the cluster has opted out.
 
         Raises:
             GitopsError: the TalosCluster cannot be read or written, or the target cluster does not respond.
@@ -117,7 +118,10 @@ class HelmRelease:
     async def switch(
         self, request: WorkerRequest, operation: ClusterOperation, *, store: OperationStore
     ) -> RequestOutcome:
-        """Start the Job that gives Cilium the mode of a migration. `Done` says that it exists, not that it succeeded."""
+        """Start the Helm Job that gives Cilium the kube-proxy mode of a migration's request, and return the outcome.
+
+        `Done` says that the Job exists, not that it succeeded. A failed precondition gives `Refused`.
+        """
         async with self._lock:
             checked_s = self._own.clock.boot_s()
             cluster = await read_cluster(self._own, self._key)
@@ -143,7 +147,7 @@ class HelmRelease:
             return RequestOutcome(RequestResult.DONE, f"the Job {run.name} was created", run.spec.hash)
 
     async def find_started(self, request: WorkerRequest) -> RequestOutcome:
-        """Determine by observing whether the Job of a claimed request was created."""
+        """Return Done if the target cluster has a Helm Job that was created for this request; otherwise Unknown."""
         try:
             _, cilium, _ = await self._observe()
         except GitopsError as error:

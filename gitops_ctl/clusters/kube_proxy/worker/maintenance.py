@@ -28,10 +28,12 @@ _PARALLEL_PULLS: Final = 20
 
 
 async def prepare_machines(watches: Sequence[MachineWatch], edit: MaintenanceEdit) -> RequestOutcome:
-    """Let each machine that is not on hold validate its desired configuration and pull its new images.
+    """Have each machine that is not on hold dry-run its new configuration and, for an upgrade, pull its new images.
+
+    Returns a refused outcome with the first error, or Done.
 
     Raises:
-        MachineUnavailable: a machine is unreachable.
+        MachineUnavailable: the first error is that a machine is unreachable.
     """
     slots = asyncio.Semaphore(_PARALLEL_PULLS)
 
@@ -72,7 +74,10 @@ async def sync_kube_proxy(
     version: str,
     claim: Callable[[], Awaitable[RequestClaim]],
 ) -> RequestOutcome:
-    """Apply the kube-proxy objects that Talos renders for `version`. A DaemonSet that is gone is not recreated.
+    """Update the live kube-proxy objects to the manifests that Talos has `rendered` for the Kubernetes `version`.
+
+    Nothing is done if the DaemonSet is gone or already has that version, and the request is refused if the manifests
+    have another. `claim` records the request as started before anything is changed.
 
     Raises:
         GitopsError: the objects cannot be read; nothing was changed.
@@ -95,7 +100,10 @@ async def sync_kube_proxy(
 
 
 async def read_back_kube_proxy(client: KubeClient, *, version: str, detail: str = "") -> RequestOutcome:
-    """Determine the result of an update from the DaemonSet, which is applied last."""
+    """Return the outcome of a kube-proxy update: Done if its DaemonSet, which is applied last, has `version`.
+
+    Otherwise it is Refused with the message `detail`, or Unknown if the DaemonSet cannot be read.
+    """
     try:
         live = (await read_kube_proxy(client)).daemonset
     except GitopsError as error:
@@ -117,9 +125,11 @@ async def reboot_machine(
     claim: Callable[[], Awaitable[RequestClaim]],
     settle: Callable[[], Awaitable[RequestOutcome]],
 ) -> RequestOutcome:
-    """Reboot a machine into its staged configuration. The caller must hold the machine's lock.
+    """Reboot a Talos machine into its staged configuration. The caller must hold the machine's lock.
 
-    A machine that has rebooted no longer has the hashes of the request, so no second request reboots it again.
+    The request is refused if etcd would lose its quorum, or if the machine lacks the request's configuration hashes. A
+    machine that has rebooted no longer has them, so no second request reboots it again. `claim` records the request as
+    started, and `settle` finds the result if the reboot call fails.
 
     Raises:
         MachineUnavailable: the machine was unreachable before the claim.

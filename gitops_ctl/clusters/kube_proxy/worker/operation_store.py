@@ -1,8 +1,9 @@
 """Read requests from a TalosOperation's status, and write claims and receipts to it.
 
-Every write is a compare-and-swap on the version that was read, because withdrawing and claiming a request race: the
-first write wins. A request id is claimed at most once. The worker applies all of its fields together, so it always
-starts from the stored object.
+A claim records that the worker is about to execute a request, and a receipt records the result. Every write is a
+compare-and-swap on the version that was read, because withdrawing and claiming a request race: the first write wins. A
+request id is claimed at most once. The worker applies all of its fields together, so it always starts from the stored
+object.
 """
 
 import asyncio
@@ -44,11 +45,11 @@ _RETRY: Final = ConflictRetry((0.05, 0.15, 0.5, 1.0, 2.5), jitter=1.0, errors=(C
 
 
 class RequestWithdrawn(BlockedError):
-    """The request no longer exists or the operation has finished. Nothing is done or written."""
+    """The worker must not act on a request, such as one that was withdrawn, is already claimed or is paused."""
 
 
 class PreconditionFailed(BlockedError):
-    """A precondition of an effect failed; nothing was changed. `cause` is the machine-readable reason."""
+    """A check before a change to a machine or cluster failed. `cause` is the machine-readable reason."""
 
     def __init__(self, reason: str, message: str) -> None:
         super().__init__(message)
@@ -57,9 +58,10 @@ class PreconditionFailed(BlockedError):
 
 @dataclass(frozen=True, slots=True)
 class RequestClaim:
-    """The times of a claim that was stored, on the boot clock.
+    """The worker's short-lived permission to execute a request, after it has recorded that in the status.
 
-    `checked_s` is when the request's checks began, and `written_s` when the first attempt to store the claim did.
+    `checked_s` is when the request's checks began, and `written_s` when the first attempt to store the claim did. Both
+    are on the boot clock.
     """
 
     clock: Clock
@@ -88,7 +90,7 @@ class RequestClaim:
 
 @dataclass(frozen=True, slots=True)
 class RequestOutcome:
-    """The result of one attempt.
+    """The result of the worker's attempt to execute a request, which it writes as the request's receipt.
 
     Attributes:
         removed, restored: the objects that the attempt deleted or created.
@@ -133,10 +135,10 @@ class OperationStore:
         return _require_pending(_parse_operation(await self._client.get(self._path)), request_id)
 
     async def claim(self, request_id: str, *, checked_s: float, removing: Sequence[ProxyObject] = ()) -> RequestClaim:
-        """Write the claim. Once this returns, the effect may be executed once, while the claim is fresh.
+        """Record in the status that this worker will execute a request. It may then do so once, and must start soon.
 
-        The objects in `removing` are listed as removed in the same write, so the list is complete even if this process
-        is killed. The receipt unlists any that still exist.
+        `checked_s` is when the checks of the request began. The objects in `removing` are listed as removed in the same
+        write, so the list is complete even if this process is killed. The receipt unlists any that still exist.
 
         Raises:
             RequestWithdrawn: the request was withdrawn first, or is already claimed.
@@ -163,7 +165,9 @@ class OperationStore:
         return RequestClaim(clock, checked_s, attempts[0])
 
     async def settle(self, request_id: str, outcome: RequestOutcome) -> None:
-        """Write the receipt unless there already is one. A claimed request gets one even if it was withdrawn.
+        """Record a request's outcome as its receipt, unless it has one. Old claims and receipts are pruned.
+
+        A claimed request gets a receipt even if it was withdrawn.
 
         Raises:
             RequestWithdrawn: the request was not claimed and is no longer pending.
@@ -186,7 +190,9 @@ class OperationStore:
         await self.update(add)
 
     async def update(self, change: StatusUpdate) -> None:
-        """Update the worker's fields, retrying on conflicts and transient errors.
+        """Read the operation, let `change` modify the worker's status fields, and write them if it returns True.
+
+        Conflicts and transient errors are retried.
 
         Raises:
             NotFound: the operation was deleted.
@@ -241,7 +247,7 @@ def _require_pending(operation: ClusterOperation, request_id: str) -> ClusterOpe
 
 
 def _merge_objects(entries: Sequence[JsonValue], items: Iterable[ProxyObject], *, at: str) -> list[JsonValue]:
-    """Return the existing entries plus `items`. Each object is listed once, by UID."""
+    """Return the status `entries` plus each of `items` whose UID is not listed yet, with the time `at`."""
     known = {get_str(entry, "uid") for entry in entries if isinstance(entry, Mapping)}
     return [*entries, *(item.to_changed(at=at).to_dict() for item in items if item.uid not in known)]
 

@@ -30,7 +30,7 @@ class ObservedStatusWriter:
         self._last: dict[str, tuple[float, JsonObject]] = {}
 
     async def write_machine(self, obj: JsonObject, observed: MachineObservation) -> None:
-        """Write `status.observed` of a cached TalosMachine.
+        """Write `status.observed` of a cached TalosMachine, unless only its timestamp would change.
 
         Raises:
             GitopsError: the write failed.
@@ -40,7 +40,7 @@ class ObservedStatusWriter:
             await self._apply(TALOS_MACHINE, obj, {"observed": new}, content=new)
 
     async def write_cluster(self, obj: JsonObject, mode: LiveMode) -> None:
-        """Write the observed mode of a TalosCluster, with the time at which that value was first observed.
+        """Write the observed kube-proxy mode and the current time to a TalosCluster's status, if the mode has changed.
 
         Raises:
             GitopsError: the write failed.
@@ -51,7 +51,7 @@ class ObservedStatusWriter:
             await self._apply(TALOS_CLUSTER, obj, status, content={"mode": mode})
 
     async def write_helm(self, obj: JsonObject, helm: HelmStatus | None) -> None:
-        """Write or remove `status.cni.helm` of a TalosCluster that was just read.
+        """Write `status.cni.helm` of a TalosCluster that was just read, if it differs. A `helm` of None removes it.
 
         Raises:
             GitopsError: the write failed.

@@ -13,7 +13,10 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_object
 
 
 def select_components(step: str, *, is_control_plane: bool) -> tuple[KubernetesComponent, ...]:
-    """Return the components of a machine that a step upgrades: the one in the step's name, or else all."""
+    """Return the Kubernetes components that an upgrade step changes on a machine: the one that it names, or else all.
+
+    A worker has only the kubelet, so the result may be empty.
+    """
     named = [component for component in COMPONENTS if component.name == step.partition("-")[2]]
     return tuple(component for component in named or COMPONENTS if is_control_plane or component.name == "kubelet")
 
@@ -38,7 +41,10 @@ def build_image_patches(config: bytes, components: Sequence[KubernetesComponent]
 
 
 def list_new_images(active: bytes, desired: bytes) -> Iterator[tuple[str, bool]]:
-    """Yield each image that the machine itself starts after the change, and whether it is the kubelet's."""
+    """Yield each component image that `desired` changes from `active`, and whether it is the kubelet's.
+
+    The image of kube-proxy is left out, because the machine does not start it itself.
+    """
     before, after = split_documents(active), split_documents(desired)
     for component in COMPONENTS:
         image = component.find_image(after)
@@ -47,7 +53,11 @@ def list_new_images(active: bytes, desired: bytes) -> Iterator[tuple[str, bool]]
 
 
 def list_removed_settings(config: bytes, version: str) -> Iterator[str]:
-    """Yield the arguments that components of an older minor version have, and that `version` would reject."""
+    """Yield each flag, feature gate and admission plugin of a machine configuration that Kubernetes `version` removes.
+
+    Each is formatted as `component --flag` or `component --flag=name`. Components that already have that minor version
+    are skipped.
+    """
     documents, minor = split_documents(config), parse_minor(version)
     removed = REMOVED.get(minor or 0, {})
     for component in COMPONENTS:
@@ -64,7 +74,10 @@ def list_removed_settings(config: bytes, version: str) -> Iterator[str]:
 def list_running_versions(
     snapshot: MachineSnapshot, *, node: JsonObject, mirrors: Sequence[JsonObject]
 ) -> Mapping[str, str]:
-    """Return the version of the kubelet and of each control plane component that Talos defines; empty if unknown."""
+    """Return the running version of a machine's kubelet and of each of its control plane components, by name.
+
+    They are read from its `node` and from `mirrors`, the mirror Pods. An unknown version is an empty string.
+    """
     pods = {get_str(pod, "metadata", "name"): pod for pod in mirrors}
     versions = {
         component.name: get_pod_version(pods.get(f"{component.name}-{snapshot.spec.node}", EMPTY))

@@ -22,7 +22,7 @@ _RESTART_DELAY_S: Final = 30.0
 
 
 class ClusterWorker:
-    """Serves all TalosClusters of one namespace until `stop` is called."""
+    """Observes all TalosClusters of one namespace and executes their operations' requests, until `stop` is called."""
 
     def __init__(self, deps: WorkerDependencies, *, namespace: str, timing: InformerTiming | None = None) -> None:
         self._deps = deps
@@ -47,7 +47,7 @@ class ClusterWorker:
         return [runner for runner, _ in self._runners.values()]
 
     async def run(self) -> None:
-        """Run until `stop` is called, then let running effects finish within the drain timeout."""
+        """Run until `stop` is called. Requests that are being executed then get `drain_s` seconds to finish."""
         clock = self._deps.own.clock
         async with run_informers(*self._informers.values()):
             try:

@@ -1,7 +1,8 @@
-"""Plan the joint admission of a ModelDeployment's roles.
+"""Plan Kueue's admission check that lets the roles of a ModelDeployment start only together.
 
 The check answers Pending, never Retry: Retry makes Kueue evict the Workload, so roles that wait for each other would
-pass the same quota back and forth. A held Workload keeps its Nodes idle, so a set that does not assemble is parked.
+pass the same quota back and forth. A Workload that waits with quota keeps its Nodes idle. So if the replicas do not all
+get quota in time, they are parked: their Workloads are deactivated.
 """
 
 from collections.abc import Sequence
@@ -30,7 +31,11 @@ class CheckAnswer:
 
 @dataclass(frozen=True, slots=True)
 class AdmissionPlan:
-    """The changes to the Workloads of one ModelDeployment. `wait_s` is the time until a waiting set is parked."""
+    """The changes to the Workloads of one ModelDeployment: check answers, and those to deactivate or reactivate.
+
+    `is_parked` means that the waiting replicas have given up. `wait_s` is the time until they do, or None if none
+    waits.
+    """
 
     answers: tuple[CheckAnswer, ...] = ()
     park: tuple[QueuedWorkload, ...] = ()
@@ -44,7 +49,12 @@ class AdmissionPlan:
 
 
 def plan_admission(deployment: Deployment, replicas: Sequence[Replica], *, now: datetime) -> AdmissionPlan:
-    """Return the admission check answers, and the Workloads to park or resume, given the intact replicas."""
+    """Plan the joint admission of a ModelDeployment's intact `replicas`.
+
+    Workloads that have quota get the answer Ready once enough replicas can start, and Pending until then. After 30
+    minutes of that, all waiting Workloads are parked (deactivated). They are resumed when the spec or the reconcile
+    request changes.
+    """
     waiting = [item.workload for item in replicas if item.workload is not None and not item.workload.is_admitted]
     held = [workload for workload in waiting if workload.keeps_quota and workload.check]
     is_assembled = _is_assembled(deployment, replicas)
@@ -67,10 +77,10 @@ def plan_admission(deployment: Deployment, replicas: Sequence[Replica], *, now: 
 
 
 def _is_assembled(deployment: Deployment, replicas: Sequence[Replica]) -> bool:
-    """Return True if the replicas that have quota may start.
+    """Return True if the replicas of a ModelDeployment that have quota may start. Always true with a single role.
 
-    A set starts when all its replicas can. Once it runs, one replica of each role is enough: otherwise a scale-up that
-    does not fit would block the replacement of a failed replica.
+    With several roles, all replicas must be able to start. Once one is admitted, one replica of each role is enough:
+    otherwise a scale-up that does not fit would block the replacement of a failed replica.
     """
     if not deployment.is_joint:
         return True

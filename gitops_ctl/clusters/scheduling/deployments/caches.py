@@ -34,7 +34,7 @@ class DeploymentCaches:
     pods: dict[str, Informer[ReplicaMember]]
 
     def get_owner(self, workload: NamespacedName) -> NamespacedName | None:
-        """Return the ModelDeployment of a Workload, if the cache has one of its Pods."""
+        """Return the key of the ModelDeployment that owns a Workload's cached Pods, or None if there is none."""
         if workload.namespace not in self.pods:
             return None
         cache = self.pods[workload.namespace].cache
@@ -56,7 +56,7 @@ class DeploymentCaches:
         return collect_replicas(members, lambda name: workloads.get(NamespacedName(key.namespace, name)), deployment)
 
     async def fetch_replicas(self, key: NamespacedName, deployment: Deployment | None) -> list[Replica]:
-        """Return the replicas as the API server has them.
+        """Read the Pods and Workloads of the ModelDeployment `key` from the API server, and group them into replicas.
 
         Workloads are read first. A Workload is created after its Pods, so one without Pods has really lost them.
         """
@@ -71,7 +71,10 @@ class DeploymentCaches:
 
 
 def build_caches(client: KubeClient, namespaces: Collection[str], timing: InformerTiming | None) -> DeploymentCaches:
-    """Return the informers, not yet running."""
+    """Create, without starting them, the informers of ModelDeployments, Workloads, the joint AdmissionCheck and Pods.
+
+    Pods are watched only in `namespaces`, and only those that have a ModelDeployment's label.
+    """
     pods = {
         namespace: Informer(
             client,

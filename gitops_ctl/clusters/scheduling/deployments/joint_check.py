@@ -25,13 +25,20 @@ def needs_answer(workload: QueuedWorkload | None) -> bool:
 
 
 class JointCheckReconciler:
-    """Keeps the AdmissionCheck active. A check applies to a whole queue, so it passes all other Workloads at once."""
+    """Creates the joint AdmissionCheck, keeps it active, and passes the Workloads that belong to no ModelDeployment.
+
+    The check applies to a whole queue, so those Workloads would otherwise wait forever.
+    """
 
     def __init__(self, caches: DeploymentCaches, writer: ReplicaWriter) -> None:
         self._caches, self._writer = caches, writer
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile the AdmissionCheck or one Workload."""
+        """Create or activate the AdmissionCheck if `key` is its key. Otherwise `key` is a Workload.
+
+        A Workload that waits for the check is answered Ready unless a ModelDeployment owns it. Returns a delay in
+        seconds to try again, or None.
+        """
         if key == CHECK_KEY:
             return await self._activate_check()
         workload = self._caches.workloads.cache.get(key)

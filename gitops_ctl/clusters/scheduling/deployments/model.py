@@ -37,7 +37,8 @@ class Deployment:
 
     Attributes:
         roles: only those that have replicas.
-        attempt: changes with the spec and with each request to reconcile. Parking lasts for one attempt.
+        attempt: changes with the spec and with each request to reconcile. Workloads that gave up waiting for quota stay
+            deactivated until it changes.
     """
 
     namespace: str
@@ -73,7 +74,7 @@ class Deployment:
 
     @property
     def is_joint(self) -> bool:
-        """True if the replicas are admitted as one set."""
+        """True if more than one role has replicas, so that the replicas are admitted as one set."""
         return len(self.roles) > 1
 
     def iterate_slots(self) -> Iterator[tuple[DeploymentRole, int]]:
@@ -88,11 +89,11 @@ class Deployment:
 
 @dataclass(frozen=True, slots=True)
 class ReplicaMember:
-    """A Pod of a replica.
+    """The fields that the controller needs of one Pod of a ModelDeployment's replica.
 
     Attributes:
         owner, owner_uid: its ModelDeployment; empty if it has none.
-        affinity: kept only while the Pod is gated, for members that are still to be created.
+        affinity: kept only while the Pod has Kueue's scheduling gate, for members that are still to be created.
         problem: why it does not start, if the scheduler or the kubelet says so.
         is_on_preferred_host: None while it has no Node, and if it prefers no host.
     """
@@ -169,14 +170,14 @@ def _describe_problem(status: JsonObject) -> str:
 
 @dataclass(frozen=True, slots=True)
 class QueuedWorkload:
-    """A Kueue Workload.
+    """The fields that the controller needs of a Kueue Workload.
 
     Attributes:
         reserved_at: when it got the quota that it holds; None if it holds none.
         check: the state of the joint admission check; empty if its queue has none.
         awaited_checks: its other admission checks that are not Ready.
         message: Kueue's explanation of why it has no quota.
-        parked_for: the attempt for which it was parked; empty if it is not parked.
+        parked_for: the ModelDeployment's `attempt` during which the controller deactivated it; else empty.
     """
 
     name: str
@@ -232,7 +233,7 @@ class QueuedWorkload:
 
 @dataclass(frozen=True, slots=True)
 class Replica:
-    """A Pod group and its Workload. One of them may be missing."""
+    """One replica of a ModelDeployment's role: its group of Pods and their Workload. Either may be missing."""
 
     group: str
     role: str

@@ -1,4 +1,4 @@
-"""Tell each ModelDeployment why it does not run, on a manager that has no namespace for them and no rights on Pods."""
+"""Report on each ModelDeployment why it does not run, if the manager has no namespace enabled for their Pods."""
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.scheduling.deployments.status import NOT_ENABLED, build_blocked_status
@@ -11,7 +11,7 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 
 
 class NotEnabledController(ManagedController):
-    """Writes the status `NamespaceNotEnabled`, and nothing else."""
+    """Reports `NamespaceNotEnabled` in each ModelDeployment's status and as an Event. Creates no Pods."""
 
     def __init__(self, writer: ReplicaWriter, *, emit: Emit, namespace: str, timing: InformerTiming | None) -> None:
         self._writer, self._emit = writer, emit

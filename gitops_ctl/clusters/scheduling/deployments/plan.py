@@ -1,7 +1,7 @@
 """Plan which replicas of a ModelDeployment to create and to remove.
 
-The Pods of a replica share their fate. If one is lost, the others and the Workload are removed, and Kueue places a new
-replica as a whole. A replica is created only when its predecessor is gone, so it never needs spare capacity.
+If one Pod of a replica is lost, the others and the Workload are removed, and Kueue places a new replica as a whole. A
+replica is created only when its predecessor is gone, so it never needs spare capacity.
 """
 
 from collections.abc import Sequence
@@ -18,7 +18,10 @@ MIN_LIFETIME_S: Final = 30.0
 
 @dataclass(frozen=True, slots=True)
 class ReplicaCreation:
-    """Pods to create for one replica. `affinity` is that of its existing members, or None if it has none."""
+    """Pods to create for the replica `index` of a role. `members` are their indexes within the replica.
+
+    `affinity` is that of the replica's existing Pods, or None if it has none yet.
+    """
 
     role: DeploymentRole
     index: int
@@ -49,10 +52,10 @@ class ReplicaPlan:
 
 
 def plan_replicas(deployment: Deployment | None, replicas: Sequence[Replica], *, now: datetime) -> ReplicaPlan:
-    """Return the replicas to create, remove and keep. `deployment` is None if it is deleted or invalid.
+    """Return the replicas to create, remove, update and keep. `deployment` is None if it is deleted or invalid.
 
-    Replicas without a valid owner are left to the garbage collector. Their Workloads must still be deleted here: until
-    then, Kueue keeps its finalizer on the Pods and waits for replacements.
+    Replicas that it does not own are left to the garbage collector. Once their Pods are terminating, they are removed
+    here too: until the Workload is deleted, Kueue keeps its finalizer on the Pods and waits for replacements.
     """
     plan = ReplicaPlan()
     owned: dict[tuple[str, int], list[Replica]] = {}
@@ -104,7 +107,10 @@ def _plan_slot(
 
 
 def _select_outdated(deployment: Deployment, role: DeploymentRole, kept: Sequence[Replica]) -> list[Replica]:
-    """Return the outdated replicas to replace now: those that are not ready or, if all are ready, only the last."""
+    """Return the role's outdated replicas to replace now.
+
+    That is only the last one if all desired replicas exist and are ready, and otherwise those that are not ready.
+    """
     outdated = [replica for replica in kept if replica.group != deployment.format_group(role, replica.index)]
     if len(kept) == role.replicas and all(replica.is_ready for replica in kept):
         return outdated[-1:]

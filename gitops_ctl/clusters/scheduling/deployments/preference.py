@@ -30,7 +30,7 @@ class StoredModel:
 
 
 def list_stored_models(store: JsonObject, digests: Collection[str]) -> list[StoredModel]:
-    """Return those of `digests` that a NodeModelStore can mount now."""
+    """Return a NodeModelStore's ready models that have one of `digests`; none if the store is not Ready."""
     if not is_true(get_object(store, "status"), "Ready"):
         return []
     node = get_str(store, "metadata", "name")
@@ -42,9 +42,10 @@ def list_stored_models(store: JsonObject, digests: Collection[str]) -> list[Stor
 
 
 def build_terms(digests: Sequence[str], models: Iterable[StoredModel], hosts: Mapping[str, str]) -> list[JsonObject]:
-    """Return one preferred node affinity term for each digest that a Node holds.
+    """Return one preferred node affinity term for each of the model `digests` that a Node holds.
 
-    `hosts` maps each Node that runs the model driver to its host name label.
+    A term lists up to 16 hosts, first those that have the model mounted, then those that used it last. `hosts` maps
+    each Node that runs the model driver to its host name label; other Nodes are left out.
     """
     ranked = sorted((model for model in models if hosts.get(model.node)), key=lambda model: model.node)
     ranked.sort(key=lambda model: (model.is_mounted, model.last_used), reverse=True)

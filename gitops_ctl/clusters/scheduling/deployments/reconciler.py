@@ -49,14 +49,17 @@ class _Plan:
 
 
 class DeploymentReconciler:
-    """Reconciles one ModelDeployment at a time."""
+    """Creates and replaces the Pods of ModelDeployments, answers their admission check, and writes their status."""
 
     def __init__(self, caches: DeploymentCaches, writer: ReplicaWriter, emit: Emit) -> None:
         self._caches, self._writer, self._emit = caches, writer, emit
         self._client, self._clock = writer.client, writer.client.clock
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Create and remove replicas, answer the admission check, and write the status."""
+        """Create and remove one ModelDeployment's replicas, answer the admission check, and write the status.
+
+        Returns the seconds until the next reconcile, or None if only an event should cause one.
+        """
         obj = self._caches.deployments.cache.get(key)
         if (obstacle := self._check_caches(key.namespace)) is not None:
             if obj is not None:
@@ -110,7 +113,10 @@ class DeploymentReconciler:
         return await self._check_queue(plan.deployment) or await self._add_replicas(plan.deployment, plan.replicas)
 
     async def _check_queue(self, deployment: Deployment) -> DeploymentObstacle | None:
-        """Return an obstacle if the queue is missing, or would admit the roles separately."""
+        """Return an obstacle if the ModelDeployment's LocalQueue is missing; otherwise None.
+
+        With several roles, its ClusterQueue must also exist and have the joint admission check for all flavors.
+        """
         local = await self._client.find(LOCAL_QUEUE.path(deployment.namespace, deployment.queue))
         if local is None:
             return DeploymentObstacle("QueueUnusable", f"the LocalQueue {deployment.queue} does not exist; create it")
@@ -130,7 +136,10 @@ class DeploymentReconciler:
         return DeploymentObstacle("QueueUnusable", message)
 
     async def _add_replicas(self, deployment: Deployment, plan: ReplicaPlan) -> DeploymentObstacle | None:
-        """Create the missing Pods, and remove outdated replicas if the API server would accept their successors."""
+        """Remove outdated replicas if a dry run accepts their successors, and create the missing Pods.
+
+        Returns an obstacle if the API server refuses a Pod; otherwise None.
+        """
         roles = {role.name: role for role in deployment.roles}
         try:
             for replica in plan.update:

@@ -23,7 +23,10 @@ _REFUSED_FIELDS: Final = {
 
 
 def check_spec(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Yield the problems of a ModelDeployment."""
+    """Yield the errors of a ModelDeployment that its CRD cannot express.
+
+    They concern the length of its name, the number of Pods, and each role's topology, Pod metadata and Pod spec.
+    """
     if len(get_str(obj, "metadata", "name")) > MAX_LABEL_LENGTH:
         message = f"the name is a label value on the Pods, so it is limited to {MAX_LABEL_LENGTH} characters"
         yield ObjectDiagnostic(ErrorCode.RULE, message, "/metadata/name", "shorten it")

@@ -60,7 +60,10 @@ class _Slot:
 def build_status(
     obj: JsonObject, replicas: Sequence[Replica], obstacle: DeploymentObstacle | None, *, now: datetime
 ) -> JsonObject:
-    """Return the whole status, given the intact replicas."""
+    """Return a ModelDeployment's status: conditions, replica counts by role, and the replicas that are not ready.
+
+    `replicas` are the intact ones. An `obstacle` replaces the Ready condition.
+    """
     deployment = Deployment.from_json(obj)
     by_slot = {(replica.role, replica.index): replica for replica in replicas}
     slots = []
@@ -86,7 +89,10 @@ def build_status(
 def build_blocked_status(
     obj: JsonObject, obstacle: DeploymentObstacle | None, *, conditions: Sequence[Condition] = (), now: datetime
 ) -> JsonObject:
-    """Return a status that has only conditions. An obstacle replaces the Ready condition among `conditions`."""
+    """Return a ModelDeployment status that has only `observedGeneration` and conditions.
+
+    An `obstacle` replaces the Ready condition among `conditions`, and adds Stalled if waiting does not help.
+    """
     desired = {condition.type: condition for condition in conditions}
     if obstacle is not None:
         desired["Ready"] = Condition("Ready", "False", obstacle.reason, obstacle.message)

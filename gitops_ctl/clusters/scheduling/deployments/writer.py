@@ -24,13 +24,19 @@ from gitops_ctl.kube.runtime.status import apply_status, write_status
 
 @dataclass(frozen=True, slots=True)
 class ReplicaWriter:
-    """Sends the writes of a plan. `require_leader` raises LeadershipLost if this process may no longer write."""
+    """Writes the Pods, Workloads and statuses of ModelDeployments.
+
+    `require_leader` raises LeadershipLost if this process may no longer write.
+    """
 
     client: KubeClient
     require_leader: Callable[[], None]
 
     async def create_pods(self, deployment: Deployment, creations: Sequence[ReplicaCreation]) -> None:
-        """Create Pods. All members of a replica get the same affinity, because Kueue reads it from only one."""
+        """Create the Pods in `creations`. Those of new replicas prefer the Nodes that already hold the models.
+
+        All Pods of a replica get the same affinity, because Kueue reads it from only one.
+        """
         terms = await fetch_terms(self.client, deployment.digests) if creations else []
         for item in creations:
             affinity = build_affinity(item.role, terms) if item.affinity is None else item.affinity
@@ -45,7 +51,7 @@ class ReplicaWriter:
         await self.client.create(POD.path(deployment.namespace), pod, manager=FIELD_MANAGER, dry_run=True)
 
     async def remove_replica(self, namespace: str, replica: Replica) -> None:
-        """Delete the Pods, and then the Workload, which makes Kueue remove its finalizer from them."""
+        """Delete a replica's Pods, and then its Workload, which makes Kueue remove its finalizer from the Pods."""
         for member in replica.members:
             if not member.is_terminating:
                 self.require_leader()
@@ -55,7 +61,10 @@ class ReplicaWriter:
             await self.client.delete(KUEUE_WORKLOAD.path(namespace, replica.group), uid=replica.workload.uid)
 
     async def answer_check(self, namespace: str, answer: CheckAnswer) -> None:
-        """Set the state of the joint admission check, unless the Workload has changed since it was read."""
+        """Write the joint admission check's state to a Workload. A deleted Workload is ignored.
+
+        The write fails with a conflict if the Workload has changed since it was read.
+        """
         check: JsonObject = {
             "name": names.JOINT_CHECK,
             "state": answer.state,
@@ -70,7 +79,10 @@ class ReplicaWriter:
             await apply_status(self.client, KUEUE_WORKLOAD, metadata, status, manager=FIELD_MANAGER, force=True)
 
     async def set_parked(self, namespace: str, workload: QueuedWorkload, attempt: str | None) -> None:
-        """Deactivate a Workload for this attempt, which releases its quota, or reactivate it if `attempt` is None."""
+        """Deactivate a Workload, which releases its quota, or reactivate it if `attempt` is None.
+
+        `attempt` identifies the ModelDeployment's generation and reconcile request, and is stored in an annotation.
+        """
         patch: JsonObject = {
             "metadata": {"resourceVersion": workload.version, "annotations": {names.PARKED: attempt}},
             "spec": {"active": attempt is None},
@@ -91,7 +103,10 @@ class ReplicaWriter:
 
 
 def build_affinity(role: DeploymentRole, terms: Sequence[JsonObject]) -> JsonObject:
-    """Return the template's affinity with these preferred node affinity terms added."""
+    """Return the affinity of a role's Pod template, with the preferred node affinity `terms` added.
+
+    They are not added if the template asks for a preferred topology, because Kueue then ignores them.
+    """
     affinity = get_object(role.template, "spec", "affinity")
     # Kueue's balanced placement ignores affinity scores for a PodSet with a preferred topology.
     if not terms or names.PREFERRED_TOPOLOGY in get_object(role.template, "metadata", "annotations"):

@@ -47,10 +47,10 @@ class CheckoutDocuments:
 def load_checkout_documents(
     directory: Path, *, options: SchedulingOptions, default_namespace: str = ""
 ) -> CheckoutDocuments:
-    """Load the documents below a directory.
+    """Load the TopologySources, ConfigMaps, queues and documents that require a topology level below a directory.
 
     Raises:
-        Refused: a relevant document is invalid. It would be held, so its effect cannot be forecast.
+        Refused: a file or a relevant document is invalid. A Sync would not apply it, so its effect cannot be forecast.
     """
     root = find_repository_root(directory)
     resolved = directory.resolve()
@@ -73,7 +73,7 @@ def load_checkout_documents(
 
 
 def _list_problems(loaded: DocumentSet, options: SchedulingOptions, default_namespace: str) -> Iterable[Diagnostic]:
-    """Yield everything that would hold a scheduling document, including files that cannot be parsed."""
+    """Yield the errors that would keep a Sync from applying a scheduling document, and those of loading files."""
     yield from (problem for problem in loaded.problems if problem.is_error)
     for document in loaded.documents:
         if document.id.group_kind == SOURCE:
@@ -99,7 +99,7 @@ def _require_valid(problems: Iterable[Diagnostic]) -> None:
 
 @dataclass(frozen=True, slots=True)
 class UnmetLevel:
-    """A document that requires a level which no flavor of its queue would have."""
+    """A document that requires a topology level which no flavor of its ClusterQueue would have after a change."""
 
     object: str
     location: str
@@ -110,9 +110,12 @@ class UnmetLevel:
 def unmet_levels(
     documents: Iterable[Document], local_queues: Iterable[JsonObject], forecast: Forecast, *, namespace: str
 ) -> tuple[UnmetLevel, ...]:
-    """Return the required levels that would be unavailable, for documents whose queue is known.
+    """Return each topology level that a document requires and that its ClusterQueue would lack after the `forecast`.
+
+    Documents whose queue is not in the forecast are skipped.
 
     Args:
+        local_queues: the LocalQueues, which map a document to its ClusterQueue.
         namespace: the default namespace of the documents.
     """
     cluster_queues = map_local_queues(local_queues)

@@ -66,7 +66,10 @@ def node_lines(
 def queue_lines(
     obj: JsonObject, live: LiveCluster, *, now: datetime, options: SchedulingOptions
 ) -> tuple[ExplanationLine, ...]:
-    """Explain one managed queue: policy, pool, plan, what blocks a drain, and what can never be admitted."""
+    """Explain one managed ClusterQueue: its conditions, stop policy, Nodes, plan and quota usage.
+
+    It also lists the Workloads that hold quota, and those that can never be admitted.
+    """
     queue = ManagedQueue.from_json(obj)
     desired = compute_desired(queue, live, now=now, options=options)
     workloads = tuple(map(KueueWorkload.from_json, live.workloads))
@@ -82,7 +85,7 @@ def queue_lines(
 
 
 def build_queue_inputs(live: LiveCluster) -> QueueInputs:
-    """Return the queue planner's inputs for a live cluster."""
+    """Return what the ClusterQueue planner needs of a live cluster: flavors, Topology names and Node labels."""
     topologies = frozenset(get_str(obj, "metadata", "name") for obj in live.topologies)
     return QueueInputs(live.flavors or (), topologies, {name: get_labels(node) for name, node in live.nodes.items()})
 
@@ -90,9 +93,9 @@ def build_queue_inputs(live: LiveCluster) -> QueueInputs:
 def compute_desired(
     queue: ManagedQueue, live: LiveCluster, *, now: datetime, options: SchedulingOptions
 ) -> DesiredQueue:
-    """Return the controller's desired state for the queue, as far as it can be derived from the cluster.
+    """Return the state that the controller wants for a ClusterQueue, as far as it can be derived from the cluster.
 
-    Only the manager knows how long Nodes have been unsettled and which flavor each Node had before.
+    Only the manager knows how long Nodes have been waiting for their labels, and which flavor each Node had before.
     """
     inputs = build_queue_inputs(live)
     plan = plan_queue(queue, inputs, options=options)
@@ -130,7 +133,10 @@ def _published_labels(sources: Iterable[TopologySource], live: LiveCluster) -> I
 
 
 def _inventory_lines(profile: NodeProfile, live: LiveCluster) -> Iterator[ExplanationLine]:
-    """Describe the snapshot that provides a Node's levels."""
+    """Describe the TopologySource that provides a Node's levels: its last applied revision and any problem.
+
+    Yields nothing if the Node's profile has no source.
+    """
     obj = next((source for source in live.sources if get_str(source, "metadata", "name") == profile.source), None)
     if obj is None:
         return
@@ -147,7 +153,10 @@ def _inventory_lines(profile: NodeProfile, live: LiveCluster) -> Iterator[Explan
 
 
 def _level_lines(name: str, labels: Labels, profile: NodeProfile, live: LiveCluster) -> Iterator[ExplanationLine]:
-    """Describe the value and origin of each level in the profile."""
+    """Describe each topology level of a Node but the hostname: its value, and the NodeFeature that sets it.
+
+    Labels that a NodeFeature requests and the Node lacks are listed too.
+    """
     requested = {
         key: (value, get_str(feature, "metadata", "name"))
         for feature in live.features
@@ -231,7 +240,7 @@ def _totals(obj: JsonObject, name: str) -> Mapping[str, str]:
 
 
 def _holding_lines(workloads: tuple[KueueWorkload, ...], now: datetime) -> Iterator[ExplanationLine]:
-    """Describe the Workloads that a drain waits for, oldest first."""
+    """Describe each Workload that holds quota: since when, in which flavors, and whether it is evicted."""
     for workload in workloads:
         flavors = f", flavors {format_list(sorted(workload.flavors))}" if workload.flavors else ""
         evicted = (
@@ -273,7 +282,7 @@ def _clash_lines(queue: ManagedQueue, live: LiveCluster, options: SchedulingOpti
 
 
 def _topologies(queue: ManagedQueue, live: LiveCluster) -> Iterator[tuple[str, tuple[str, ...]]]:
-    """Yield the Topologies of the queue's flavors, each with its level keys."""
+    """Yield the name and the level keys of the Topology of each of the queue's flavors, if both exist."""
     known = {get_str(obj, "metadata", "name"): get_levels(obj) for obj in live.topologies}
     flavors = {get_str(obj, "metadata", "name"): obj for obj in live.flavors or ()}
     for name in flavor_quotas(queue.managed.groups):

@@ -40,7 +40,11 @@ def hostname_clashes(nodes: Mapping[str, Labels], level: str) -> tuple[str, ...]
 def explain_node(
     labels: Labels, sources: tuple[TopologySource, ...], *, options: SchedulingOptions
 ) -> Iterator[ExplanationLine]:
-    """Explain a Node's profile: sources, levels, hash input, first gap and resulting flavors."""
+    """Explain a Node's profile, which is its list of topology levels, from its `labels`.
+
+    The lines name the sources that apply, the levels, the first level that the Node lacks, and the resulting Topology
+    and flavors.
+    """
     profile = compute_profile(labels, sources, options=options)
     for candidate in profile.candidates:
         yield ExplanationLine(
@@ -73,7 +77,10 @@ def explain_node(
 def explain_queue(
     queue: ManagedQueue, inputs: QueueInputs, desired: DesiredQueue, *, now: datetime, options: SchedulingOptions
 ) -> Iterator[ExplanationLine]:
-    """Explain a queue's plan: pool, flavors, first failed check, removals, drain and foreign stop policy."""
+    """Explain a ClusterQueue's plan: its Nodes, the quota of each flavor or why there is no plan, and removals.
+
+    Further lines cover Nodes that wait for labels, a running drain, and the condition and Events that would follow.
+    """
     pool = sorted(pool_nodes(queue, inputs.nodes, options=options))
     yield ExplanationLine("pool", f"{len(pool)} managed Nodes: {format_list(pool)}" if pool else "no managed Node")
     plan = plan_queue(queue, inputs, options=options)

@@ -91,7 +91,7 @@ class LiveCluster:
 
 @dataclass(frozen=True, slots=True)
 class ProposedDocuments:
-    """The documents of a checkout. Its sources and snapshots are valid.
+    """The TopologySources, ConfigMaps and managed ClusterQueues that a checkout declares, already validated.
 
     Attributes:
         syncs: Syncs whose complete content these documents are, in addition to the owners of the declared objects.
@@ -155,11 +155,11 @@ class Eviction:
 
 @dataclass(frozen=True, slots=True)
 class Forecast:
-    """The forecast for a commit.
+    """What a commit would change in a cluster's TopologySources, Node labels, flavors, queues and Workloads.
 
     Attributes:
         queues: the change to each managed queue, by name.
-        stranded: each Workload with a required level that no flavor of its queue would have.
+        stranded: each Workload with a required level that no flavor of its queue would have, and that level.
     """
 
     sources: tuple[SourceChange, ...]
@@ -171,7 +171,7 @@ class Forecast:
 
     @property
     def has_changes(self) -> bool:
-        """True if anything would change."""
+        """True if a Node's labels or profile or a queue would change, a Workload be evicted, or a source newly fail."""
         outcomes = any(
             change.outcome not in (QueueOutcome.SAME, QueueOutcome.KEPT, QueueOutcome.REFUSED)
             for change in self.preview.queues
@@ -184,7 +184,9 @@ class Forecast:
 
 
 def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, options: SchedulingOptions) -> Forecast:
-    """Compute the state after the commit, once every Node has settled.
+    """Predict what applying `proposed` does to a cluster's Node labels, flavors, queues and Workloads. No I/O.
+
+    The result is the state once every Node has its new labels.
 
     Args:
         now: wall-clock time, used for the age of a failing source's last revision.
@@ -224,9 +226,10 @@ def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, o
 
 @dataclass(frozen=True, slots=True)
 class _SourceResult:
-    """The state of one source after the commit.
+    """The predicted state of one TopologySource after the commit.
 
     Attributes:
+        ready: the status and the reason of its Ready condition.
         labels: the labels that it publishes for each Node.
     """
 
@@ -248,7 +251,10 @@ class _SourceEvaluator:
     options: SchedulingOptions
 
     def evaluate_writer(self, obj: JsonObject) -> _SourceResult:
-        """Evaluate a source that publishes labels."""
+        """Predict the Ready state and Node labels of a TopologySource that reads a ConfigMap or a webhook.
+
+        If its snapshot cannot be known, its current state and labels are assumed to stay.
+        """
         source = TopologySource.from_json(obj)
         read = self._read(obj)
         kept = self._current_labels(source)
@@ -289,7 +295,7 @@ class _SourceEvaluator:
         return project_labels(self.labels, before=before, after=after)
 
     def evaluate_reader(self, obj: JsonObject, nodes: Mapping[str, Labels]) -> _SourceResult:
-        """Evaluate a source that reads labels, using the projected labels."""
+        """Predict the Ready state of a `nodeLabels` TopologySource, given the labels that `nodes` would have."""
         decision = plan_source(obj, None, SourceInputs(nodes, (), ()), now=self.now, options=self.options).decision
         if decision is None:
             return _SourceResult(("False", "Terminating"))
@@ -297,7 +303,10 @@ class _SourceEvaluator:
         return _SourceResult((ready.status, ready.reason), valid.message)
 
     def _read(self, obj: JsonObject) -> str | SnapshotFailure | None:
-        """Return the snapshot or the failure to read it; None if that cannot be known."""
+        """Return the text of a TopologySource's snapshot after the commit, or why it could not be read.
+
+        Returns None if that cannot be known, as for a webhook's response.
+        """
         config = get_object(obj, "spec", "configMap")
         key = next(((item.namespace, item.name) for item in get_references(obj) if item.kind == "ConfigMap"), None)
         if key is None or (key not in self.config_maps and self.live.config_maps is None):
@@ -316,7 +325,7 @@ class _SourceEvaluator:
         )
 
     def _current_labels(self, source: TopologySource) -> Mapping[str, Labels]:
-        """Return the labels that the source publishes with its live levels and selector."""
+        """Return the labels that a TopologySource now has on each Node, by Node name, going by its live spec."""
         existing = next(
             (item for item in map(TopologySource.from_json, self.live.sources) if item.name == source.name), source
         )
@@ -326,7 +335,10 @@ class _SourceEvaluator:
 
 
 def _owners(live: LiveCluster, proposed: ProposedDocuments) -> frozenset[str]:
-    """Return the Syncs that the checkout represents: those named, and the owners of the objects it declares."""
+    """Return the owner IDs of the Syncs whose content the checkout is.
+
+    They are those in `proposed.syncs`, and those that own a live object which the checkout declares.
+    """
     config_maps = live.config_maps or {}
     declared = [obj for key, obj in config_maps.items() if key in proposed.config_maps]
     for existing, desired in ((live.sources, proposed.sources), (live.queues, proposed.queues)):
@@ -339,7 +351,7 @@ def _owners(live: LiveCluster, proposed: ProposedDocuments) -> frozenset[str]:
 
 
 def _config_maps(live: LiveCluster, proposed: ProposedDocuments, owners: frozenset[str]) -> Mapping[Key, JsonObject]:
-    """Return the ConfigMaps after the commit. One owned by these Syncs is pruned unless it is declared."""
+    """Return the ConfigMaps after the commit: the declared ones, and the live ones of Syncs other than `owners`."""
     staying = {key: obj for key, obj in (live.config_maps or {}).items() if _owner(obj) not in owners}
     return {**staying, **proposed.config_maps}
 
@@ -347,9 +359,10 @@ def _config_maps(live: LiveCluster, proposed: ProposedDocuments, owners: frozens
 def _merge(
     live: tuple[JsonObject, ...], desired: tuple[JsonObject, ...], owners: frozenset[str]
 ) -> Iterator[tuple[str, tuple[DocumentChange, JsonObject]]]:
-    """Yield each object as it would be after the commit, with its live status, by name.
+    """Yield the name of each live or desired object, with how the commit changes it and the resulting object.
 
-    An undeclared object is pruned if it belongs to one of these Syncs, and kept otherwise.
+    A live object keeps its status. An undeclared one counts as removed if a Sync in `owners` owns it, and is kept
+    otherwise.
     """
     existing = {get_str(obj, "metadata", "name"): obj for obj in live}
     declared = {get_str(obj, "metadata", "name"): obj for obj in desired}
@@ -368,7 +381,7 @@ def _merge(
 
 
 def _apply_document(old: JsonObject, new: JsonObject) -> JsonObject:
-    """Approximate a server-side apply of the document to the live object, for these kinds only."""
+    """Approximate a server-side apply of the document `new` to `old`, a live TopologySource or ClusterQueue."""
     metadata = get_object(old, "metadata")
     from_git = {"labels": discriminators(get_labels(old)).keys(), "annotations": _ANNOTATIONS_OF_GIT}
     merged = dict(metadata)
@@ -386,14 +399,17 @@ def _apply_document(old: JsonObject, new: JsonObject) -> JsonObject:
 
 
 def _covers(old: JsonValue, new: JsonValue) -> bool:
-    """Return True if `old` contains everything in `new`. It may contain more, such as server defaults."""
+    """Return True if `old` has every field of `new` but `apiVersion`, with an equal value.
+
+    Its mappings may have more, such as server defaults. Lists must be equal.
+    """
     if isinstance(new, Mapping) and isinstance(old, Mapping):
         return all(name in old and _covers(old[name], value) for name, value in new.items() if name != "apiVersion")
     return old == new
 
 
 def _owner(obj: JsonObject) -> str:
-    """Return the Sync in the owner annotation; empty if the annotation was written for another object."""
+    """Return the owner ID of the Sync in an object's annotation; empty if it is missing or names another object."""
     owner_id = get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID)
     owner, _, identity = owner_id.partition(":")
     namespace, name = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")
@@ -401,7 +417,10 @@ def _owner(obj: JsonObject) -> str:
 
 
 def _published_labels(node: JsonObject, sources: Iterable[TopologySource]) -> Labels:
-    """Return the labels that NFD set on a Node for these sources. Others, as from a NodeFeatureRule, are kept."""
+    """Return the topology labels that Node Feature Discovery has set on a Node for these TopologySources.
+
+    Other labels, as from a NodeFeatureRule, are not included.
+    """
     labels, set_by_nfd = get_labels(node), get_str(node, "metadata", "annotations", PROJECTED).split(",")
     return {
         level: labels[level]
@@ -413,7 +432,7 @@ def _published_labels(node: JsonObject, sources: Iterable[TopologySource]) -> La
 
 
 def _managed_flavors(flavors: tuple[JsonObject, ...] | None) -> frozenset[str] | None:
-    """Return the names of the managed flavors."""
+    """Return the names of the managed ResourceFlavors that are not being deleted, or None if `flavors` is None."""
     if flavors is None:
         return None
     ours = (obj for obj in flavors if has_resource_type(obj, FLAVOR_MARK) and not is_terminating(obj))
@@ -462,7 +481,7 @@ def _find_evictions(
 def _find_stranded(
     preview: SchedulingPreview, workloads: tuple[KueueWorkload, ...], live: LiveCluster
 ) -> Iterator[tuple[KueueWorkload, str]]:
-    """Yield the Workloads that would wait forever for a level that no flavor of their queue has."""
+    """Yield each Workload that requires a level which no flavor of its queue would have, with that level."""
     cluster_queues = map_local_queues(live.local_queues)
     for change in preview.queues:
         if not change.after or change.outcome is QueueOutcome.KEPT:

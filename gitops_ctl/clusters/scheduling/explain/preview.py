@@ -44,7 +44,7 @@ class QueueOutcome(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class QueueChange:
-    """The preview for one queue.
+    """What a proposed inventory would do to one ClusterQueue.
 
     Attributes:
         before, after: the quota of each flavor.
@@ -72,7 +72,7 @@ class QueueChange:
 
 @dataclass(frozen=True, slots=True)
 class SchedulingPreview:
-    """The preview for a cluster. All lists are sorted by name.
+    """What a proposed inventory would do to a cluster's profiles, flavors and queues. The tuples are sorted by name.
 
     Attributes:
         profiles: each changed Node with its old profile (empty for none) and its new profile.
@@ -95,7 +95,10 @@ class SchedulingPreview:
 def project_labels(
     nodes: Mapping[str, Labels], *, before: Mapping[str, Labels], after: Mapping[str, Labels]
 ) -> Mapping[str, Labels]:
-    """Return the Node labels after NFD has removed what is no longer published and set what is."""
+    """Return each Node's labels without its keys in `before`, and with its labels in `after`.
+
+    These are what the sources publish now and after a change, so this predicts what Node Feature Discovery will do.
+    """
     return {
         name: {key: value for key, value in labels.items() if key not in before.get(name, {})}
         | dict(after.get(name, {}))
@@ -111,7 +114,7 @@ def build_preview(
     flavors: Collection[str] | None = None,
     options: SchedulingOptions,
 ) -> SchedulingPreview:
-    """Compare a cluster with a proposed inventory.
+    """Compute how the Nodes' profiles, the flavors and the `queues` would change with the inventory `after`.
 
     Args:
         live: the Nodes with their current labels, including the profile.
@@ -139,7 +142,10 @@ def build_preview(
 def _queue_change(
     queue: ManagedQueue, inputs: QueueInputs, contributors: Mapping[str, tuple[str, ...]], options: SchedulingOptions
 ) -> QueueChange:
-    """Preview one queue. `contributors` holds the current Nodes of each flavor."""
+    """Return how a ClusterQueue's quotas would change with the flavors in `inputs`, and whether it needs a drain.
+
+    `contributors` holds the current Nodes of each flavor.
+    """
     before = flavor_quotas(queue.managed.groups)
     plan = plan_queue(queue, inputs, options=options)
     is_migrating = PHASE in queue.managed.annotations

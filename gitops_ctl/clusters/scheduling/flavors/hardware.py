@@ -31,11 +31,11 @@ _COUNT: Final = re.compile(r"[1-9][0-9]{0,8}")
 
 @dataclass(frozen=True, slots=True)
 class FlavorIdentity:
-    """The identity of a flavor: hardware plus profile, so that different hierarchies are never mixed.
+    """What defines one ResourceFlavor: a kind of hardware and a topology profile, so that hierarchies are never mixed.
 
     Attributes:
-        general: the CPU key.
-        accelerator: the accelerator key; empty for the CPU flavor.
+        general: the CPU's label key, without its prefix.
+        accelerator: the same for the accelerator; empty for the CPU flavor.
         count: the cores or devices per Node.
         cpu_only: whether the flavor selects only Nodes without an accelerator.
     """
@@ -50,7 +50,7 @@ class FlavorIdentity:
 
     @property
     def key(self) -> str:
-        """The flavor's feature label key, including its prefix."""
+        """The Node label key of the flavor's accelerator, or of its CPU if it has none."""
         return f"{ACCELERATOR}{self.accelerator}" if self.accelerator else f"{GENERAL}{self.general}"
 
     @property
@@ -59,7 +59,7 @@ class FlavorIdentity:
 
     @property
     def manufacturer(self) -> str:
-        """The manufacturer in the flavor's key."""
+        """The manufacturer of the flavor's accelerator or else CPU: the part of its key before the first dash."""
         return (self.accelerator or self.general).partition("-")[0]
 
     @property
@@ -100,7 +100,11 @@ class NodeFlavors:
 
 
 def compute_node_flavors(labels: Labels, *, options: SchedulingOptions) -> NodeFlavors:
-    """Return the flavors of a Node with these labels. An unmanaged Node, or one without a profile, has none."""
+    """Return the ResourceFlavors that a Node with these labels belongs to: one for its CPU and each accelerator.
+
+    Without `mixed_on_node`, a Node with accelerators has no CPU flavor. An unmanaged Node, or one without a profile,
+    has none at all. Unusable hardware labels give warnings.
+    """
     if labels.get(MANAGED) != "true" or not labels.get(PROFILE):
         return NodeFlavors()
     warnings: list[str] = []
@@ -114,7 +118,7 @@ def compute_node_flavors(labels: Labels, *, options: SchedulingOptions) -> NodeF
 
 
 def get_count(labels: Labels, key: str) -> int | None:
-    """Return the count label of a feature key, or None if it is missing or not a canonical number."""
+    """Return the number in the label `<key>.count`, or None if it is missing or not a plain positive integer."""
     text = labels.get(f"{key}{COUNT}", "")
     return int(text) if _COUNT.fullmatch(text) else None
 
@@ -125,7 +129,10 @@ def feature_keys(labels: Labels, prefix: str) -> list[str]:
 
 
 def _general_key(labels: Labels, warnings: list[str]) -> str | None:
-    """Return the only CPU key with a valid count. A bare manufacturer key has no count and is ignored."""
+    """Return the key of a Node's CPU label, without its prefix. Only labels with a valid count are considered.
+
+    Unless there is exactly one, append a message to `warnings` and return None.
+    """
     keys = [key for key in feature_keys(labels, GENERAL) if get_count(labels, key) is not None]
     if len(keys) == 1:
         return keys[0].removeprefix(GENERAL)
@@ -158,7 +165,7 @@ def _identities(
 
 
 def _is_usable(identity: FlavorIdentity, warnings: list[str]) -> bool:
-    """Return True if the flavor's name and labels are valid for Kueue and Kubernetes."""
+    """Return True if the flavor's name and label keys are valid in Kubernetes. If not, append to `warnings`."""
     longest = max(len(key.rpartition("/")[2]) for key in (f"{identity.key}{CAPACITY}", f"{identity.key}{COUNT}"))
     if is_subdomain(identity.name) and longest <= MAX_LABEL_LENGTH:
         return True

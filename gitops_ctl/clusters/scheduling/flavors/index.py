@@ -24,7 +24,7 @@ class FlavorIndex:
         self._known: set[str] = set()
 
     def update(self, node: str, labels: Labels | None) -> frozenset[str]:
-        """Record a Node's labels, or None if it was deleted. Return its previous and current flavors."""
+        """Record a Node's labels, or None if it was deleted. Return the names of its previous and current flavors."""
         flavors = compute_node_flavors(labels, options=self._options).flavors if labels is not None else ()
         before, after = self._by_node.pop(node, {}), {identity.name: identity.accelerator for identity in flavors}
         self._labels.pop(node, None)

@@ -132,7 +132,11 @@ def build_flavor(flavor: DesiredFlavor) -> JsonObject:
 
 
 def plan_flavor(flavor: DesiredFlavor, live: JsonObject | None) -> FlavorStep:
-    """Return the action that turns the live object into a flavor that has contributors."""
+    """Return the next action that brings the `live` ResourceFlavor, None if missing, in line with the desired one.
+
+    It is created or its metadata is updated. A differing spec is reported as drift, or recreated if only the selector
+    for `mixed-on-node` differs. One that is being deleted is left alone.
+    """
     if live is None:
         return FlavorStep(FlavorAction.CREATE, build_flavor(flavor))
     if is_terminating(live):
@@ -145,10 +149,10 @@ def plan_flavor(flavor: DesiredFlavor, live: JsonObject | None) -> FlavorStep:
 
 
 def plan_unused_flavor(live: JsonObject, nodes: Iterable[Labels], *, has_lost_labels: bool = False) -> FlavorStep:
-    """Return the action for a managed flavor to which no Node contributes any more.
+    """Return the action for a ResourceFlavor to which no Node contributes any more: delete it, or wait.
 
-    Args:
-        has_lost_labels: a former contributor recently lost its hardware labels.
+    It waits while one of `nodes` has its hardware but no profile label, or if `has_lost_labels`: a former contributor
+    recently lost its hardware labels. One that is not managed or is being deleted is left alone.
     """
     if is_terminating(live) or not has_resource_type(live, MARK):
         return FlavorStep(FlavorAction.NOTHING)
@@ -164,9 +168,9 @@ def plan_unused_flavor(live: JsonObject, nodes: Iterable[Labels], *, has_lost_la
 
 
 def retiring_siblings(name: str, live: Iterable[JsonObject], desired: Collection[str]) -> tuple[str, ...]:
-    """Return the sorted names of managed flavors with the same hardware, another profile and no contributor.
+    """Return the sorted names of the managed `live` flavors with the hardware of `name` that are not `desired`.
 
-    They are deleted after `name` has been synced, so that the replacement exists first.
+    They have another profile. They are deleted after `name` has been synced, so that the replacement exists first.
     """
     base = name.removesuffix(f"-{profile_in_flavor_name(name)}")
     names = [
@@ -204,7 +208,10 @@ def _build_labels(flavor: DesiredFlavor) -> dict[str, str]:
 
 
 def _build_notes(identity: FlavorIdentity, labels: Labels) -> dict[str, str]:
-    """Return the notes, without upstream's `cpuDetail`. Product details come from the first contributor."""
+    """Return a flavor's descriptive annotations by name, without their prefix and without upstream's `cpuDetail`.
+
+    An accelerator's product details come from `labels`, those of its first Node.
+    """
     notes = {
         "acceleratable": "true" if identity.is_accelerated else "false",
         "generalGroup": identity.general,
@@ -243,7 +250,7 @@ def _tolerations(live: JsonObject) -> list[tuple[str, str, str, str]]:
 
 
 def _merge_metadata(live: JsonObject, flavor: DesiredFlavor) -> JsonObject:
-    """Return the live object with our labels merged in and its notes replaced by ours."""
+    """Return the live ResourceFlavor with the desired labels merged in, and its note annotations replaced."""
     metadata = get_object(live, "metadata")
     foreign = {key: value for key, value in get_object(metadata, "annotations").items() if not key.startswith(NOTE)}
     notes = {f"{NOTE}{key}": value for key, value in flavor.notes.items()}

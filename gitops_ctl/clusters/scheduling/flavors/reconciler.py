@@ -28,7 +28,7 @@ REPLACEMENT_S: Final = 1.0
 
 
 class FlavorReconciler:
-    """Reconciles one flavor at a time, by name."""
+    """Creates, updates and deletes Kueue ResourceFlavors, so that they match the hardware and profiles of the Nodes."""
 
     def __init__(self, deps: SchedulingDependencies) -> None:
         self._deps = deps
@@ -51,7 +51,7 @@ class FlavorReconciler:
         return retiring_siblings(name, deps.caches.objects(deps.caches.flavors), deps.flavor_index.names)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Create, update or delete the flavor."""
+        """Create, update or delete one ResourceFlavor, or warn of drift. Return the requeue delay, or None."""
         deps = self._deps
         if not deps.caches.check_ready("flavors"):
             return None

@@ -1,4 +1,4 @@
-"""Determine which Nodes of a pool are still waiting for their profile or labels.
+"""Determine which Nodes of a ClusterQueue's pool are still waiting for their profile or topology labels.
 
 A queue plan waits for them, so that a burst of changes results in one plan and one drain.
 """
@@ -16,7 +16,7 @@ LABEL_WAIT_S: Final = 60.0
 
 @dataclass(frozen=True, slots=True)
 class PublishedLabels:
-    """The labels of one NodeFeature of a Ready writing source, and the deadline for them to appear."""
+    """The labels that a Ready TopologySource's NodeFeature requests for a Node, and the deadline for them to appear."""
 
     node: str
     labels: Labels

@@ -28,7 +28,10 @@ def build_mirror_controller(
     intervals: RetryIntervals,
     timing: InformerTiming | None,
 ) -> WiredController:
-    """Return the controller. It writes only the profile label, and never creates or deletes an object."""
+    """Return the controller that copies each Node's profile label to the GPUStack `Devices` object of the same name.
+
+    It writes only that label, and never creates or deletes an object.
+    """
     devices = Informer(client, GPUSTACK_DEVICES, trim=_get_profile, timing=timing, metadata_only=True)
     builder = ControllerBuilder("devicesprofile", client, workers=4, intervals=intervals, per_namespace=False)
 

@@ -1,4 +1,4 @@
-"""Cache of every Node's profile, recomputed when the Node or a source changes."""
+"""Cache of every Node's profile, which is its list of topology levels. It is recomputed on use after a change."""
 
 import asyncio
 import math
@@ -27,7 +27,7 @@ class DesiredProfile:
 
 
 class ProfileIndex:
-    """Memoizes `compute_profile` and remembers the levels of every profile it has seen.
+    """Caches each Node's desired profile, and remembers the topology levels of every profile that it has seen.
 
     Attributes:
         progress_s: when a NodeFeature write was last observed, on the boot clock.
@@ -46,7 +46,7 @@ class ProfileIndex:
 
     @property
     def sources(self) -> tuple[TopologySource, ...]:
-        """All sources."""
+        """All recorded TopologySources."""
         return tuple(self._sources.values())
 
     def update_source(self, name: str, obj: JsonObject | None) -> bool:
@@ -74,7 +74,7 @@ class ProfileIndex:
         self._known.pop(key, None)
 
     def get(self, key: NamespacedName, node: CachedNode) -> DesiredProfile:
-        """Return the desired profile of a Node."""
+        """Return a Node's desired profile, recomputing it if its labels or a source changed since the last call."""
         known = self._known.get(key)
         if known is not None and known[1] == self._generation and (known[0] is node or known[0].labels == node.labels):
             return known[2]
@@ -89,7 +89,7 @@ class ProfileIndex:
         return profile
 
     async def compute(self) -> None:
-        """Compute all missing profiles, yielding to the event loop between batches."""
+        """Bring the cached profile of every Node up to date, yielding to the event loop between batches."""
         for count, (key, node) in enumerate(list(self._nodes.items()), start=1):
             self.get(key, node)
             if count % _YIELD_EVERY == 0:

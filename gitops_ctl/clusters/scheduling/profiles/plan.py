@@ -22,7 +22,7 @@ _TIER: Final = re.compile(r"fabric\.topograph\.run/tier-([+-]?[0-9]{1,18})")
 
 @dataclass(frozen=True, slots=True)
 class SourceCandidate:
-    """Whether one source applies to a Node.
+    """Whether one TopologySource counts for a Node's profile.
 
     Attributes:
         source: the name of the source.
@@ -63,7 +63,11 @@ def profile_name(levels: tuple[str, ...]) -> str:
 
 
 def compute_profile(labels: Labels, sources: Iterable[TopologySource], *, options: SchedulingOptions) -> NodeProfile:
-    """Return the profile of a Node with these labels. Pass the sources through `TopologySource.as_of` first."""
+    """Return the topology levels of a Node with these labels, from the one TopologySource that applies to it.
+
+    They are the source's levels up to the first that the Node lacks, followed by the hostname. If none or several
+    sources apply, there is only the hostname. Pass the sources through `TopologySource.as_of` first.
+    """
     known = sorted(sources, key=lambda source: source.name)
     candidates = tuple(_evaluate_source(source, labels, options) for source in known)
     applicable = [source for source, candidate in zip(known, candidates, strict=True) if candidate.applies]
@@ -76,7 +80,7 @@ def compute_profile(labels: Labels, sources: Iterable[TopologySource], *, option
 
 
 def normalize_levels(levels: tuple[str, ...], *, by_number: bool = False) -> tuple[str, ...]:
-    """Return the levels with each run of fabric tiers ordered from coarse to fine.
+    """Return the level keys with each run of `fabric.topograph.run/tier-N` keys ordered from coarse to fine.
 
     A run is reversed if its first number is below its last. With `by_number` it is sorted, largest first.
     """
@@ -98,9 +102,10 @@ def order_note(levels: tuple[str, ...], *, options: SchedulingOptions) -> str:
 
 
 def check_hierarchy(source: TopologySource, nodes: Mapping[str, Labels], *, options: SchedulingOptions) -> str:
-    """Return why the selected Nodes' labels do not form a hierarchy for a nodeLabels source; empty if they do.
+    """Return why the labels of a `nodeLabels` source's Nodes do not form a hierarchy; empty if they do.
 
-    Only the first problem is reported, ordered by Node and then by level.
+    A Node may have a level without a coarser one, or a value may have several parents. Only the first problem is
+    reported.
     """
     levels = normalize_levels(source.levels, by_number=options.sort_fabric_tiers)
     selected = {name: labels for name, labels in nodes.items() if source.selects(labels)}

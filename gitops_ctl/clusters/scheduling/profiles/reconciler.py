@@ -1,4 +1,4 @@
-"""Reconciler for the profile label, the only Node label that gitops-ctl writes.
+"""Reconciler for the profile label, the only Node label that the scheduling controller writes itself.
 
 The Topology is created first. The label follows in a server-side apply that contains nothing else. A Node without a
 profile gets it in a single write: while its source is not yet reconciled or its labels are still pending, a
@@ -37,14 +37,17 @@ UNUSABLE: Final = "HardwareLabelsUnusable"
 
 @dataclass(frozen=True, slots=True)
 class _Wait:
-    """The wait of a Node without a profile, on the boot clock. `deadline_s` is None while labels are pending."""
+    """Since when a Node without a profile has waited for its topology labels, on the boot clock.
+
+    `deadline_s` is None while labels are pending, and then the end of a short wait for late ones.
+    """
 
     since_s: float
     deadline_s: float | None = None
 
 
 class ProfileReconciler:
-    """Reconciles one Node at a time."""
+    """Gives each Node the label that names its profile, after making sure that the profile's Kueue Topology exists."""
 
     def __init__(self, deps: SchedulingDependencies, topologies: TopologyReconciler) -> None:
         self._deps = deps
@@ -54,7 +57,11 @@ class ProfileReconciler:
         self._lost_since_s: dict[NamespacedName, float] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Set the Node's desired profile. A terminating Node is left alone."""
+        """Ensure the Topology of a Node's desired profile, and set its label. Return the requeue delay, or None.
+
+        It waits for a while if the Node's topology labels are pending or have just disappeared, and while the Topology
+        has drifted. A terminating Node is left alone.
+        """
         deps = self._deps
         entry = deps.caches.nodes.cache.get_entry(key)
         if entry is None or PROFILE in entry.value.labels:
@@ -79,7 +86,10 @@ class ProfileReconciler:
         return None
 
     def _remaining_wait_s(self, key: NamespacedName, node: CachedNode) -> float:
-        """Return how much longer a Node without a profile should wait for pending labels; zero if none are pending."""
+        """Return how many more seconds a Node without a profile should wait for its labels; zero or less for none.
+
+        When they are no longer pending, it waits one more second for late ones.
+        """
         if PROFILE in node.labels:
             return 0.0
         now_s, waiting = self._deps.clock.boot_s(), self._waiting.get(key)
@@ -110,9 +120,9 @@ class ProfileReconciler:
         )
 
     def _keeps_profile(self, key: NamespacedName, node: CachedNode) -> bool:
-        """Return True if a level has been missing for less than a minute.
+        """Return True if the Node should keep its profile, because it has lacked a requested level for under a minute.
 
-        NFD may remove labels when it starts, and a change of profile would cause a drain.
+        Node Feature Discovery may remove labels when it starts, and a change of profile would cause a drain.
         """
         if not self._is_level_missing(key, node):
             self._lost_since_s.pop(key, None)
@@ -121,7 +131,10 @@ class ProfileReconciler:
         return now_s - self._lost_since_s.setdefault(key, now_s) < LOST_LEVEL_S
 
     def _is_level_missing(self, key: NamespacedName, node: CachedNode) -> bool:
-        """Return True if the Node lacks a level of its profile that a NodeFeature requests, or might request."""
+        """Return True if the Node lacks a level of its current profile that one of its NodeFeatures requests.
+
+        While the NodeFeatures are not all known, any missing level counts.
+        """
         caches = self._deps.caches
         levels = self._deps.profiles.get_levels(topology_name(node.labels.get(PROFILE, "")))
         missing = {level for level in levels[:-1] if level not in node.labels}

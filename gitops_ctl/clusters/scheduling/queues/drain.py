@@ -41,7 +41,7 @@ def vacated_flavors(
 
 
 def plan_digest(queue: ManagedQueue, plan: Groups) -> str:
-    """Return the digest that a consent must name. It covers the queue's UID and the old and new quotas."""
+    """Return the digest by which a user approves a drain. It covers the queue's UID and its old and new quotas."""
     lines = [f"from/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(queue.managed.groups).items()]
     lines += [f"to/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(plan).items()]
     text = "".join(f"{line}\n" for line in sorted([*lines, f"queue/{queue.uid}"]))
@@ -54,7 +54,7 @@ def would_evict(queue: ManagedQueue, removed: frozenset[str]) -> bool:
 
 
 def is_approved(queue: ManagedQueue, plan: Groups, *, now: datetime) -> bool:
-    """Return True if a consent matches this change, or a drain window is open by the manager's clock.
+    """Return True if a ClusterQueue's annotations allow the drain for `plan`: by its digest, or by an open window.
 
     A `HoldAndDrain` from Git that has been applied is already evicting, so that commit counts as the approval.
     """
@@ -67,7 +67,7 @@ def is_approved(queue: ManagedQueue, plan: Groups, *, now: datetime) -> bool:
 
 
 def parse_window(text: str) -> tuple[datetime, datetime] | None:
-    """Return the start and end of a drain window, or None if the string is invalid."""
+    """Parse a drain window, two RFC 3339 times as `<start>/<end>`, or return None if it is invalid."""
     start, slash, end = text.partition("/")
     try:
         return (from_rfc3339(start), from_rfc3339(end)) if slash else None

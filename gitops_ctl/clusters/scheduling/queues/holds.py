@@ -1,6 +1,7 @@
-"""Holds outside a migration: on empty queues, from Git, and set by other clients.
+"""Compute a ClusterQueue's `stopPolicy`: the Hold on an empty queue, the policy from Git, and a short Hold.
 
-A stop policy that comes from neither Git nor one of the controller's holds is foreign and left unchanged.
+The short Hold stops admissions before an idle flavor is dropped. A stop policy that comes from neither Git nor one of
+the controller's holds is foreign and left unchanged.
 """
 
 from dataclasses import replace
@@ -32,9 +33,10 @@ def hold_if_empty(queue: ManagedQueue) -> ManagedFields:
 
 
 def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
-    """Return the queue's fields with the stop policy for the write that adds its first resource groups.
+    """Return a ClusterQueue's fields with the stop policy for the write that adds its first resource groups.
 
-    Our own Hold stays until Kueue has observed the groups. A drain started by an older version ends.
+    The controller's Hold on the empty queue is marked for release once Kueue has observed the groups. A `HoldAndDrain`,
+    as an older version left it, is replaced by the policy from Git.
     """
     managed = queue.managed
     if managed.policy == HOLD_AND_DRAIN:
@@ -48,7 +50,11 @@ def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
 
 
 def release_hold(queue: ManagedQueue) -> ManagedFields:
-    """Return the queue's fields with the hold of an empty queue released, once Kueue has observed its first groups."""
+    """Return the fields of a ClusterQueue whose Hold, set while it was empty, is marked for release.
+
+    The Hold becomes the policy from Git once Kueue has observed the first groups. If the groups are gone again, the
+    queue stays held. If someone else changed the policy, only the mark is removed.
+    """
     managed = queue.managed
     without = managed.annotations_with({HOLD_RELEASE: None})
     if not managed.groups:
@@ -63,7 +69,11 @@ def release_hold(queue: ManagedQueue) -> ManagedFields:
 
 
 def apply_git_policy(queue: ManagedQueue) -> ManagedFields | None:
-    """Return the queue's fields with a new stop policy from Git, outside a migration; None if nothing is due."""
+    """Return a ClusterQueue's fields with a changed stop policy from Git applied, or None if that is not due.
+
+    A hold that someone else has set is kept, and a queue without resource groups stays held. Do not call it during a
+    migration.
+    """
     managed = queue.managed
     if queue.desired_policy == queue.applied_policy or HOLD_RELEASE in managed.annotations:
         return None
@@ -107,18 +117,27 @@ def save_git_policy(queue: ManagedQueue) -> ManagedFields:
 
 
 def is_short_hold(managed: ManagedFields) -> bool:
-    """Return True during the short Hold before a flavor is dropped: there is a saved policy but no phase."""
+    """Return True if the queue is in the short Hold before a flavor is dropped, going by its annotations.
+
+    It then has a saved stop policy but no migration phase.
+    """
     return SAVED_POLICY in managed.annotations and PHASE not in managed.annotations
 
 
 def start_short_hold(managed: ManagedFields) -> ManagedFields:
-    """Put an open queue on the short Hold, which evicts nothing but blocks new reservations."""
+    """Return an open queue's fields with the stop policy Hold, and its previous policy saved in an annotation.
+
+    That evicts nothing but blocks new reservations.
+    """
     saved = managed.annotations.get(SAVED_POLICY, managed.policy or UNSET)
     return replace(managed, policy=HOLD, annotations=managed.annotations_with({SAVED_POLICY: saved}))
 
 
 def end_short_hold(managed: ManagedFields) -> ManagedFields:
-    """Undo the short Hold. A policy that another client set in between is kept."""
+    """Return the queue's fields with the stop policy from before the short Hold; unchanged if there is none.
+
+    A policy that another client set in between is kept. A queue without resource groups stays held.
+    """
     if not is_short_hold(managed):
         return managed
     saved = managed.annotations[SAVED_POLICY]
@@ -133,7 +152,7 @@ def end_short_hold(managed: ManagedFields) -> ManagedFields:
 
 
 def find_foreign_policy(managed: ManagedFields, queue: ManagedQueue) -> str:
-    """Return the policy if it comes from neither Git nor one of our holds, otherwise an empty string."""
+    """Return the stop policy in `managed` if neither Git nor a hold of the controller set it; else an empty string."""
     policy = _normalize(managed.policy)
     ours = {PHASE, EMPTY_HOLD, HOLD_RELEASE, SAVED_POLICY} & set(managed.annotations)
     return "" if policy == managed.annotations.get(APPLIED_POLICY, NONE) or ours else policy

@@ -60,7 +60,10 @@ UNSETTLED_S: Final = 30.0
 
 @dataclass(frozen=True, slots=True)
 class UnsettledNodes:
-    """The first unsettled Node of a pool and how long the pool has been unsettled. `nodes` optionally lists all."""
+    """The first Node of a queue's pool that still lacks its profile or topology labels, and what is `missing`.
+
+    `since_s` is for how long the pool has had such Nodes. `nodes` optionally lists all of them.
+    """
 
     node: str
     missing: str
@@ -74,10 +77,10 @@ class UnsettledNodes:
 
 @dataclass(frozen=True, slots=True)
 class DesiredQueue:
-    """The desired state of a queue.
+    """The desired state of a ClusterQueue.
 
     Attributes:
-        unsettled: None once all Nodes of the pool have settled.
+        unsettled: the Nodes of the pool that still wait for labels; None if there are none.
         checks: the names of the AdmissionChecks.
         vacated: flavors that stay in the plan but from which a Node has moved.
         has_nodes: whether the pool contains any managed Node.
@@ -129,7 +132,9 @@ class _QueueContext:
 def plan_migration(
     queue: ManagedQueue, desired: DesiredQueue, *, now: datetime, options: SchedulingOptions
 ) -> QueueDecision:
-    """Return the next step for a managed queue. The result depends only on the arguments.
+    """Decide the next write, condition and Events that move a managed ClusterQueue towards `desired`. No I/O.
+
+    The queue is updated in place, or drained first if a flavor in use is removed. A deleted queue is drained.
 
     Args:
         now: wall-clock time, used for drain windows and the age of a drain.
@@ -171,7 +176,10 @@ def _warn_no_nodes(context: _QueueContext, decision: QueueDecision) -> QueueDeci
 
 
 def is_draining(queue: ManagedQueue) -> bool:
-    """Return True during a migration. A queue that was switched to an empty plan is idle until a flavor returns."""
+    """Return True if the queue has a migration phase, unless it is fully drained and has no resource groups.
+
+    Such a queue is idle until a flavor returns.
+    """
     return PHASE in queue.managed.annotations and bool(queue.managed.groups or not queue.usage.is_drained)
 
 
@@ -182,7 +190,10 @@ def drain_age_s(queue: ManagedQueue, *, now: datetime) -> float | None:
 
 
 def _plan_migrating(context: _QueueContext) -> QueueDecision:
-    """Plan a queue that has a migration phase annotation."""
+    """Plan a ClusterQueue that is in a migration: keep it on `HoldAndDrain` until it is drained, then switch it.
+
+    It also waits while Nodes lack labels or there is no valid plan. Invalid migration annotations are reported.
+    """
     phase, saved = context.managed.annotations[PHASE], context.managed.annotations.get(SAVED_POLICY)
     is_known = phase in (DRAINING, SWITCHED) and saved in (*POLICIES, UNSET)
     # Editing the policy never bypasses the hold, even while there is no plan to switch to.
@@ -203,7 +214,10 @@ def _plan_migrating(context: _QueueContext) -> QueueDecision:
 
 
 def _plan_drained(context: _QueueContext, held: ManagedFields, plan: QueuePlan) -> QueueDecision:
-    """Plan a fully drained queue: switch it to the plan, keep it empty, or release it."""
+    """Plan a fully drained ClusterQueue: give it the plan's resource groups, and then restore its stop policy.
+
+    With an empty plan, it stays held.
+    """
     if context.managed.annotations[PHASE] == DRAINING or context.managed.groups != plan.groups:
         switched = _with_plan(replace(held, annotations=held.annotations_with({PHASE: SWITCHED})), context, plan)
         return _decision(context, switched, _migrating_condition(context), POLL_S)
@@ -235,7 +249,11 @@ def _plan_steady(context: _QueueContext) -> QueueDecision:
 
 
 def _finish_pending(context: _QueueContext) -> ManagedFields | None:
-    """Apply the policy from Git, release our hold, or end an obsolete short hold. Return None if none applies."""
+    """Return the queue's fields with a due change of its stop policy, or None if there is none.
+
+    The change is a new policy from Git, the release of the Hold on an empty queue, or the end of an obsolete short
+    Hold.
+    """
     applied = apply_git_policy(context.queue)
     if applied is not None:
         return applied
@@ -257,7 +275,11 @@ def _plan_first_groups(context: _QueueContext, plan: QueuePlan) -> QueueDecision
 
 
 def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
-    """Update in place if no flavor is removed or all removed flavors are idle; otherwise drain."""
+    """Update a queue's groups in place if every flavor that is dropped or loses Nodes is idle; else start a drain.
+
+    Before such a flavor is changed, Kueue's status must be current. With `hold_before_drop`, admissions are stopped
+    first.
+    """
     target = _with_plan(end_short_hold(context.managed), context, plan)
     removed = dropped_flavors(context.managed.groups, plan.groups) | context.desired.vacated
     if not removed:
@@ -276,9 +298,10 @@ def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
 
 
 def _plan_empty_pool(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
-    """Plan a queue whose pool has no flavor left: drain it, or keep its last plan while quota is reserved.
+    """Plan a queue whose pool has no flavor left: drain it.
 
-    The queue is held first even if nothing is reserved, since a reservation could arrive before the switch.
+    Without `drain_when_no_flavors`, it keeps its last plan while quota is reserved. The queue is held first even if
+    nothing is reserved, since a reservation could arrive before the switch.
     """
     if not context.options.drain_when_no_flavors:
         if not context.queue.usage.is_current:
@@ -313,7 +336,11 @@ def _start_drain(context: _QueueContext, plan: QueuePlan, removed: frozenset[str
 
 
 def _with_plan(managed: ManagedFields, context: _QueueContext, plan: QueuePlan) -> ManagedFields:
-    """Return the managed fields with the whole plan applied in one update."""
+    """Return `managed` with the plan's resource groups and the desired admission checks.
+
+    A plan with groups also marks the queue as planned by this controller, and removes the mark of an empty queue's
+    Hold.
+    """
     annotations = (
         managed.annotations_with({TAS_QUEUE: "true", EMPTY_HOLD: None}) if plan.groups else managed.annotations
     )

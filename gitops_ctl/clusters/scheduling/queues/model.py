@@ -120,12 +120,14 @@ class QueueUsage:
 
 @dataclass(frozen=True, slots=True)
 class ManagedQueue:
-    """A live ClusterQueue.
+    """A parsed live ClusterQueue.
 
     Attributes:
         annotations: all annotations, including those from Git.
-        spec: the stored spec, which has more detail than `managed` if the groups are foreign.
-        is_deletion_handled: the queue is terminating, and our last write certainly came after the deletion.
+        managed: the fields that the controller owns.
+        spec: the stored spec, which has more detail than `managed` if someone else wrote the groups.
+        is_deletion_handled: the queue is terminating, and the controller's last write certainly came after the
+            deletion.
     """
 
     name: str
@@ -164,7 +166,7 @@ class ManagedQueue:
 
     @property
     def desired_policy(self) -> str:
-        """The stop policy that Git specifies, or the applied policy if the annotation is invalid."""
+        """The stop policy that Git specifies in an annotation: `"None"` if absent, the applied one if invalid."""
         policy = self.annotations.get(DESIRED_POLICY, NONE)
         return policy if policy in POLICIES else self.applied_policy
 
@@ -175,7 +177,10 @@ class ManagedQueue:
 
 
 def is_managed(obj: JsonObject) -> bool:
-    """Return True if a ClusterQueue has our resource type label and selects a pool."""
+    """Return True if a ClusterQueue has the resource type label `instancetypes`, and labels that select Nodes.
+
+    Labels for only OS and architecture are not enough.
+    """
     return has_resource_type(obj, MARK) and pool_selector(get_labels(obj)) is not None
 
 
@@ -289,7 +294,10 @@ def _parse_quotas(flavor: JsonObject) -> tuple[Quota, ...]:
 
 
 def _was_written_in_deletion(obj: JsonObject) -> bool:
-    """Return True if our apply is newer than the deletion timestamp. Within the same second it is unknown."""
+    """Return True if the object is being deleted and the scheduling controller wrote it after the deletion began.
+
+    Status writes do not count, nor does a write within the same second.
+    """
     deleted = get_str(obj, "metadata", "deletionTimestamp")
     entries = get_objects(obj, "metadata", "managedFields")
     times = (

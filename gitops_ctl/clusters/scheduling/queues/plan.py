@@ -50,7 +50,7 @@ RefusalReason = Literal[
 
 @dataclass(frozen=True, slots=True)
 class PlanRejection:
-    """The reason why a queue has no valid plan. Its groups stay unchanged.
+    """The reason why a ClusterQueue has no valid plan of flavors and quotas. Its resource groups stay unchanged.
 
     Attributes:
         retry_s: the requeue delay in seconds; None to wait for an event.
@@ -108,7 +108,7 @@ class _Candidate:
 
     @property
     def key(self) -> str:
-        """The flavor's feature key: the only one of its kind with a count in the selector, otherwise empty."""
+        """The label key of the flavor's CPU or accelerator; empty unless its selector has exactly one with a count."""
         prefix = ACCELERATOR if self.is_accelerated else GENERAL
         keys = [key for key in self.selector if key.startswith(prefix) and key.endswith(COUNT)]
         return keys[0].removesuffix(COUNT) if len(keys) == 1 else ""
@@ -133,9 +133,10 @@ class _Candidate:
 
 
 def plan_queue(queue: ManagedQueue, inputs: QueueInputs, *, options: SchedulingOptions) -> QueuePlan | PlanRejection:
-    """Plan a managed queue. If its pool has no live flavor, the plan is empty and the checks are skipped.
+    """Return the flavors and quotas that a managed ClusterQueue should have, or the first check that fails.
 
-    Foreign groups are still rejected, because an empty plan would drain the queue and remove them.
+    If no live flavor matches the queue, the plan is empty. Resource groups that someone else wrote are rejected even
+    then, because an empty plan would drain the queue and remove them.
     """
     candidates = _candidates(queue, inputs)
     if not candidates:
@@ -156,7 +157,10 @@ def flavor_counts(queue: ManagedQueue, inputs: QueueInputs) -> tuple[tuple[str, 
 
 
 def pool_nodes(queue: ManagedQueue, nodes: Mapping[str, Labels], *, options: SchedulingOptions) -> Mapping[str, Labels]:
-    """Return the managed Nodes of the queue's pool, including those without a profile."""
+    """Return the labels, by name, of the managed Nodes that match a ClusterQueue's hardware labels: its pool.
+
+    Nodes without a profile count too. Without `mixed_on_node`, a CPU queue leaves out Nodes with accelerators.
+    """
     selector = dict(pool_selector(queue.labels) or {})
     is_cpu = selector.get(ACCELERATABLE) == "false"
     if is_cpu:
@@ -172,13 +176,13 @@ def pool_nodes(queue: ManagedQueue, nodes: Mapping[str, Labels], *, options: Sch
 
 
 def queues_for_flavor(flavor: JsonObject, queues: Iterable[ManagedQueue]) -> tuple[str, ...]:
-    """Return the names of the queues whose selector is a subset of the flavor's discriminators."""
+    """Return the sorted names of the ClusterQueues whose OS, architecture and hardware labels the flavor all has."""
     labels = discriminators(get_labels(flavor)).items()
     return tuple(sorted(queue.name for queue in queues if (pool_selector(queue.labels) or {}).items() <= labels))
 
 
 def usable_checks(active: Iterable[str], *, options: SchedulingOptions) -> tuple[str, ...]:
-    """Return the AdmissionChecks that a queue may list. A missing or inactive one would deactivate the queue."""
+    """Return the configured AdmissionChecks that are `active`, in order. Any other would deactivate a queue."""
     known = set(active)
     return tuple(name for name in options.admission_checks if name in known)
 
@@ -216,7 +220,10 @@ def _match_nodes(selectors: list[Labels], nodes: Mapping[str, Labels]) -> Iterat
 
 
 def _check_existing_groups(queue: ManagedQueue, flavors: int) -> PlanRejection | None:
-    """Reject duplicate resources, foreign groups and too many flavors, in that order."""
+    """Return the first reason to reject a queue, or None: a resource in two groups, foreign groups, too many flavors.
+
+    Groups are foreign if this controller did not write them. `flavors` is the number of flavors in the pool.
+    """
     covered = [resource for group in queue.managed.groups for resource in group.resources]
     repeated = sorted({resource for resource in covered if covered.count(resource) > 1})
     if repeated:
@@ -234,7 +241,10 @@ def _is_ours(queue: ManagedQueue) -> bool:
 
 
 def _has_foreign_groups(queue: ManagedQueue) -> bool:
-    """Return True if the groups were never planned here. A running migration implies an earlier plan."""
+    """Return True if the queue has resource groups that this controller did not write, and is not in a migration.
+
+    A running migration implies an earlier plan of the controller.
+    """
     return bool(queue.managed.groups) and not _is_ours(queue) and PHASE not in queue.managed.annotations
 
 
@@ -262,7 +272,7 @@ def _check_flavors(candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> I
 
 
 def _check_quotas(candidates: tuple[_Candidate, ...]) -> Iterator[PlanRejection]:
-    """Check that each flavor's capacity equals the total of its Nodes."""
+    """Yield a rejection for each flavor without a valid count, or whose capacity is not its Nodes times that count."""
     for candidate in candidates:
         expected = len(candidate.nodes) * candidate.count
         if candidate.count <= 0:
@@ -278,7 +288,7 @@ def _check_quotas(candidates: tuple[_Candidate, ...]) -> Iterator[PlanRejection]
 def _check_coverage(
     queue: ManagedQueue, candidates: tuple[_Candidate, ...], inputs: QueueInputs, options: SchedulingOptions
 ) -> PlanRejection | None:
-    """Check that every Node of the pool that has a profile is in a flavor.
+    """Return a rejection if a Node of the queue's pool has a profile but is in no flavor; otherwise None.
 
     Nodes whose flavor is terminating but still in this queue's groups are exempt. That flavor is recreated only after
     the queue drops it, so waiting would deadlock.
@@ -305,7 +315,7 @@ def _check_coverage(
 
 
 def _check_single_resource(candidates: tuple[_Candidate, ...]) -> PlanRejection | None:
-    """Check that the queue has one resource. CPU flavors of different manufacturers all share `cpu`."""
+    """Return a rejection if the flavors provide several resources, else None. All CPU flavors share `cpu`."""
     resources = sorted({candidate.resource[0] for candidate in candidates})
     return PlanRejection("MixedPool", f"the flavors provide {', '.join(resources)}") if len(resources) > 1 else None
 

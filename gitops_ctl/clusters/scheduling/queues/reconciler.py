@@ -1,8 +1,8 @@
 """Reconciler for managed ClusterQueues.
 
-Each reconcile reads the queue from the API server, decides from that object, and makes one server-side apply with its
+Each reconcile reads the queue from the API server, decides from that object, and writes its spec at most once, with its
 resourceVersion. After a conflict it retries immediately. The in-memory state may be lost at any time: it holds only
-each Node's last flavor, how long a pool has been unsettled, and what has already been reported.
+each Node's last flavor, how long Nodes have waited for labels, whether a deletion was handled, and what was reported.
 """
 
 from collections.abc import Mapping
@@ -77,14 +77,14 @@ class _QueueState:
 
 
 class QueueReconciler:
-    """Reconciles one ClusterQueue at a time."""
+    """Keeps the flavors and quotas of managed ClusterQueues in line with their Nodes, draining a queue if needed."""
 
     def __init__(self, deps: SchedulingDependencies) -> None:
         self._deps = deps
         self._states: dict[NamespacedName, _QueueState] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Take the next step for a managed queue.
+        """Make the next change to a managed ClusterQueue and report it. Return the requeue delay in seconds, or None.
 
         Raises:
             Conflict: every attempt lost against another writer.
@@ -187,7 +187,7 @@ class QueueReconciler:
         return check_convergence(active, profiles=expected, published=published, now_s=self._deps.clock.boot_s())
 
     def _warn_timed_out(self, convergence: PoolConvergence, state: _QueueState) -> None:
-        """Emit one Warning per Node whose labels have timed out, up to a limit."""
+        """Emit a Warning for each Node whose published labels newly failed to appear in time, up to a limit."""
         timed_out = frozenset(convergence.timed_out)
         new = sorted(timed_out - state.timed_out)
         more = f" ({len(new) - LIST_LIMIT} more Nodes lack their labels)" if len(new) > LIST_LIMIT else ""
@@ -208,7 +208,10 @@ class QueueReconciler:
     # Status and Events.
 
     async def _write_condition(self, obj: JsonObject, desired: Condition | None, state: _QueueState) -> None:
-        """Write the TopologyReady condition if it differs, and no other part of the status."""
+        """Write the queue's TopologyReady condition if it differs, and no other part of the status.
+
+        A `desired` of None writes nothing. A drain's message alone is updated at most every 10 seconds.
+        """
         if desired is None or not self._needs_write(obj, desired, state):
             return
         deps = self._deps

@@ -62,13 +62,16 @@ class KueueWorkload:
 
 
 def holding_quota(workloads: Iterable[KueueWorkload], queue: str) -> tuple[KueueWorkload, ...]:
-    """Return the Workloads that hold quota in a queue, oldest first."""
+    """Return the unfinished Workloads that hold quota in the ClusterQueue `queue`, oldest reservation first."""
     matching = (workload for workload in workloads if workload.queue == queue and not workload.is_finished)
     return tuple(sorted(matching, key=lambda item: (item.since, item.name)))
 
 
 def count_workloads(queue: ManagedQueue, workloads: Iterable[KueueWorkload]) -> ManagedQueue:
-    """Return the queue with its usage raised to cover these Workloads, because Kueue's counters lag behind."""
+    """Return the queue with its reported usage raised to cover those of `workloads` that hold quota in it.
+
+    Kueue's own counters lag behind.
+    """
     holders = holding_quota(workloads, queue.name)
     usage = queue.usage
     reserved = {**usage.reserved, **dict.fromkeys((name for holder in holders for name in holder.flavors), True)}

@@ -1,8 +1,8 @@
 """Summarize the Cilium objects of the target cluster, without evaluating them.
 
 The configuration and a complete rollout prove nothing on their own: agents read the configuration at startup, so all of
-them may still run the old mode. The summary therefore includes when the key was written and when the oldest agent
-started. Both times come from the API server and the kubelets, never from the worker's clock.
+them may still run the old mode. The summary therefore includes when `kube-proxy-replacement` was written and when the
+oldest agent started. Both times come from the API server and the kubelets, never from the worker's clock.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -68,7 +68,7 @@ class CiliumObjects:
 
 
 def parse_live_mode(value: str) -> LiveMode:
-    """Parse a value of the key. An unrecognized value is `mixed`: neither on nor off."""
+    """Map a `kube-proxy-replacement` value to `replaced` (on), `enabled` (off), or `mixed` if it is neither."""
     return _MODES.get(parse_replacement(value), "mixed")
 
 
@@ -78,7 +78,7 @@ def live_mode(config: JsonObject | None) -> LiveMode:
 
 
 def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
-    """Return the `cilium` field of an observation."""
+    """Summarize Cilium's live objects for `status.observed.cilium`: its mode, rollout, restart times and Helm Jobs."""
     config, daemonset = objects.config, objects.daemonset
     container = _container(daemonset or EMPTY)
     version = _version(get_str(container, "image"))
@@ -147,13 +147,19 @@ def _agent_start(pod: JsonObject) -> datetime | None:
 
 
 def _config_write_time(config: JsonObject) -> datetime | None:
-    """Return the last write by a manager that owns the key, or by any manager if the key was removed."""
+    """Return when a field manager that owns `kube-proxy-replacement` last wrote the ConfigMap.
+
+    If none owns that key, as after its removal, the last write by any manager counts. None if there is no write.
+    """
     entries = get_objects(config, "metadata", "managedFields")
     return _latest_write(entries, ("f:data", f"f:{KEY}")) or _latest_write(entries, ())
 
 
 def _latest_write(managed: Sequence[JsonObject], path: tuple[str, ...]) -> datetime | None:
-    """Return the last write by a field manager that owns something at `path`."""
+    """Return the latest time of the `managedFields` entries that own something at `path`, or None if none does.
+
+    An empty `path` matches every entry.
+    """
     owners = (entry for entry in managed if not path or path[-1] in get_object(entry, "fieldsV1", *path[:-1]))
     return max(filter(None, (get_time(entry, "time") for entry in owners)), default=None)
 

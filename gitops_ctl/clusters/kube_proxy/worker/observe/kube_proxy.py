@@ -40,7 +40,7 @@ NAMED: Final = (DAEMON_SET, SERVICE_ACCOUNT, CLUSTER_ROLE_BINDING)
 
 @dataclass(frozen=True, slots=True, order=True)
 class ProxyObject:
-    """One kube-proxy object. `uid` is empty if it is only rendered."""
+    """The identity of one Kubernetes object of kube-proxy. `uid` is empty if Talos renders it but it does not exist."""
 
     id: ObjectId
     uid: str = ""
@@ -56,7 +56,7 @@ class ProxyObject:
         return object_path(self.id)
 
     def to_observed(self) -> ProxyObjectEntry:
-        """Return the entry for an observation."""
+        """Return the object's group, kind, namespace and name as an entry for a TalosOperation's `status.observed`."""
         return ProxyObjectEntry(group=self.id.group, kind=self.id.kind, namespace=self.id.namespace, name=self.id.name)
 
     def to_changed(self, *, at: str) -> ChangedObject:
@@ -78,12 +78,12 @@ def object_path(id: ObjectId) -> str:
 
 
 def index_manifests(manifests: Iterable[JsonObject]) -> Mapping[ObjectId, JsonObject]:
-    """Return the kube-proxy manifests by object, in apply order and ready to apply."""
+    """Return the kube-proxy objects among Talos's rendered `manifests`, by ID, in apply order and ready to apply."""
     return {ObjectId.from_object(obj): _prepare_manifest(obj) for obj in kube_proxy_objects(manifests)}
 
 
 def _prepare_manifest(manifest: JsonObject) -> JsonObject:
-    """Add the inventory annotation, drop the status, and turn the protocol's floats into integers."""
+    """Return a manifest from the Talos API with Talos's inventory annotation, no status, and whole floats as ints."""
     return with_integers({name: value for name, value in with_inventory(manifest).items() if name != "status"})
 
 
@@ -115,7 +115,7 @@ class KubeProxyState:
 
     @property
     def summary(self) -> str:
-        """A human-readable list of what exists."""
+        """The kube-proxy objects that exist and the number of pods, separated by commas; empty if nothing is left."""
         pods = [f"{len(self.pods)} pods"] if self.pods else []
         return ", ".join([*map(str, self.objects), *pods])
 
@@ -125,7 +125,10 @@ class KubeProxyState:
         return tuple(id for id in rendered if id not in present)
 
     def to_observation(self, rendered: Mapping[ObjectId, JsonObject] | None) -> ProxyObservation:
-        """Return the `kubeProxy` field of an observation. `rendered` is None if no control plane responded."""
+        """Return the summary of kube-proxy for a TalosOperation's `status.observed.kubeProxy`.
+
+        `rendered` are the manifests that Talos renders, which tell what is missing; None if no control plane responded.
+        """
         missing = self.missing(rendered) if rendered is not None else ()
         return ProxyObservation(
             present=self.daemonset is not None,
@@ -156,7 +159,10 @@ async def read_kube_proxy(client: KubeClient) -> KubeProxyState:
 
 @dataclass(frozen=True, slots=True)
 class ChangeResult:
-    """The objects that a removal or restore changed, and where and why it stopped; empty if it completed."""
+    """The kube-proxy objects that a removal or restore changed.
+
+    `stopped_at` names the object at which it stopped, and why; it is empty if all were changed.
+    """
 
     objects: tuple[ProxyObject, ...]
     stopped_at: str = ""
@@ -165,9 +171,10 @@ class ChangeResult:
 async def remove_objects(
     client: KubeClient, objects: Sequence[ProxyObject], *, require_allowed: Callable[[], None]
 ) -> ChangeResult:
-    """Delete each object once, in order, with background propagation. An absent object counts as removed.
+    """Delete each object once, in order, and return those that were deleted. An absent object counts as deleted.
 
-    `require_allowed` is called before each delete and raises a GitopsError to stop the removal.
+    It stops at the first error, or at an object that finalizers hold, and the result says so. `require_allowed` is
+    called before each delete and raises a GitopsError to stop the removal.
     """
     removed: list[ProxyObject] = []
     for item in objects:
@@ -190,7 +197,11 @@ async def restore_objects(
     require_allowed: Callable[[], None],
     force: bool = False,
 ) -> ChangeResult:
-    """Apply each of these objects once, in order, as Talos would. See `remove_objects` for `require_allowed`."""
+    """Apply the `rendered` manifest of each object in `missing` once, in order, with Talos's field manager.
+
+    It stops at the first error, and the result says so. `require_allowed` is called before each apply and raises a
+    GitopsError to stop. `force` takes over fields that others own.
+    """
     restored: list[ProxyObject] = []
     for id in missing:
         try:

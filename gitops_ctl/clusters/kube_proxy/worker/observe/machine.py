@@ -1,8 +1,8 @@
 """Observe the identity, configuration and health of one Talos machine.
 
 The identity is verified first, so that another machine's data is never attributed to this one. Configurations stay in
-memory and never appear in a message. Each machine has its own task, so one that hangs delays no other. Observations and
-effects on the same machine never overlap.
+memory and never appear in a message. Each machine has its own task, so one that hangs delays no other. A lock keeps
+observations and changes of the same machine from overlapping.
 """
 
 import asyncio
@@ -96,9 +96,10 @@ class MachineSpec:
 
 @dataclass(frozen=True, slots=True)
 class MachineConfigs:
-    """The configurations of a machine. `active` and `base` are secret; `base` is what an edit starts from.
+    """A Talos machine's active configuration and its hashes. `active` and `base` contain secrets.
 
     Attributes:
+        base: what a change of the kube-proxy mode starts from: the supplied configuration, or else the active one.
         supplied: whether the base was rendered externally rather than read from the machine.
     """
 
@@ -158,7 +159,10 @@ async def observe_machine(
     started_s: float,
     for_maintenance: bool = False,
 ) -> MachineSnapshot:
-    """Observe one machine. A failure is recorded in the result, not raised."""
+    """Read the identity, configuration and health of one Talos machine. A failure is put in the result, not raised.
+
+    `base` is the externally supplied configuration, if any. `for_maintenance` also reads the boot ID and etcd's voters.
+    """
     snapshot = MachineSnapshot(spec, started_s)
     try:
         async with asyncio.timeout(OBSERVE_TIMEOUT_S), connection as machine:
@@ -180,7 +184,9 @@ async def observe_machine(
 
 
 async def read_configuration(machine: MachineConnection, *, base: bytes | None) -> MachineConfigs:
-    """Read the active and the persistent configuration.
+    """Read a Talos machine's active and persistent configuration, and return the active one with both hashes.
+
+    `base` is the externally supplied configuration. If it is None, the active one is the base of edits.
 
     Raises:
         GitopsError: they cannot be read.
@@ -272,7 +278,7 @@ class MachineWatch:
         return MachineSpec.from_json(self.obj)
 
     def base(self) -> bytes | None:
-        """Return the supplied base configuration of this machine, if any.
+        """Return the externally rendered configuration in the machine's `configSecretRef`, or None if it has none.
 
         Raises:
             CredentialNotMounted: the machine names a Secret that is not mounted.

@@ -30,7 +30,11 @@ def build_observation(
     service: ServiceObservation | None,
     at: str,
 ) -> JsonObject:
-    """Return `status.observed`. `request` is the observe request that all snapshots fulfil, or empty."""
+    """Build a TalosOperation's `status.observed` from the snapshots of the target cluster and its machines.
+
+    `request` is the ID of the observe request that all snapshots fulfil, or empty. `service` is the last probe's
+    result.
+    """
     rendered = [snapshot.rendered for snapshot in snapshots if snapshot.rendered is not None]
     known = next((item for item in rendered if item), rendered[0] if rendered else None)
     desired_mode = with_contract(desired_mode, snapshots)
@@ -55,14 +59,14 @@ def build_observation(
 
 
 def is_same_observation(old: JsonObject, new: JsonObject) -> bool:
-    """Return True if two observations differ only in their timestamps."""
+    """Return True if two observations are equal apart from their `at` fields, at any depth."""
     return _strip_times(old) == _strip_times(new)
 
 
 def select_operation(operations: Collection[ClusterOperation], *, lock: str) -> ClusterOperation | None:
-    """Return the operation to observe: the lock holder, else the oldest running, else the newest finished.
+    """Return the operation to observe: the unfinished lock holder, else the oldest unfinished, else the newest.
 
-    `lock` is the operation UID in the cluster's lock.
+    `lock` is the operation UID in the cluster's lock. Returns None if there is no operation.
     """
     ordered = sorted(operations, key=lambda item: (item.created, item.key.name))
     running = [item for item in ordered if not item.is_finished]

@@ -51,7 +51,11 @@ class ProbeOutcome:
 async def probe(
     own: KubeClient, target: KubeClient, *, tls: ssl.SSLContext | None, options: ProbeOptions
 ) -> ProbeOutcome:
-    """Probe once. Failures of the network or the target are returned, not raised."""
+    """Check once that the target cluster's Service `kubernetes` answers a TLS handshake from the worker.
+
+    If the worker runs in that cluster, its DNS is checked too. With `auto`, a worker outside it does not probe. `own`
+    is the client for the worker's own cluster, and `tls` has the target's CA. Failures are returned, not raised.
+    """
     inside = False
     try:
         inside = options.when != "off" and await _is_inside(own, target)

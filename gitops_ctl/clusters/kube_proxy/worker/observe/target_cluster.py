@@ -1,4 +1,4 @@
-"""Read the target cluster, and watch it so that changes are noticed immediately.
+"""Read Cilium, kube-proxy and the Nodes of a managed Talos cluster, and watch it to notice changes immediately.
 
 With a configured kubeconfig the client stays open. The kubeconfig that Talos provides has cluster admin permissions, so
 it is kept in memory only while an operation runs, and otherwise for a single observation.
@@ -50,7 +50,7 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class TargetSnapshot:
-    """The target cluster at one point in time. If `problem` is set, nothing else is known.
+    """The Kubernetes objects of a managed Talos cluster at one point in time. With a `problem`, nothing else is known.
 
     `mirrors` are the mirror pods of the control planes' static pods.
     """
@@ -65,7 +65,9 @@ class TargetSnapshot:
 
 
 async def observe_target(client: KubeClient, *, nodes: Sequence[str], helm: bool = False) -> TargetSnapshot:
-    """Read everything that an observation needs. Jobs are read only with `helm`, since that needs a permission.
+    """Read a Talos cluster's Cilium and kube-proxy objects, the named `nodes`, its version and its mirror pods.
+
+    Cilium's Helm Jobs are read only with `helm`, since that needs a permission.
 
     Raises:
         GitopsError: a read failed.
@@ -103,7 +105,10 @@ async def _node_configs(client: KubeClient) -> Sequence[JsonObject]:
 
 
 class TargetCluster:
-    """One target cluster and its client. `on_change` is called when a watched object changes."""
+    """Keeps the client for a managed Talos cluster's Kubernetes API, and observes and watches that cluster.
+
+    `on_change` is called when a watched object changes.
+    """
 
     def __init__(self, *, kubeconfig: Kubeconfig, on_change: Callable[[], None], clock: Clock) -> None:
         """Create the target. `kubeconfig` is called on every use; the client is kept while its result is unchanged."""
@@ -140,10 +145,10 @@ class TargetCluster:
             return self._client
 
     def watch(self) -> None:
-        """Report changes for as long as the current client is open.
+        """Start watches that call `on_change` when Cilium or kube-proxy changes, until the current client is closed.
 
-        Use this only for a long-lived client. Every watch starts with an event, so a client opened per observation
-        would trigger the next observation endlessly.
+        It does nothing without an open client, or if they already run. Use this only for a long-lived client. Every
+        watch starts with an event, so a client opened per observation would trigger the next observation endlessly.
         """
         if self._client is not None and not self._watches:
             self._watches = [asyncio.create_task(self._watch(self._client, *kind)) for kind in _WATCHED]
@@ -171,7 +176,10 @@ class TargetCluster:
         self._stack = AsyncExitStack()
 
     async def _watch(self, client: KubeClient, path: str, selector: str) -> None:
-        """Report each change until cancelled. A watch without a resourceVersion starts with the existing objects."""
+        """Call `on_change` for each event of the objects at `path` that match `selector`, until cancelled.
+
+        A watch that ends or fails is restarted, and begins with an event for each existing object.
+        """
         while True:
             try:
                 stream = client.watch(path, resource_version="", timeout_s=_STREAM_S, field_selector=selector)
