@@ -25,10 +25,12 @@ from gitops_ctl.trust.verify.approval import format_approval_message
 def verify_approval(
     checkout: Checkout, request: RangeRequest, approval: str, *, drafts: Mapping[str, Signer]
 ) -> VerifiedCommit:
-    """Verify an approval on `request.tip`, with the commits that it merges.
+    """Verify the merge commit `approval` and the commits that it merges, and return its verified record.
+
+    `drafts` maps unsigned commits to the signers that they are assumed to have.
 
     Raises:
-        CommitRefused: the first verdict that is not an acceptance.
+        CommitRefused: the first of these commits that is rejected.
     """
     request = replace(request, tip=approval, now=SystemClock().wall())
     reports = list(report_history(checkout.store, request=request, cache=checkout.build_verdict_cache(), drafts=drafts))

@@ -1,11 +1,11 @@
-"""The number of commits that one call may verify."""
+"""A limit on the number of commits that one verification of a history may check."""
 
 import sys
 from dataclasses import dataclass
 
 
 class BudgetExhausted(Exception):
-    """The call has reached its commit limit."""
+    """Raised when a verification has checked as many commits as its `CommitBudget` allows."""
 
 
 @dataclass(slots=True)

@@ -88,7 +88,7 @@ PARTIAL_LIMIT = 500_000
 
 
 class VerdictCache:
-    """The state that one source keeps between calls. It is disposable and not thread-safe."""
+    """The caches and progress that one GitSource keeps between verifications. It is disposable and not thread-safe."""
 
     def __init__(self) -> None:
         self.policies: PolicyCache = LruCache(64)
@@ -120,7 +120,9 @@ class VerdictCache:
 
 
 def judge_range(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> RangeVerdict:
-    """Verify the range, up to `request.limit` commits.
+    """Verify the commits from the last accepted one to the tip against the trust policy, at most `request.limit`.
+
+    The verdict names the newest accepted commit. A rejected commit is reported in it, not raised.
 
     Raises:
         Refused: REPOSITORY_DAMAGED if the local clone is unreadable.
@@ -129,7 +131,7 @@ def judge_range(store: ObjectStore, *, request: RangeRequest, cache: VerdictCach
 
 
 class _RangeVerification:
-    """The state of one `judge_range` call."""
+    """Verifies one range of commits, for one call of `judge_range`."""
 
     def __init__(self, store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> None:
         self._store = store
@@ -166,7 +168,7 @@ class _RangeVerification:
         return self._build_verdict(ACCEPTED)
 
     def _start(self) -> None:
-        """Check the pinned root, and let a new root replace the last accepted commit if necessary."""
+        """Check the pinned root and that the tip descends from the accepted commit, which a new root may replace."""
         root, request = self._request.root, self._request
         self._follow_recoveries()
         # Disallow effects until the range is re-verified, even if this call fails earlier.
@@ -203,9 +205,9 @@ class _RangeVerification:
         self._graph = MergeGraph(store, root=self._request.root.commit, tip=self._request.tip)
 
     def _require_policy(self, commit: str) -> TrustPolicy:
-        """Return a policy that the verdict depends on, and disallow effects if it is invalid.
+        """Return the trust policy at a commit. If it is invalid, raise, and forbid applying the accepted commit.
 
-        Missing history does not disallow effects; it only delays the verdict.
+        Missing history raises too, but forbids nothing; it only delays the verdict.
         """
         try:
             return self._policies.get(commit)
@@ -270,7 +272,10 @@ class _RangeVerification:
             raise Refused(f"{tip} does not descend from {accepted}", code=ErrorCode.HISTORY_REWRITTEN) from error
 
     def _require_well_formed_root(self, tip: str) -> None:
-        """Raise MALFORMED_OBJECT if bad headers hide a commit's parents, which is not a rewrite."""
+        """Raise MALFORMED_OBJECT if the first-parent line of `tip` ends only because bad headers hide the parents.
+
+        That must not be reported as a rewritten history.
+        """
         commit = tip
         with suppress(NotFound):  # the clone is shallow
             while parents := self._store.links(commit).parents:
@@ -290,7 +295,7 @@ class _RangeVerification:
         return f"{restore}, or pin {pin}"
 
     def _reverify_if_needed(self) -> None:
-        """Verify the accepted history again if the root, the verifier or the revocations have changed."""
+        """Verify the accepted history again if the root, verifier version, policy path or revocations have changed."""
         assert self._accepted is not None
         policy = self._policies.get(self._accepted)
         if self._has_new_trust_settings or self._key_set_digest != policy.key_set_digest:
@@ -362,7 +367,7 @@ class _RangeVerification:
             self._key_set_digest = policy.key_set_digest
 
     def _recover(self, error: CommitRefused, *, base: str, ahead: Sequence[str], scope: VerificationScope) -> int:
-        """Follow the recovery for a rejected commit and return how many commits it skips, or raise the verdict."""
+        """Find a recovery commit for a rejected one and return how many commits it skips. Raise `error` if none."""
         if error.is_pending:
             raise error
         if self._cache.search.key != (key := (_compute_cache_key(scope), base, ahead[0])):

@@ -50,7 +50,7 @@ class Checkout:
         return str(result.id)
 
     def build_verdict_cache(self) -> VerdictCache:
-        """Return a cache without verdicts that shares the parsed files."""
+        """Return a new `VerdictCache` that shares this checkout's cache of parsed documents."""
         cache = VerdictCache()
         cache.documents = self.documents
         return cache

@@ -54,7 +54,10 @@ def commit_files(directory: Path, files: Mapping[str, bytes], *, message: str) -
 
 
 def draft_files(checkout: Checkout, parent: str, files: Mapping[str, bytes]) -> str:
-    """Write the tree of `parent` with these files, and return its ID. An empty `parent` means no commit."""
+    """Write a Git tree that is that of the commit `parent` with `files` added or replaced, and return its ID.
+
+    An empty `parent` stands for an empty tree.
+    """
     base = checkout.store.links(parent).tree if parent else EMPTY_TREE
     return write_tree(checkout.store, base, files)
 
@@ -126,7 +129,7 @@ def find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
 
 
 def sign_tree(checkout: Checkout, tree: str, *, parents: Sequence[str], message: str) -> str:
-    """Return a commit that Git has signed with the user's key. No branch refers to it yet."""
+    """Have Git create a commit of `tree`, signed with the user's key, and return its ID. No branch refers to it yet."""
     options = [word for parent in parents for word in ("-p", parent)]
     return run_git("commit-tree", "-S", *options, "-m", message, tree, directory=checkout.path, hint=SIGNING_HINT)
 

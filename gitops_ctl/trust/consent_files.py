@@ -21,7 +21,9 @@ def compute_blob_id(data: bytes) -> str:
 
 
 def require_new_content(root: Path, path: str, *, blob: str) -> None:
-    """Refuse a consent for content that the path already has in HEAD: the consent's own commit would use it up.
+    """Refuse a consent to give `path` the content `blob` if HEAD already has that, or already lacks a file to delete.
+
+    The consent's own commit would use it up.
 
     Raises:
         Refused: the content is unchanged, or HEAD cannot be read.
@@ -59,10 +61,12 @@ def _read_head_blob(root: Path, path: str) -> str:
 
 
 def choose_consent_file(directory: Path, *, verb: str, path: str, blob: str) -> Path:
-    """Choose the file for a Consent document without overwriting one for a similarly named path.
+    """Return the file in `directory` for a Consent document, named after its verb, blob ID and `path`.
+
+    A hash is appended if a Consent for another path already has that name.
 
     Raises:
-        Refused: the directory is a symbolic link.
+        Refused: the directory or its parent is a symbolic link.
     """
     for path_to_check in (directory, directory.parent):
         if path_to_check.is_symlink():

@@ -32,12 +32,12 @@ from gitops_ctl.trust.verify.unsigned import expand_unsigned_error
 
 @dataclass(frozen=True, slots=True)
 class CommitReport:
-    """The result for one commit. Exactly one of `accepted`, `refused` and `skipped_by` is set.
+    """The result of verifying one commit. Exactly one of `accepted`, `refused` and `skipped_by` is set.
 
     Attributes:
         on_mainline: the commit is on the first-parent line, as opposed to merged in.
-        skipped_by: the recovery that takes its place.
-        recovers: for a recovery, the commit that it was verified against.
+        skipped_by: the recovery commit that takes its place.
+        recovers: for a recovery commit, the commit that it was verified against.
     """
 
     commit: str
@@ -101,7 +101,10 @@ def report_history(
 
 
 def find_range_start(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> str:
-    """Return the start of the range, or the base of the recovery that skips it."""
+    """Return the commit after which to verify: the last accepted one, or else the root.
+
+    If a recovery commit skips that commit, return the recovery's base instead.
+    """
     root, start = request.root.commit, request.accepted or request.root.commit
     if start == root:
         return root
@@ -115,7 +118,7 @@ def find_range_start(store: ObjectStore, *, request: RangeRequest, cache: Verdic
 def _report_until_recovery(
     store: ObjectStore, *, graph: MergeGraph, base: str, ahead: Sequence[str], new_verifier: VerifierFactory
 ) -> Generator[CommitReport, None, VerifiedRecovery | None]:
-    """Yield the reports up to the first valid recovery, and return it."""
+    """Yield a report for each commit in `ahead`, up to the first valid recovery commit. Return that, or None."""
     verifier = new_verifier(store, graph)
     attempts: dict[str, CommitRefused] = {}
     bases = {recovery.base for commit in ahead if (recovery := read_recovery(store, commit))}
@@ -138,7 +141,10 @@ def _report_until_recovery(
 def _report_step(
     store: ObjectStore, verifier: CommitVerifier, *, step: MainlineStep, attempt: CommitRefused | None
 ) -> list[CommitReport]:
-    """Return the reports of a step. `attempt` is its verdict as a recovery, if it was tried as one."""
+    """Verify a first-parent commit and the commits that it merges, and return a report for each.
+
+    A misplaced recovery commit gets one rejection instead: `attempt`, if it was already tried as a recovery.
+    """
     try:
         reject_misplaced_recovery(store, step.tip, root=verifier.scope.root)
     except CommitRefused as error:
@@ -161,7 +167,7 @@ def _report_recovery(store: ObjectStore, result: VerifiedRecovery, *, first: Com
 
 
 def report_newly_revoked(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> Iterator[CommitReport]:
-    """Yield the commits since the root that the range's new revocations reject, even older ones.
+    """Yield a report for each commit since the root that is rejected by a key revocation that the range adds.
 
     Only the controller knows first-seen times, so the committer date is used instead. An honest date is never later.
 

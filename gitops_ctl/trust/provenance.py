@@ -46,7 +46,7 @@ class FieldOrigin:
 
 @dataclass(frozen=True)
 class Provenance:
-    """The provenance of one revision. A value from the pinned root has no introducer.
+    """Who introduced each authorizing value in one revision. A value from the pinned root has no introducer.
 
     Attributes:
         fields: the origins of authorizing and authorized fields, by (document, JSON pointer).
@@ -65,7 +65,7 @@ class Provenance:
     authority: Authority = field(default_factory=Authority)
 
     def get(self, key: DocumentKey, pointer: str) -> FieldOrigin | None:
-        """Return the origin of the value at a JSON pointer, or None if it authorizes nothing."""
+        """Return the commit and person that introduced the value at a JSON pointer, or None if none is on record."""
         return self.fields.get((key, pointer))
 
     def get_void_reason(self, key: DocumentKey, pointer: str) -> str:
@@ -157,7 +157,7 @@ class AcceptedRevisions:
         self.notify(source)
 
     def halt(self, source: NamespacedName) -> None:
-        """Disallow effects of a source's current revision until another is published."""
+        """Mark a GitSource's revision so that nothing is applied from it until another is published, and notify."""
         if (revision := self._revisions.get(source)) is not None and revision.effects_allowed:
             self.publish(replace(revision, effects_allowed=False))
 

@@ -1,4 +1,4 @@
-"""Format the rejection of a range, with the commands that clear it."""
+"""Format the message for a rejected commit, with the commands that resolve the rejection."""
 
 from dataclasses import dataclass
 
@@ -10,7 +10,11 @@ from gitops_ctl.trust.verdict import CommitRefused
 
 @dataclass(frozen=True, slots=True)
 class StalledRange:
-    """The first-parent commits from a rejected one to the tip, and the verdict on their newest recovery."""
+    """The commits that wait behind a rejection.
+
+    `length` counts the first-parent commits from the rejected one to the tip. `failed_recovery` is why their newest
+    recovery commit was rejected too, if there is one.
+    """
 
     length: int
     failed_recovery: CommitRefused | None = None

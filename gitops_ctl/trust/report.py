@@ -46,7 +46,7 @@ def to_json(report: CommitReport) -> JsonObject:
 
 
 def to_row(report: CommitReport) -> tuple[str, ...]:
-    """Return one table row."""
+    """Return a commit's row for the `verify` table: commit, verdict, who, changes, and the rules or the reason."""
     label = report.commit[:12] if report.on_mainline else f"  {report.commit[:12]}"
     if report.skipped_by:
         return (label, report.verdict, "", "", f"the recovery {report.skipped_by[:12]} takes its place")

@@ -27,7 +27,7 @@ _SHORTEST_ID: Final = 7
 
 @dataclass(frozen=True, slots=True)
 class ProposedChange:
-    """A branch that waits for approval. `name` is without the prefix."""
+    """A `review/NAME` branch that waits for approval. `name` is without the prefix, and `head` is its commit."""
 
     name: str
     head: str
@@ -117,7 +117,7 @@ class ReviewBranches:
         return next(text for number in count(1) if (text := f"{name}-{number}" if number > 1 else name) not in taken)
 
     def publish(self, proposal: ProposedChange) -> None:
-        """Create the branch of a proposal. With a remote, push it, and keep it here only if it is checked out."""
+        """Create the branch of a proposal. With a remote, push it, and keep it locally only if it is checked out."""
         ref = f"refs/heads/{proposal.branch}"
         is_current = get_branch(self.checkout) == proposal.branch
         if not is_current:
@@ -129,13 +129,13 @@ class ReviewBranches:
                 self._run("update-ref", "-d", ref, proposal.head)
 
     def land(self, approval: str) -> str:
-        """Move the main branch to an approval, first on the remote and then in the checkout.
+        """Fast-forward the main branch to the commit `approval`, first on the remote and then in the checkout.
 
         Returns:
             Why the checkout stays behind although the remote has the approval; empty if both have it.
 
         Raises:
-            Refused: nothing is approved, for example because the branch has moved in the meantime.
+            Refused: the push failed, or without a remote the local update did. Nothing is approved then.
         """
         ref = f"refs/heads/{self.main}"
         if self.remote:
@@ -159,7 +159,10 @@ class ReviewBranches:
         return ""
 
     def delete(self, proposal: ProposedChange) -> None:
-        """Delete the branch of a proposal, unless it has got further commits."""
+        """Delete a proposal's branch on the remote and locally. A branch that has got further commits is not deleted.
+
+        Raises Refused if that is so on the remote.
+        """
         ref = f"refs/heads/{proposal.branch}"
         if self._read(f"refs/remotes/{self.remote}/{proposal.branch}"):
             self._run("push", "--quiet", f"--force-with-lease={ref}:{proposal.head}", "--", self.remote, f":{ref}")
@@ -177,8 +180,8 @@ class ReviewBranches:
     def plan_renewal(self, proposal: ProposedChange, *, resolved: Collection[str]) -> dict[str, bytes | None]:
         """Return the edits that carry a proposal over to the newest main branch, by path. None deletes the file.
 
-        Two changes to one device always conflict in its resolved file. The caller resolves the data again, so in the
-        files `resolved` the main branch wins. A conflict in any other file needs a person, and raises Refused.
+        `resolved` are generated files, in which two changes to one device always conflict. The main branch wins there,
+        because the caller generates them again. Any other conflict needs a person, and raises Refused.
         """
         store, repository, tip = self.checkout.store, self.checkout.repository, self.find_tip()
         conflicts = repository.merge_commits(tip, proposal.head, flags=MergeFlag(0)).conflicts or ()
@@ -212,7 +215,7 @@ class ReviewBranches:
 
 
 def requires_review(checkout: Checkout, policy_path: str = POLICY_PATH) -> bool:
-    """Return True if a commit here becomes a proposal, which has no effect until a colleague approves it."""
+    """Return True if the main branch's trust policy requires review, so that a new commit becomes a proposal."""
     return ReviewBranches.find(checkout).requires_review(policy_path)
 
 

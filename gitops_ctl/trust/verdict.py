@@ -56,7 +56,7 @@ class VerifiedCommit:
 
     @property
     def signer_text(self) -> str:
-        """The principals, followed by the key's owner if that is someone else. An approval names the authors first."""
+        """Who is responsible for the commit, such as `alice`, `alice (by KEY OWNER)` or `alice, approved by bob`."""
         principals, owner = ", ".join(self.persons), str(self.owner)
         if self.authors:
             return f"{format_list(self.authors, limit=2)}, approved by {owner}"
@@ -109,7 +109,7 @@ class RejectionDetails:
 
 
 def to_commit_error(error: GitopsError, *, commit: str, details: RejectionDetails | None = None) -> CommitRefused:
-    """Convert an error into a verdict on a commit. The position in an invalid policy moves into the message."""
+    """Convert an error into the rejection of `commit`. For an invalid policy, the message names the position in it."""
     # TREE_LIMIT is a transport error code and not a valid verdict.
     code = ErrorCode.OBJECT_TOO_LARGE if error.code is ErrorCode.TREE_LIMIT else error.code
     has_position = code is ErrorCode.POLICY_INVALID and error.subject not in error.message
@@ -118,5 +118,5 @@ def to_commit_error(error: GitopsError, *, commit: str, details: RejectionDetail
 
 
 def get_object_id(error: GitopsError, *, default: str) -> str:
-    """Return the Git object that an error is about. The subject of an error may be a file instead."""
+    """Return an error's subject if that is a Git object ID, or else `default`. The subject may be a file instead."""
     return error.subject if re.fullmatch(COMMIT, error.subject) else default

@@ -67,9 +67,9 @@ def build_verifier(
     policy: TrustPolicy | None = None,
     revoked: tuple[Revocation, ...] = (),
 ) -> CommitVerifier:
-    """Return a verifier for individual commits.
+    """Return a verifier that checks single commits of a range against the trust policy.
 
-    `policy` overrides every policy in the history, and `revoked` adds to each.
+    `policy` overrides every policy in the history, and `revoked` adds key revocations to each.
     """
     scope = build_scope(store, request=request, graph=graph, revoked=revoked)
     verifier = new_verifier(store, request=request, cache=cache, scope=scope, graph=graph)
@@ -86,7 +86,7 @@ def new_verifier(
     graph: MergeGraph,
     fast_path: FastPath | None = None,
 ) -> CommitVerifier:
-    """Return a verifier within an existing scope."""
+    """Return a commit verifier with the settings in `scope`, which shares the parsed files in `cache`."""
     return _CompatibleVerifier(
         store,
         scope=scope,

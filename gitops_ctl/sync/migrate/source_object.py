@@ -1,4 +1,4 @@
-"""An object of the former tool that remembers which of its fields were read, so that none is lost silently."""
+"""A Flux or Argo CD object that remembers which fields a migration has read, so that none is lost silently."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -12,11 +12,13 @@ from gitops_ctl.sync.migrate.model import FindingSeverity, MigrationFinding, Syn
 
 @dataclass(eq=False)
 class SourceObject:
-    """A rendered object. Fields are named by dotted paths below `spec`, such as `sources.0.path`.
+    """A Flux or Argo CD object that is being converted. It tracks which fields were read, and reports findings.
+
+    Fields are named by dotted paths below `spec`, such as `sources.0.path`.
 
     Attributes:
         declarations: the documents that it may come from, the likeliest first.
-        fallback: the file to name if there is none.
+        fallback: the file to name if there is no such document.
         findings: the list of the whole cluster, to which `report` adds.
     """
 
@@ -30,11 +32,11 @@ class SourceObject:
     _read: set[tuple[str, ...]] = field(default_factory=set)
 
     def peek(self, path: str) -> JsonValue:
-        """Return a field without marking it as carried over."""
+        """Return the value at a dotted path below `spec`, or None, without marking it as converted."""
         return _descend(self.tree, ("spec", *path.split(".")))
 
     def take(self, path: str) -> JsonValue:
-        """Return a field and mark it, with everything below it, as carried over."""
+        """Return the value at a dotted path below `spec`, or None, and mark it and everything below as converted."""
         self._read.add(tuple(path.split(".")))
         return self.peek(path)
 
@@ -51,7 +53,7 @@ class SourceObject:
         return [str(item) for item in value] if isinstance(value, list) else []
 
     def list_items(self, path: str) -> list[str]:
-        """Return the paths of the items of a list."""
+        """Return the dotted path of each item of the list at `path`, such as `sources.0`; empty if it is no list."""
         value = self.peek(path)
         return [f"{path}.{index}" for index in range(len(value))] if isinstance(value, list) else []
 
@@ -64,12 +66,12 @@ class SourceObject:
         return (self.declarations[0].file, self.declarations[0].line) if self.declarations else (self.fallback, 1)
 
     def report(self, severity: FindingSeverity, path: str, message: str) -> None:
-        """Add a finding about a field, or about the object if `path` is empty."""
+        """Add a finding about a field, or about the object if `path` is empty. A BLOCKED one sets `is_blocked`."""
         self.is_blocked = self.is_blocked or severity is FindingSeverity.BLOCKED
         self.findings.append(MigrationFinding(severity, message, *self.locate(path), str(self.id)))
 
     def report_unread(self, *, below: str = "", severity: FindingSeverity = FindingSeverity.DROPPED) -> None:
-        """Report the fields that no converter took."""
+        """Add a "has no equivalent" finding for each non-empty field under `below` that `take` has not marked."""
         start = tuple(below.split(".")) if below else ()
         for steps in list(self._find_unread(_descend(self.tree, ("spec", *start)), start)):
             self._read.add(steps)

@@ -1,4 +1,4 @@
-"""Follow the former tool from where it starts: convert each object, render its Sync, and go on with what that yields.
+"""Migrate one cluster: convert each Flux or Argo CD object to a Sync, render it, and convert the objects in its output.
 
 At the end, the dependencies between the tool's objects become `spec.dependsOn`.
 """
@@ -59,14 +59,14 @@ _CONVERTERS: Final[Mapping[GroupKind, Callable[[ClusterContext, SourceObject], l
 
 
 class ClusterWalk:
-    """The migration of one cluster."""
+    """Converts to Syncs all Flux and Argo CD objects that can be reached from one cluster's starting point."""
 
     def __init__(self, previewer: Previewer, entry: ClusterEntry) -> None:
         self._previewer, self._context, self._entry = previewer, previewer.context, entry
         self._pending: list[SourceObject] = []
 
     def run(self) -> ClusterMigration:
-        """Convert everything that the entry leads to."""
+        """Convert every object that the starting point leads to, and return the cluster's draft Syncs and findings."""
         context = self._context
         self._add_entry()
         while self._pending:
@@ -99,7 +99,7 @@ class ClusterWalk:
         return not draft.spec.get("path") and not is_listed
 
     def _validate(self, draft: SyncDraft) -> None:
-        """Check the finished draft against the schema and the rules of a Sync.
+        """Block a finished draft that is not a valid Sync, and add a TODO if it reads the whole repository.
 
         Dependencies and windows are added after the preview, and may exceed what a Sync accepts.
         """
@@ -248,7 +248,7 @@ class ClusterWalk:
                 )
 
     def _add_unmanaged_projects(self) -> None:
-        """Add the projects that no Application applies. They were applied by hand, and have windows too."""
+        """Add the AppProjects in the checkout that no Application applies, because their sync windows count too."""
         names = {project.id.name for project in self._context.list_known(PROJECT)}
         for (kind, name), documents in self._context.checkout.tool_documents.items():
             if kind == PROJECT and name not in names:
@@ -285,7 +285,7 @@ def _build_object(kind: GroupKind, name: str, spec: JsonObject) -> JsonObject:
 
 
 def list_unreached(checkout: MigrationCheckout, reached: Iterable[str]) -> list[MigrationFinding]:
-    """Return a finding for each object of the former tool that belongs to no cluster, and for each unreadable file."""
+    """Return a finding for each Flux or Argo CD object, and each unreadable file, outside the `reached` files."""
     files = set(reached)
     text = "no migrated object leads to it: it is unused, a patch, or needs its path as an argument"
     unreached = [doc for doc in checkout.list_converted() if doc.file not in files]
@@ -304,7 +304,7 @@ def list_unreached(checkout: MigrationCheckout, reached: Iterable[str]) -> list[
 
 
 def link_drafts(drafts: Sequence[SyncDraft], sources: Mapping[ObjectId, SourceObject]) -> None:
-    """Set `dependsOn` in every draft.
+    """Set `spec.dependsOn` in the draft Syncs from the dependencies and sync waves of the objects that they replace.
 
     An object exists only once its parent is applied, so it inherits the parent's dependencies. It does not depend on
     the parent itself, whose health may need it.
@@ -322,7 +322,7 @@ def link_drafts(drafts: Sequence[SyncDraft], sources: Mapping[ObjectId, SourceOb
 
 
 def report_blocked_dependencies(drafts: Sequence[SyncDraft], sources: Mapping[ObjectId, SourceObject]) -> None:
-    """Report each complete Sync that would wait for one that is not applied."""
+    """Add a TODO finding for each unblocked draft Sync whose `dependsOn` names a blocked one, which is not applied."""
     blocked = {draft.name for draft in drafts if draft.is_blocked}
     for draft in (draft for draft in drafts if not draft.is_blocked and not draft.is_empty):
         if names := sorted(blocked.intersection(map(str, get_list(draft.spec, "dependsOn")))):
@@ -348,7 +348,10 @@ def _order_applications(drafts: Sequence[SyncDraft], sources: Mapping[ObjectId, 
 
 
 class _Graph:
-    """The drafts by origin and by parent. `seen` stops the recursion in a cycle, which `check` then reports."""
+    """Resolves the dependencies between Flux or Argo CD objects to the draft Syncs that replace them.
+
+    The `seen` parameter stops the recursion in a cycle, which `check` then reports.
+    """
 
     def __init__(self, drafts: Sequence[SyncDraft]) -> None:
         self.by_origin: dict[ObjectId, list[SyncDraft]] = {}
@@ -365,7 +368,10 @@ class _Graph:
         return needed
 
     def _list_replacements(self, draft: SyncDraft, seen: set[SyncDraft]) -> set[SyncDraft]:
-        """Return the Syncs whose readiness together stands for that of a draft's origin."""
+        """Return the draft Syncs that must all be Ready to stand for the readiness of the object that `draft` replaces.
+
+        They include those of the objects that it waits for. A draft that needs no Sync is replaced by its dependencies.
+        """
         if draft in seen:
             return set()
         seen.add(draft)

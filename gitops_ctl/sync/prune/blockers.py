@@ -58,7 +58,10 @@ class PruneBlocker:
 
 
 class PruneBlockers:
-    """Collects the blocked objects of one prune in `blocked`. The first reason for an object wins."""
+    """Works out which deletions of one prune must wait because another object needs them, and lists them in `blocked`.
+
+    The first reason for an object wins.
+    """
 
     def __init__(
         self, candidates: Iterable[Deletion], *, remover: Remover, get_plural: Callable[[GroupKind], str]
@@ -75,13 +78,16 @@ class PruneBlockers:
             self._unblocked.pop(item, None)
 
     async def block(self, items: Iterable[ObjectId], blocker: PruneBlocker) -> None:
-        """Block objects and, transitively, their dependencies."""
+        """Postpone the deletion of those `items` that are due to be pruned and, transitively, of what they need."""
         for deletion in [self._unblocked.pop(item) for item in sorted(self._unblocked.keys() & items)]:
             self.blocked[deletion.entry.id] = blocker
             await self.block_needs(deletion.entry, blocker.delay, state="is not deleted yet")
 
     async def block_needs(self, user: InventoryEntry, delay: PruneBlockReason, *, state: str) -> None:
-        """Block the dependencies of an entry's live object. `state` explains why that object still exists."""
+        """Postpone the deletion of what the live object of `user` needs, such as its Namespace and ConfigMaps.
+
+        `state` completes the message "it is needed by USER, which ...".
+        """
         if not self._unblocked:
             return
         needs = set(list_containers(user.id, plural=self._get_plural(user.id.group_kind)))
@@ -104,7 +110,10 @@ class PruneBlockers:
         await self.block(needs, PruneBlocker(delay, f"it is needed by {user.id}, which {state}"))
 
     async def block_replaced(self, reasons: Mapping[ObjectId, str], delay: PruneBlockReason) -> None:
-        """Block objects that wait for a successor, and whatever routes to, scales or protects their workloads."""
+        """Postpone deleting the objects in `reasons`, whose replacements are not ready.
+
+        If one is a workload, the Services, routes, autoscalers and similar objects in its namespace wait too.
+        """
         waiting = sorted(self._unblocked.keys() & reasons)
         for item in waiting:
             await self.block([item], PruneBlocker(delay, reasons[item]))
@@ -151,17 +160,20 @@ class PruneBlockers:
         return any(need.group_kind == SERVICE_ACCOUNT and need.name != "default" for need in needs)
 
     def has_referable(self) -> bool:
-        """Return True if an unblocked object is of a kind that others can reference."""
+        """Return True if an object that is still to be deleted is of a kind that others can refer to."""
         return any(item.group_kind in REFERABLE for item in self._unblocked)
 
     async def block_used(self, users: Iterable[tuple[ObjectId, JsonObject]], delay: PruneBlockReason) -> None:
-        """Block the objects that the given manifests refer to."""
+        """Postpone the deletion of the objects that the manifests in `users` refer to."""
         for user, obj in users:
             if needs := [item for item in find_references(user, obj) if item in self._unblocked]:
                 await self.block(needs, PruneBlocker(delay, f"it is used by {user}"))
 
     async def block_used_in_cluster(self, *, known: Collection[ObjectId]) -> None:
-        """Block the objects that live objects outside `known` use, as far as the ServiceAccount may list them."""
+        """Postpone the deletion of objects that live workloads, Ingresses or GitSources outside `known` refer to.
+
+        Kinds that the Sync's ServiceAccount may not list are skipped.
+        """
         for namespace in sorted({item.namespace for item in self._unblocked if item.group_kind in REFERABLE} - {""}):
             live: dict[ObjectId, JsonObject] = {}
             for kind in _LISTED_USERS:
@@ -177,7 +189,7 @@ class PruneBlockers:
             await self.block_used((user for user in users if _is_transient(user[1])), PruneBlockReason.DRAINING)
 
     async def _find_backends(self, namespace: str, service: JsonObject) -> set[ObjectId]:
-        """Return the workloads whose Pods a Service selects, unless that Service is being deleted."""
+        """Return the workloads due to be pruned whose Pods a Service selects; none if the Service is being deleted."""
         selector, backends = get_object(service, "spec", "selector"), set[ObjectId]()
         if not selector or is_terminating(service):
             return backends
@@ -204,7 +216,7 @@ class PruneBlockers:
 
 
 def _is_running(item: ObjectId, obj: JsonObject) -> bool:
-    """Return False for finished Pods and Jobs, and for the ReplicaSets that belong to a Deployment."""
+    """Return False for a finished Pod or Job and for a ReplicaSet that has an owner, and True for any other object."""
     if item.kind == "ReplicaSet":
         return not get_objects(obj, "metadata", "ownerReferences")
     ends = (

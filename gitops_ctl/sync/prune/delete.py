@@ -142,7 +142,10 @@ class Remover:
         return views
 
     async def release(self, entries: Iterable[InventoryEntry], *, owner: OwnerId) -> DeletionResult:
-        """Remove the ownership metadata from objects and leave them otherwise unchanged."""
+        """Remove the ownership label and annotations from the objects that `owner` owns, without deleting them.
+
+        In the result, `gone` lists the entries that are done, and `failed` the others.
+        """
         result = DeletionResult()
 
         async def release_one(entry: InventoryEntry) -> None:

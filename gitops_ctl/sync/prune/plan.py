@@ -153,7 +153,10 @@ def find_in_doubt(candidates: Iterable[InventoryEntry], *, states: Collection[De
 def freeze_prune_base(
     state: DesiredState, entries: Mapping[ObjectId, InventoryEntry]
 ) -> dict[ObjectId, InventoryEntry]:
-    """Stamp undeclared entries with the current inventory size, so that additions cannot make a prune look small."""
+    """Return the undeclared entries that have no `prune_base` yet, with it set to the current inventory size.
+
+    The prune's size limit uses that size, so that objects added later cannot make a prune look small.
+    """
     declared_ids = state.declared_ids
     return {
         item: replace(entry, prune_base=len(entries))
@@ -191,7 +194,10 @@ def list_ignored(state: DesiredState, entries: Mapping[ObjectId, InventoryEntry]
 
 
 def refresh_entries(state: DesiredState, entries: Mapping[ObjectId, InventoryEntry]) -> dict[ObjectId, InventoryEntry]:
-    """Return the entries whose file, prune setting or ignored flag changed, also for objects that are not applied."""
+    """Return updated copies of the inventory entries whose file, prune settings or ignored flag differ from Git.
+
+    This needs no apply, so it also covers objects that are unchanged or ignored.
+    """
     moved = {
         item: replace(entry, file=desired.file, prune_disabled=desired.prune_disabled, prune_base=0)
         for item, desired in state.objects.items()
@@ -202,7 +208,10 @@ def refresh_entries(state: DesiredState, entries: Mapping[ObjectId, InventoryEnt
 
 
 def _refresh_ignored(state: DesiredState, entries: Mapping[ObjectId, InventoryEntry]) -> dict[ObjectId, InventoryEntry]:
-    """Return the entries whose ignored flag changed. While a document has an error, its entry keeps the flag."""
+    """Return updated copies of the entries whose object became ignored, by its file or its mode, or ceased to be.
+
+    While a document has an error, its entry keeps the `ignored` flag.
+    """
     ignored = {*list_hidden(state, entries), *list_ignored(state, entries)}
     marked = {item: replace(entries[item], ignored=True) for item in ignored if not entries[item].ignored}
     no_longer_ignored = (
@@ -212,7 +221,10 @@ def _refresh_ignored(state: DesiredState, entries: Mapping[ObjectId, InventoryEn
 
 
 def classify_candidates(candidates: Iterable[InventoryEntry], *, inputs: PruneInputs) -> PruneClassification:
-    """Decide for each candidate whether it is deleted, kept or released."""
+    """Sort the inventory entries that Git no longer declares into deleted, kept, released, terminating and unknown.
+
+    A released entry only leaves the inventory. A Namespace or CRD is kept if it contains an object that stays.
+    """
     to_delete: list[Deletion] = []
     released: list[ObjectId] = []
     kept: dict[ObjectId, str] = {}
@@ -326,7 +338,10 @@ def _get_uid(item: Deletion) -> str:
 
 @dataclass(frozen=True, slots=True)
 class GuardDecision:
-    """The decision of a guard. `message` is empty if the set may be deleted; `consented` if a consent allowed it."""
+    """Whether a set of deletions may proceed. `message` says why not, and is empty if it may.
+
+    `digest` identifies the set for a consent, and `consented` is True if one was needed and given.
+    """
 
     digest: str
     message: str = ""

@@ -44,7 +44,7 @@ WITHOUT_REFERENCES: Final = frozenset({CONFIG_MAP, SECRET, CRD, NAMESPACE})
 
 
 def find_references(item: ObjectId, obj: JsonObject, *, strict: bool = False) -> frozenset[ObjectId]:
-    """Return the objects that `item` cannot run without.
+    """Return the objects that the manifest `obj` of `item` refers to and needs, such as its ConfigMaps and Secrets.
 
     With `strict`, also return those that an author may remove deliberately: optional references, the role of a binding,
     and the targets of the depends-on annotation.

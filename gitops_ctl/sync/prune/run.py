@@ -299,7 +299,11 @@ def _remember_permission(removal: RemovalInputs, plan: RemovalPlan, sync_state: 
 
 
 async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionResult, *, sync_state: SyncState) -> None:
-    """Delete in waves. An object that remains blocks only what it may need, and the ServiceAccount's own RBAC."""
+    """Delete the plan's unblocked objects wave by wave, and add the outcomes to `result`.
+
+    An object that fails or is still terminating postpones only what it may need, and the RBAC objects of the Sync's own
+    ServiceAccount.
+    """
     blockers, to_delete, since = plan.blockers, plan.classified.to_delete, sync_state.undeclared_since_s
     followed: set[ObjectId] = set()
     release, own_rbac = removal.release, find_own_rbac(to_delete, account=removal.service_account)
@@ -353,7 +357,10 @@ def _describe_wait(view: LiveView) -> str:
 
 
 def _get_remaining_delay(removal: RemovalInputs, to_delete: tuple[Deletion, ...], sync_state: SyncState) -> float:
-    """Return the rest of the prune delay. The set waits as a whole, or a Namespace could take newer objects with it."""
+    """Return the seconds left of `spec.prune.delay` for the most recently removed object; at most zero if none are.
+
+    The set waits as a whole, or a Namespace could take newer objects with it.
+    """
     since = (sync_state.undeclared_since_s.get(item.entry.id, removal.now_s) for item in to_delete)
     return max(since) + removal.delay_s - removal.now_s if to_delete and removal.delay_s else 0.0
 
@@ -365,7 +372,7 @@ def _check_guards(
     entries: Collection[InventoryEntry],
     sync_state: SyncState,
 ) -> GuardDecision:
-    """Run the size guard, unless this set is the remainder of one that already passed.
+    """Decide whether a prune is small enough or has a consent. The remainder of a set that already passed may proceed.
 
     A remainder, left by a denied deletion or by finalizers, is recognized from memory. After a restart it is recognized
     from the inventory, which keeps every entry until the whole set is deleted: the remaining and the deleted objects
@@ -398,7 +405,7 @@ def _to_id_uid_pairs(to_delete: Iterable[Deletion]) -> frozenset[tuple[ObjectId,
 async def _read_unobserved(
     removal: RemovalInputs, entries: tuple[InventoryEntry, ...], *, sync_state: SyncState, denied: dict[ObjectId, str]
 ) -> None:
-    """Read objects directly if their kind has no working informer."""
+    """Read the objects whose kind has no working informer into `sync_state.unwatched`. Denials go into `denied`."""
     cluster = removal.remover.cluster
     unseen = [
         item
@@ -412,10 +419,10 @@ async def _read_unobserved(
 async def _confirm_missing(
     removal: RemovalInputs, entries: tuple[InventoryEntry, ...], *, denied: dict[ObjectId, str]
 ) -> RemovalInputs:
-    """Confirm with a direct read each object that the cache reports as missing, since its entry will be dropped.
+    """Read directly each object that the cache reports as missing, and return `removal` updated with the results.
 
-    An informer selects on the owner label, which may have been removed, and it may not have noticed yet that the server
-    was restored from a backup.
+    Their entries would otherwise be dropped. An informer selects on the owner label, which may have been removed, and
+    it may not have noticed yet that the server was restored from a backup.
     """
     missing = [entry for entry in entries if removal.inputs.observe(entry) is None]
     if not missing:
@@ -450,7 +457,7 @@ async def find_data_loss(
 
 
 async def _describe_remote_cleanup(entry: InventoryEntry, remover: Remover) -> str:
-    """Describe what deleting a config would remove from its network controller, or return "".
+    """Return a warning if deleting a NetworkControllerConfig may delete its entries from the controller, or else "".
 
     A config can also leave a Sync without a commit that needs the verb `prune`, as when the Sync's path changes.
     """

@@ -137,7 +137,10 @@ async def _build_prune_inputs(
 
 
 async def _find_moved(context: PruneContext, candidate_ids: Collection[ObjectId]) -> dict[ObjectId, str]:
-    """Return the workloads that may have been renamed into another Sync, which has not created their successor yet."""
+    """Return, with a reason, the workloads to prune that may have been renamed into another Sync of the same source.
+
+    That is assumed while such a Sync declares a workload in the same namespace that does not exist yet.
+    """
     workloads = [item for item in candidate_ids if item.group_kind in WORKLOADS]
     if not workloads or context.sync.metadata.deletion_timestamp:
         return {}

@@ -40,7 +40,10 @@ _NON_COUNT_RESOURCE: Final = re.compile(r"cpu|memory|storage|^requests\.|^limits
 
 
 def may_replace(held: HeldObject, old: InventoryEntry, *, is_new: bool) -> bool:
-    """Return True if the held object may be the successor of `old`. `is_new` means that it was never applied."""
+    """Return True if an object that could not be applied may be the renamed successor of the prune candidate `old`.
+
+    That is guessed from their files, kinds and names. `is_new` means that the held object was never applied.
+    """
     if held.code is ErrorCode.ENCRYPTED:  # its kind and name may be unreadable
         return old.id.group_kind == SECRET or _get_stem(held.file) == _get_stem(old.file)
     if held.file and held.file == old.file:
@@ -64,7 +67,7 @@ async def find_replaced(
     entries: Mapping[ObjectId, InventoryEntry],
     remover: Remover,
 ) -> dict[ObjectId, str]:
-    """Return the candidates that wait for a held object, each with the reason."""
+    """Return the prune candidates that must stay because a `held` object may replace them, each with the reason."""
     waiting: dict[ObjectId, str] = {}
     conflicting: set[ObjectId] = set()
     by_kind: dict[GroupKind, list[InventoryEntry]] = {}
@@ -93,7 +96,10 @@ async def find_replaced(
 def _find_replaced_by_users(
     candidates: Sequence[InventoryEntry], *, absent: set[ObjectId], state: DesiredState
 ) -> dict[ObjectId, str]:
-    """Return the candidates whose possible successor refers to an object that could not be created."""
+    """Return, with a reason, the prune candidates whose possible replacement refers to an object in `absent`.
+
+    Those are new objects that could not be created.
+    """
     waiting: dict[ObjectId, str] = {}
     for item, desired in state.objects.items() if candidates and absent else ():
         if lacking := absent & find_references(item, desired.manifest, strict=True):
@@ -119,7 +125,7 @@ def lacks_only_quota(held: HeldObject) -> bool:
 async def _find_conflicting_objects(
     held: HeldObject, alike: Sequence[InventoryEntry], *, desired: DesiredManifest | None, remover: Remover
 ) -> set[ObjectId]:
-    """Return the old objects that hold a unique value that the rejected object requests."""
+    """Return the prune candidates in `alike` that hold a unique value, such as a port, that got `held` rejected."""
     if (
         desired is None
         or not alike

@@ -55,12 +55,13 @@ _MAX_DECLARATIONS = 16
 
 @dataclass(frozen=True, slots=True)
 class AuditedRender:
-    """A render and the history of its inputs.
+    """A Sync's rendered documents, with the evidence of who changed their inputs, which limits what may be applied.
 
     Attributes:
         inputs: the audit of the files.
         declarations: an audit for each document that has the Sync's settings. One that passes is enough.
-        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart, plugin or remote.
+        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart, plugin or
+            remote.
         unauthorized: by kind and name, why an object that decides about a write to a device may not change.
         undeletable: without a render, why an encrypted Secret may not be pruned.
     """
@@ -73,7 +74,10 @@ class AuditedRender:
     undeletable: Mapping[ObjectId, str] = field(default_factory=dict)
 
     def find_denial(self, kind: GroupKind, verb: str, is_plain: bool) -> str:
-        """Return why an object may not get this verb, or an empty string."""
+        """Return why the authors of the inputs may not use `verb`, such as `edit`, on this kind; empty if they may.
+
+        `is_plain` means that the object comes from a plain document in Git.
+        """
         denials = [audit.find_denial(kind, verb, is_plain) for audit in self.declarations]
         own = self.inputs.find_denial(kind, verb, is_plain) if self.inputs is not None else ""
         return own or (denials[0] if denials and all(denials) else "")
@@ -99,7 +103,7 @@ class _SourceState:
 
 
 class AcceptedRenderer:
-    """Renders from accepted revisions. Thread-safe."""
+    """Renders Syncs from accepted revisions, and audits who changed the inputs of each render. Thread-safe."""
 
     def __init__(
         self,
@@ -116,7 +120,9 @@ class AcceptedRenderer:
     def render(
         self, sync: Sync, revision: AcceptedRevision, *, parent: AcceptedRevision | None, remotes: RemoteStore
     ) -> AuditedRender:
-        """Render a Sync. `parent` is the revision of another source that applied the Sync's document.
+        """Render a Sync at a revision, and return the documents with an audit of who changed their inputs.
+
+        `parent` is the revision of another source that applied the Sync's document.
 
         Raises:
             GitopsError: the render failed, or Git does not declare the Sync's settings.
@@ -130,7 +136,7 @@ class AcceptedRenderer:
         return self._audit(sync, revision, rendered, declared_in, declarations)
 
     def audit_output(self, sync: Sync, revision: AcceptedRevision, rendered: Rendered) -> AuditedRender:
-        """Audit a render of a checkout, whose settings and files need not be committed yet."""
+        """Audit who changed the inputs of an existing render of a checkout, which may have uncommitted changes."""
         settings = sync.spec.render
         assert settings is not None
         declared = [item for item in self.list_syncs(revision) if item.describes(sync) and has_content(settings)]
@@ -138,7 +144,10 @@ class AcceptedRenderer:
         return self._audit(sync, revision, rendered, revision, (matching or declared)[:_MAX_DECLARATIONS])
 
     def audit_secrets(self, sync: Sync, revision: AcceptedRevision, documents: DocumentSet) -> AuditedRender:
-        """Audit the encrypted Secrets among the documents of a Sync that does not render."""
+        """Check that the encrypted Secrets of a Sync that does not render were changed by people who may do so.
+
+        The result has an error for each that was not, and lists the removed ones that may not be pruned.
+        """
         state = self._get_state(revision)
         with self._open_store(revision) as store, state.lock:
             audit = SecretAudit(sync, store, self._open_history(store, revision), names=state.secrets)
@@ -173,7 +182,7 @@ class AcceptedRenderer:
         return AuditedRender(rendered.documents, inputs, audits, names, unauthorized)
 
     def render_earlier(self, sync: Sync, revision: AcceptedRevision, *, remotes: RemoteStore) -> AuditedRender:
-        """Render an earlier commit, only to learn what was applied from it."""
+        """Render a Sync at an earlier commit without an audit, only to learn what was applied from it."""
         with self._open_store(revision) as store:
             tree = GitTree(store, store.links(revision.commit).tree)
             return AuditedRender(self._renderer.render(sync, tree, remotes=remotes, slot="earlier").documents)
@@ -273,9 +282,9 @@ def _list_unauthorized(
     reader: InputHistoryReader,
     inputs: Sequence[InputHistory],
 ) -> Iterator[tuple[tuple[GroupKind, str], str]]:
-    """Yield each rendered object that lacks authority, with the reason.
+    """Yield the kind and name, and a reason, of each rendered object whose authors lack the authority for it.
 
-    The content of a plain document has been audited with its revision, so only what selects it counts.
+    The content of a plain document has been audited with its revision, so only the files that select it count.
     """
     audit = AuthorityAudit(revision.provenance.authority.writes, lambda: reader)
     for document in documents.documents:
@@ -323,7 +332,10 @@ def _read_inputs(reader: InputHistoryReader, inputs: RenderInputs) -> Iterator[I
 
 
 class SecretAudit:
-    """Audits one Sync at one commit. `names` caches the encrypted Secrets of each blob between commits."""
+    """Checks whether the authors of one Sync's encrypted Secrets were allowed to change or delete them.
+
+    `names` caches the encrypted Secrets of each blob between commits.
+    """
 
     def __init__(
         self, sync: Sync, store: ObjectStore, reader: InputHistoryReader, *, names: dict[str, frozenset[ObjectId]]

@@ -52,7 +52,7 @@ class CheckoutRenderer:
             return render_declared(declared, tree, renderer=self._renderer, remotes=self._remotes)
 
     def find_missing_pins(self, sync: Sync, *, commit: str = "") -> tuple[list[PinnedChart], list[PinnedRemote]]:
-        """Return the charts and URLs that a Sync needs and does not pin, each with its present digest or commit."""
+        """Return the charts and URLs that a Sync needs but does not pin, each with its present digest or commit."""
         with self.open_tree(commit) as tree:
             return self._renderer.find_missing_pins(sync, tree, remotes=self._remotes)
 

@@ -37,7 +37,11 @@ class SyncOutput:
 def render_declared(
     declared: DeclaredSync, tree: FileTree, *, renderer: SyncRenderer, remotes: RemoteStore
 ) -> SyncOutput:
-    """Render a Sync. A missing directory is only a warning, because the Sync may read another repository."""
+    """Render a Sync that a document declares. A failure is returned as a diagnostic instead of being raised.
+
+    A missing directory is only a warning, because the Sync may read another repository. So is a remote input that is
+    unavailable offline.
+    """
     sync, document = declared.sync, declared.document
     try:
         require_no_nulls(document)
@@ -56,7 +60,10 @@ def render_declared(
 
 
 def list_rendered_files(syncs: Iterable[DeclaredSync], inputs: Iterable[str]) -> RenderedFiles:
-    """Return what these Syncs read. The files that their settings name count even if a render failed."""
+    """Return the files and directories that these Syncs render from: `inputs`, and those that their settings name.
+
+    The latter count even if a render failed.
+    """
     files, directories = set(inputs), set[str]()
     for spec in (item.sync.spec for item in syncs):
         assert spec.render is not None
@@ -72,7 +79,10 @@ def list_rendered_files(syncs: Iterable[DeclaredSync], inputs: Iterable[str]) ->
 def check_outputs(
     outputs: Collection[SyncOutput], *, crds: Sequence[Document], policies: PolicyEvaluator | None = None
 ) -> Iterator[tuple[SyncOutput, Diagnostic]]:
-    """Yield the diagnostics of each render. Those of objects that have no file are placed at their Sync."""
+    """Validate the rendered objects of each Sync, and yield each diagnostic with its render.
+
+    A diagnostic of an object that has no file in Git points to the Sync's document.
+    """
     known = [*(item for output in outputs for item in output.documents if is_crd(item)), *crds]
     catalog = SchemaCatalog(crds={crd.id: crd for crd in reversed(known)}.values())
     with closing(PerSyncChecker(SyncPathIndex(), crds=(), fallback_crds=known, policies=policies)) as checker:

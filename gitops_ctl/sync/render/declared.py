@@ -26,7 +26,7 @@ class DeclaredSync:
     sync: Sync
 
     def describes(self, live: Sync) -> bool:
-        """Return True if this may be the document of a live Sync. A render may have given it another namespace."""
+        """Return True if this Sync has the name, source and path of a live one. A render may change the namespace."""
         own = self.sync
         return (own.metadata.name, own.spec.source_ref, own.spec.path) == (
             live.metadata.name,

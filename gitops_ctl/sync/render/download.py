@@ -37,7 +37,7 @@ def format_url(url: str) -> str:
 
 
 def resolve_allowed(host: str, port: int, *, rules: AddressRules) -> list[str]:
-    """Return the addresses of a host.
+    """Resolve a host and return its addresses, after checking them against `rules`.
 
     Raises:
         Unavailable: it has none, or one that the rules do not allow.

@@ -32,7 +32,7 @@ _VERSION: Final = re.compile(rb"""^version: *["']?([^\s"']+)""", re.MULTILINE)
 
 @dataclass(frozen=True, slots=True)
 class HelmTemplateRun:
-    """One run of `helm template`. All paths are places in the workspace.
+    """The arguments of one run of `helm template`. All paths are relative to the render's workspace directory.
 
     Attributes:
         output: the file that gets the output, for Kustomize to read. Empty if the output is final.
@@ -75,7 +75,10 @@ class ChartCollector:
     def add_release(
         self, options: HelmOptions, *, source: tuple[Mount, str], release: str, namespace: str, output: str
     ) -> HelmTemplateRun:
-        """Add the chart and values of `spec.render.helm`. `source` is the tree and directory that the Sync reads."""
+        """Add the chart and values of `spec.render.helm` to the workspace, and return the Helm run for them.
+
+        `source` is the tree and directory that the Sync reads. `release` is the default release name.
+        """
         chart = self.add_archive(options.chart) if options.chart else self.add_directory(*source)
         remote = self._pins.settings.remote
         files = [(source[0], file) for file in (remote.values_files if remote else ())]
@@ -89,19 +92,19 @@ class ChartCollector:
         return HelmTemplateRun(chart, options.release_name or release, namespace, tuple(values), flags, output)
 
     def add_values(self, text: bytes) -> str:
-        """Add a values file and return its place."""
+        """Add a generated Helm values file to the workspace and return its path there."""
         place = f"values/{len(self._workspace.generated)}.yaml"
         self._workspace.generated[place] = text
         return place
 
     def add_archive(self, chart: PinnedChart, *, directory: str = "charts") -> str:
-        """Add a remote chart and return its place."""
+        """Fetch a pinned chart archive unless it is cached, add it to the workspace, and return its path there."""
         place = f"{directory}/pinned-{len(self._workspace.fetched)}.tgz"
         self._workspace.fetched[place], self.archives[place] = self._pins.get_chart(chart), chart
         return place
 
     def add_directory(self, mount: Mount, path: str) -> str:
-        """Add a chart from a tree and return its place."""
+        """Add a chart directory and its dependencies to the workspace, and return its path there."""
         file = mount.require_file(posixpath.join(path, "Chart.yaml"))
         found = mount.find(path)
         assert found is not None
@@ -147,7 +150,10 @@ def build_flags(*, has_crds: bool, kube_version: str, api_versions: Sequence[str
 
 
 def require_version(archive: Path, chart: PinnedChart) -> None:
-    """Reject a pin whose version was changed without its digest, which would otherwise have no effect."""
+    """Raise Refused if the version in a chart archive differs from the pinned `chart.version`.
+
+    Changing a pin's version without its digest would otherwise have no effect.
+    """
     files = (data for name, data in _read_archive(archive) if name.partition("/")[2] == "Chart.yaml")
     found = _VERSION.search(next(files, b""))
     if found is not None and not is_same_version(version := found[1].decode(errors="replace"), chart.version):
@@ -161,7 +167,7 @@ def may_be_random(root: Path) -> bool:
 
 
 def list_upgrade_aware_templates(root: Path) -> list[bytes]:
-    """Return the templates in the workspace that ask whether the release is an install or an upgrade."""
+    """Return the content of each Helm template under `root` that mentions `IsInstall` or `IsUpgrade`."""
     return [text for text in _read_templates(root) if b"IsInstall" in text or b"IsUpgrade" in text]
 
 
@@ -172,7 +178,7 @@ def _read_templates(root: Path) -> Iterator[bytes]:
 
 
 def _read_archive(archive: Path) -> Iterator[tuple[str, bytes]]:
-    """Yield the files of an archive. Helm reports one that is damaged."""
+    """Yield the name and content of each file in a `.tgz` chart. A damaged one just ends; Helm reports the error."""
     try:
         with gzip.open(archive) as stream:
             data = stream.read(MAX_BYTES + 1)

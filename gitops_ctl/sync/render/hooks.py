@@ -19,9 +19,10 @@ _MAX_PREFIX: Final = 58
 
 
 def name_hooks(data: bytes, *, settings: Render, place: str) -> bytes:
-    """Give each hook that has `generateName` a name, which stays the same while the hook stays in its `place`.
+    """Return the YAML with `generateName` of each hook replaced by a stable name; unchanged if `hooks` is `Hold`.
 
-    Kustomize rejects an object without a name, and a Sync finds a hook by its name after a restart.
+    The name's suffix is derived from `place`, which says where the YAML comes from. Kustomize rejects an object without
+    a name, and a Sync finds a hook by its name after a restart.
     """
     if settings.hooks == "Hold" or b"generateName" not in data:
         return data
@@ -48,7 +49,11 @@ def find_copies(documents: Sequence[Document]) -> list[Document]:
 
 
 def build_hook_annotations(document: Document, *, copies: Sequence[Document], is_random: bool) -> dict[str, str]:
-    """Return the annotations that mark a hook to run. The ordinary objects that replace `copies` are applied first."""
+    """Return the annotations that mark a document as a hook to run; empty if it has no event at which hooks run.
+
+    `copies` are hooks that repeat an ordinary object. The hook is made to depend on those objects if it shares an event
+    with the copy. `is_random` means that its content differs between renders.
+    """
     events = list_hook_events(document.tree) & RUN_EVENTS
     if not events:
         return {}
@@ -62,7 +67,8 @@ def build_hook_annotations(document: Document, *, copies: Sequence[Document], is
 def attach_install_form(document: Document, install: Document | None = None) -> Document:
     """Return the hook with an annotation that holds the merge patch to `install`, its content at an install.
 
-    Such an annotation in the input is always dropped, because no check has seen its content.
+    Without `install`, it gets no such annotation. One in the input is always dropped, because no check has seen its
+    content.
     """
     metadata = get_object(document.tree, "metadata")
     annotations = dict(get_object(metadata, "annotations"))
@@ -75,5 +81,8 @@ def attach_install_form(document: Document, install: Document | None = None) -> 
 
 
 def _with_labels(obj: JsonObject) -> JsonObject:
-    """Add empty labels, so that a patch removes single ones and leaves those that the Sync adds."""
+    """Return the object with an empty `metadata.labels` if it has none.
+
+    A merge patch between two such objects then removes single labels, and leaves those that the Sync adds.
+    """
     return {**obj, "metadata": {"labels": {}, **get_object(obj, "metadata")}}

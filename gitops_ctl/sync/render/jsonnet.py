@@ -20,7 +20,7 @@ _IMPORT: Final = re.compile(rb"""\bimport(str|bin)?\s*@?(?:"([^"\n]{1,1024})"|'(
 
 @dataclass(frozen=True, slots=True)
 class JsonnetRun:
-    """The evaluation of all files. `output` is the place that gets their objects, for Kustomize to read."""
+    """The command that evaluates a Sync's Jsonnet files. `output` is the workspace file that gets the objects."""
 
     output: str
     program: ClassVar[str] = JSONNET
@@ -28,7 +28,7 @@ class JsonnetRun:
 
 
 def add_evaluation(workspace: Workspace, mount: Mount, options: JsonnetOptions, *, output: str) -> JsonnetRun:
-    """Add the files and their imports to the workspace."""
+    """Add a Sync's Jsonnet files and all their imports to the workspace, and return the run that evaluates them."""
     files, libraries = [mount.require_file(name) for name in options.files], options.libs[::-1]
     pending, visited = list(files), set(files)
     while pending:

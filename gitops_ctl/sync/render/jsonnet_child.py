@@ -45,7 +45,7 @@ def _list_objects(evaluate: Callable[..., str], request: Mapping[str, Any]) -> I
 
 
 def main() -> None:
-    """Evaluate the request whose file is the argument."""
+    """Confine this process, evaluate the Jsonnet files that the JSON file in `argv[1]` lists, and print the objects."""
     import _gojsonnet  # noqa: PLC0415 - it starts Go's runtime
 
     confine_thread(program=Path(sys.executable), directory=Path.cwd())

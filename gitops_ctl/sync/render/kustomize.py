@@ -48,13 +48,19 @@ class _Scope(NamedTuple):
 
 
 def build_arguments(directory: str) -> tuple[str, ...]:
-    """Return the arguments of Kustomize. Without Landlock, its own check keeps it from reading other files."""
+    """Return the arguments of `kustomize build` for a directory.
+
+    Kustomize's own restriction on loading outside files is turned off only if Landlock can confine it instead.
+    """
     restrictor = "LoadRestrictionsNone" if get_landlock_version() else "LoadRestrictionsRootOnly"
     return ("build", f"--load-restrictor={restrictor}", f"./{directory}")
 
 
 class KustomizationCollector:
-    """Adds a kustomization and everything that it refers to. `runs` has what to render before the build."""
+    """Adds a kustomization and everything that it refers to to a workspace.
+
+    `runs` collects the Helm and Jsonnet runs that must precede the build.
+    """
 
     def __init__(self, workspace: Workspace, pins: PinResolver, charts: ChartCollector) -> None:
         self._workspace, self._pins, self._charts = workspace, pins, charts
@@ -63,7 +69,10 @@ class KustomizationCollector:
         self.runs: list[HelmTemplateRun | JsonnetRun] = []
 
     def add_root(self, mount: Mount, path: str, options: KustomizeOptions, *, after_helm: bool) -> str:
-        """Add the Sync's kustomization and return the place of its directory."""
+        """Add the Sync's top-level kustomization, edited by `options`, and return its directory in the workspace.
+
+        One is generated if `path` has none. With `after_helm`, a generated one lists only Helm's output.
+        """
         found, settings = mount.find(path), self._pins.settings
         if not after_helm and (found is None or not stat.S_ISDIR(found.mode)):
             hint = f"correct {'spec.render.remote' if settings.remote else 'spec'}.path"
@@ -136,7 +145,10 @@ class KustomizationCollector:
             self._workspace.generated[place] = canonical_json({"metadata": {"name": "sync"}, **content})
 
     def _add_entry(self, mount: Mount, directory: str, entry: JsonValue, source: str, scope: _Scope) -> JsonValue:
-        """Add one entry of a list such as `resources`, and return what replaces it."""
+        """Add what one entry of a list such as `resources` names to the workspace, and return the entry to write.
+
+        A remote URL is replaced with the local path of its pinned content.
+        """
         if not isinstance(entry, str) or entry in (HELM_OUTPUT, _JSONNET_OUTPUT):
             return entry
         if "\n" in entry or entry.startswith("{"):
@@ -249,7 +261,10 @@ def _add_plugin_files(mount: Mount, directory: str, data: bytes) -> None:
 
 
 def _list_resources(mount: Mount, root: str, *, ignored: Sequence[str]) -> Iterator[str]:
-    """Yield what a generated kustomization lists: document files, and directories that have a kustomization."""
+    """Yield the resources for a directory without a kustomization: manifests, and subdirectories that have one.
+
+    Other subdirectories are searched. Hidden and ignored files are skipped, and a Helm chart is an error.
+    """
     pending: list[tuple[str, Sequence[IgnoreRules]]] = [(root, [_parse_rules("\n".join(ignored).encode(), root)])]
     mount.scanned.add(root)
     while pending:

@@ -44,7 +44,9 @@ def build_document_set(
     unstable: Collection[ObjectId],
     locate: Callable[[str], str] = str,
 ) -> DocumentSet:
-    """Return the set that a Sync applies.
+    """Turn a render's output into the set that a Sync applies, with an error for each object that must be held.
+
+    Excluded objects and skipped hooks are left out, and the Sync's labels and annotations are added.
 
     Args:
         result: the parsed output of the programs.

@@ -40,7 +40,7 @@ def is_remote(reference: str) -> bool:
 
 
 def is_same_version(left: str, right: str) -> bool:
-    """Compare chart versions. An OCI tag has an underscore for a plus sign."""
+    """Return True if two chart versions are equal, ignoring a leading `v`. An OCI tag has `_` for `+`."""
     return len({version.removeprefix("v").replace("_", "+") for version in (left, right)}) == 1
 
 
@@ -65,9 +65,10 @@ def split_git_url(reference: str) -> tuple[str, str, str]:
 
 @dataclass
 class PinResolver:
-    """Provides the remote inputs of one render. `stores` keeps their repositories open.
+    """Provides the pinned charts, files and Git directories of one render. `stores` keeps the repositories open.
 
-    With `completes`, a missing pin is looked up and recorded instead of being an error.
+    With `completes`, a missing pin is looked up and recorded in `added_charts` or `added_remotes` instead of being an
+    error.
     """
 
     settings: Render
@@ -78,14 +79,18 @@ class PinResolver:
     added_remotes: list[PinnedRemote] = field(default_factory=list)
 
     def get_chart(self, chart: PinnedChart) -> Path:
-        """Return the archive of a chart that the Sync names."""
+        """Return the local path of a chart's archive. With `completes`, a missing digest is looked up and recorded."""
         if chart.digest is None and self.completes:
             chart = chart.model_copy(update={"digest": self.remotes.resolve_chart(chart)})
             self.added_charts.append(chart)
         return self.remotes.get_chart(chart)
 
     def find_chart(self, repository: str, name: str, version: str, *, source: str) -> PinnedChart:
-        """Return the pin for a chart that the file `source` names. `version` may be a range, which the pin settles."""
+        """Return the Sync's pin for a chart that the file `source` names. For a version range, any pin of it matches.
+
+        If there is none, raise PinMissing. With `completes` and an exact version, return a pin without a digest
+        instead.
+        """
         repository, is_exact = to_https(repository), _EXACT_VERSION.fullmatch(version) is not None
         for pin in (*self.added_charts, *self.settings.charts):
             is_named = (pin.repository.rstrip("/"), pin.name) == (repository.rstrip("/"), name)

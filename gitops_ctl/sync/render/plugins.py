@@ -47,7 +47,7 @@ class PluginMissing(Refused):
 
 @dataclass(frozen=True, slots=True)
 class Plugin:
-    """An installed plugin. `spec` is that of its file, and `directory` has the programs that it may use."""
+    """An installed render plugin. `spec` is that of its ConfigManagementPlugin, and `directory` holds its `bin/`."""
 
     name: str
     spec: JsonObject
@@ -111,7 +111,10 @@ def _read_definitions(directory: Path) -> Iterator[tuple[str, tuple[str, JsonObj
 
 
 def build_environment(sync: Sync, options: PluginOptions, *, path: str) -> dict[str, str]:
-    """Return the variables that Argo CD would set. The Sync chooses no name without a prefix, such as LD_PRELOAD."""
+    """Return the environment variables that Argo CD would set for a render plugin.
+
+    Names that the Sync chooses always get a prefix, so it cannot set a variable such as LD_PRELOAD.
+    """
     parameters = [item.to_dict() for item in options.parameters] or None
     variables = {
         "ARGOCD_APP_NAME": options.app_name or sync.metadata.name,
@@ -139,7 +142,10 @@ class PluginRun:
     environment: Mapping[str, str]
 
     def run(self, plugin: Plugin, programs: Programs, *, root: Path) -> bytes:
-        """Return the output of `generate`. `root` has the inputs, whose secret values an error must not quote."""
+        """Run the plugin's `init` and `generate` commands in a fresh copy of the workspace, and return the output.
+
+        `root` has the inputs, whose secret values an error must not quote. Raises Refused if the plugin fails.
+        """
         own: dict[str, Path] = {}
         for name in (HELM, KUSTOMIZE):
             with suppress(Refused):  # a plugin may do without them

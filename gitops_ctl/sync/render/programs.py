@@ -63,14 +63,14 @@ def find_installed(name: str) -> Path:
 
 @dataclass(frozen=True, slots=True)
 class Programs:
-    """Runs the programs in a workspace."""
+    """Runs Helm, Kustomize or Jsonnet in a workspace directory, within limits on time, memory and output."""
 
     locate: ProgramLocator = find_installed
     limits: ProgramLimits = field(default_factory=ProgramLimits)
     budget: MemoryBudget | RemoteBudget = field(default_factory=MemoryBudget)
 
     def run(self, name: str, arguments: Sequence[str], *, root: Path) -> bytes:
-        """Return the program's output.
+        """Run `helm`, `kustomize` or `jsonnet`, confined to the directory `root`, and return its stdout.
 
         Raises:
             Refused: RENDER_FAILED, with the program's message.

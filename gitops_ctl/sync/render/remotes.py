@@ -33,7 +33,7 @@ LoginLookup = Callable[[SecretRef | None, str], RepositoryLogin]
 
 @dataclass(frozen=True, slots=True)
 class RemoteStore:
-    """The remote inputs of one tenant. Thread-safe.
+    """Fetches the remote charts, files and Git commits of one tenant, and caches them on disk. Thread-safe.
 
     Attributes:
         get: replaces the network for HTTPS requests.
@@ -47,7 +47,7 @@ class RemoteStore:
     is_offline: bool = False
 
     def get_chart(self, chart: PinnedChart) -> Path:
-        """Return the archive of a chart.
+        """Return the local path of a pinned chart's archive, fetching it unless it is cached.
 
         Raises:
             GitopsError: it is not pinned, cannot be fetched, or does not match its pin.
@@ -71,7 +71,7 @@ class RemoteStore:
         return self._get_or_fetch(digest.replace(":", "-"), fetch, what=what)
 
     def get_repository(self, url: str, *, commit: str, secret: SecretRef | None) -> Path:
-        """Return a bare repository that has the commit."""
+        """Return the path of a cached bare repository that has the commit, fetching it if necessary."""
 
         def fetch(target: Path) -> None:
             request = self._build_git_request(url, Ref("branch", commit), secret, target)
@@ -85,7 +85,7 @@ class RemoteStore:
         return GitTree(store, store.links(commit).tree)
 
     def open_tree(self, pin: RemoteDirectory, *, stores: ExitStack) -> FileTree:
-        """Return all files of the commit or artifact that has a remote directory.
+        """Return all files of the Git commit or OCI artifact that `pin` names, not only those under its path.
 
         Raises:
             GitopsError: it is not pinned, cannot be fetched, or does not match its pin.
@@ -122,7 +122,7 @@ class RemoteStore:
         return self._connect(repository, None).list_versions(repository, name)
 
     def download(self, pin: PinnedRemote) -> bytes:
-        """Return the present content of a file."""
+        """Download and return the present content of a pin's URL, without checking its digest or caching it."""
         return self._connect(pin.url, pin.secret_ref).download(pin.url)
 
     def resolve_ref(self, url: str, name: str, *, secret: SecretRef | None) -> str:

@@ -62,7 +62,7 @@ class RenderInputs:
 
 @dataclass(frozen=True, slots=True)
 class Rendered:
-    """The result of a render."""
+    """The documents that a render produced, and the repository paths that they depend on."""
 
     documents: DocumentSet
     inputs: RenderInputs
@@ -70,7 +70,10 @@ class Rendered:
 
 @dataclass(slots=True)
 class _Job:
-    """What one render runs. `directory` is the place that Kustomize builds, if it runs."""
+    """The collected inputs of one render, and the Helm, Jsonnet or plugin runs to make on them.
+
+    `directory` is the workspace directory that Kustomize builds, if it runs.
+    """
 
     workspace: Workspace
     runs: list[HelmTemplateRun | JsonnetRun] = field(default_factory=list)
@@ -134,7 +137,10 @@ class SyncRenderer:
         """The number of cache misses."""
 
     def render(self, sync: Sync, tree: FileTree, *, remotes: RemoteStore, slot: str = "") -> Rendered:
-        """Render a Sync that has `spec.render`. Each `slot` of a Sync caches one output.
+        """Render a Sync that has `spec.render` from `tree`, unless the output for the same inputs is cached.
+
+        `slot` names a separate cache entry of the Sync, so that rendering another commit does not evict the current
+        one.
 
         Raises:
             GitopsError: RENDER_FAILED or REMOTE_UNAVAILABLE, or the tree cannot be read.
@@ -272,7 +278,10 @@ class SyncRenderer:
     def _render_output(
         self, job: _Job, root: Path, settings: Render, plugin: Plugin | None, *, path: str
     ) -> RenderOutput:
-        """Render an install, and also an upgrade if hooks run and a chart tells the two apart."""
+        """Run the render as a Helm install, and again as an upgrade if hooks run and a template tells the two apart.
+
+        If the upgrade fails, the install's output is used alone, unless such a template contains a hook.
+        """
         install = self._parse_output(self._run_programs(job, root, settings, plugin), job, settings, path=path)
         templates = list_upgrade_aware_templates(root) if settings.hooks == "Run" and job.runs else ()
         if not templates:

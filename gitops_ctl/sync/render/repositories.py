@@ -29,7 +29,7 @@ _URL_START: Final = re.compile(rb"""[^\s"'\[,]*\Z""")
 
 @dataclass(frozen=True, slots=True, repr=False)
 class RepositoryLogin:
-    """The credentials and CA bundle for one host, which has a port only if it is not 443."""
+    """The credentials and CA bundle for one server. `host` includes the port unless that is 443."""
 
     host: str = ""
     username: str = ""
@@ -43,12 +43,12 @@ class RepositoryLogin:
 
 
 def get_host(url: str) -> str:
-    """Return the host of a URL as a `RepositoryLogin` names it."""
+    """Return the lowercase host of a URL, with its port unless that is 443."""
     return url.partition("://")[2].partition("/")[0].lower().removesuffix(":443")
 
 
 def require_digest(data: bytes, digest: str, *, what: str) -> bytes:
-    """Return the data if it has the digest."""
+    """Return the data if it has the digest, or else raise Unavailable. `what` names the data in the message."""
     if (actual := digest_bytes(data)) != digest:
         hint = "review the content, and pin the new digest if the change is expected"
         raise build_fetch_error(f"{what} has the digest {actual}, but {digest} is pinned", hint=hint)
@@ -57,7 +57,10 @@ def require_digest(data: bytes, digest: str, *, what: str) -> bytes:
 
 @dataclass(slots=True)
 class RemoteClient:
-    """Downloads from the server of one pin. Its login and tokens go to no other host, also not after a redirect."""
+    """Downloads charts, files and OCI artifacts over HTTPS, following redirects.
+
+    The login is sent only to its own host and to that registry's known token service, and a token only to its registry.
+    """
 
     get: Get
     login: RepositoryLogin = field(default_factory=RepositoryLogin)

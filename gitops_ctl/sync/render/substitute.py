@@ -35,7 +35,11 @@ _CASES: Final[Mapping[str, Callable[[str], str]]] = {
 
 @dataclass
 class Substituter:
-    """Substitutes in one output. `remaining` is the number of characters that all replacements may still add."""
+    """Replaces `${NAME}` expressions in the output of one render, as Flux does.
+
+    With `is_strict`, an undefined variable without a default is an error. `remaining` is the number of characters that
+    all replacements may still add.
+    """
 
     variables: Mapping[str, str]
     is_strict: bool

@@ -92,7 +92,8 @@ class ArchiveTree:
     """The files of a gzipped tar archive, in memory.
 
     Raises:
-        Refused: it is damaged, too large or ambiguous. A part of it would make a Sync prune the rest.
+        Refused: it is damaged, too large or ambiguous, or contains a link. Using part of it would make a Sync prune the
+            rest.
     """
 
     def __init__(self, archive: Path, *, what: str) -> None:

@@ -29,7 +29,10 @@ class RenderOutput:
 
 
 def combine_renders(install: Loaded, upgrade: Loaded) -> RenderOutput:
-    """Return the output of an install, with the hooks of upgrades taken from `upgrade`."""
+    """Combine a chart's renders as an install and as an upgrade. Only hooks that run at upgrades come from `upgrade`.
+
+    If such a hook also runs at an install with other content, that content is kept in `install_forms`.
+    """
     first, second = _list_helm_hooks(install.documents), _list_helm_hooks(upgrade.documents)
     # Two hooks with one name are an error, which the output of the install reports.
     repeated = {

@@ -33,7 +33,7 @@ def join_path(directory: str, relative: str) -> str | None:
 
 @dataclass
 class Mount:
-    """The inputs from one tree, which appear under `name` in the workspace.
+    """Collects the files that a render reads from one tree. They appear under the directory `name` in the workspace.
 
     Attributes:
         files: the files and symlinks, by path in the tree.
@@ -60,7 +60,7 @@ class Mount:
         return f"{self.name}/{path}".rstrip("/")
 
     def find(self, path: str, *, hops: int = 0) -> TreeFile | None:
-        """Return the file or directory at a normalized path, following and collecting the symlinks on the way."""
+        """Return the file or directory at a normalized path, or None. Symlinks are followed and recorded as inputs."""
         entry: TreeFile | None = TreeFile("", stat.S_IFDIR)
         for name in path.split("/") if path else ():
             if entry is None or not stat.S_ISDIR(entry.mode):
@@ -85,7 +85,7 @@ class Mount:
         return found
 
     def add(self, entry: TreeFile) -> None:
-        """Collect a regular file."""
+        """Record a regular file as an input of the render. Raise Refused if the inputs then exceed `MAX_BYTES`."""
         if entry.path not in self.files:
             self.files[entry.path] = entry
             self._size += self.tree.get_size(entry)
@@ -93,7 +93,7 @@ class Mount:
                 raise build_render_error(f"the inputs exceed {MAX_BYTES // 2**20} MiB at {entry.path}")
 
     def require_file(self, path: str) -> TreeFile:
-        """Collect and return a file that must exist."""
+        """Record a file as an input of the render and return its entry. Raise Refused if it does not exist."""
         entry = self.find(path)
         if entry is None or not stat.S_ISREG(entry.mode):
             raise build_render_error(f"the file {path} does not exist", hint="commit it, or correct the path")
@@ -101,7 +101,7 @@ class Mount:
         return entry
 
     def add_directory(self, directory: str) -> None:
-        """Collect everything in a directory, and all that its symlinks point to."""
+        """Record everything below a directory, and all that its symlinks point to, as inputs of the render."""
         pending = [directory]
         while pending:
             if (current := pending.pop()) in self.directories:
@@ -115,7 +115,10 @@ class Mount:
                     self.add(entry)
 
     def list_children(self, directory: str) -> list[TreeFile]:
-        """List a directory within the limits, since a few Git objects can describe a billion files."""
+        """List a directory. Raise Refused once too many entries were listed in total, or if it is nested too deeply.
+
+        A few Git objects can describe a billion files.
+        """
         children = self.tree.list_directory(directory)
         self._visited += len(children)
         if self._visited > MAX_FILES or directory.count("/") > _MAX_DEPTH:
@@ -123,7 +126,7 @@ class Mount:
         return list(children.values())
 
     def parse(self, entry: TreeFile) -> JsonObject:
-        """Collect a file and return the YAML mapping in it."""
+        """Record a file as an input of the render and return the YAML mapping in it. Raise Refused if it is invalid."""
         self.add(entry)
         data = self.tree.read(entry)
         if len(data) > _MAX_PARSED_BYTES:

@@ -73,7 +73,7 @@ class RecordedIdCache:
             self._sent_s, self._received_s = sent_s, clock.boot_s()
 
     async def load(self, sync: Sync, *, owner: OwnerId) -> frozenset[ObjectId]:
-        """Return the objects that a Sync has applied or holds.
+        """Return the IDs in a Sync's Inventory and those that its status lists as held, cached until either changes.
 
         Raises:
             GitopsError: its inventory cannot be read.
@@ -94,10 +94,10 @@ class RecordedIdCache:
 
 
 class ShardedSources(Protocol):
-    """The GitSources of all shards."""
+    """Access to all GitSources, including those that other manager replicas reconcile."""
 
     def get(self, source: NamespacedName) -> JsonObject | None:
-        """Return the cached object."""
+        """Return a GitSource from the informer's cache, or None."""
 
     def holds(self, source: NamespacedName) -> bool:
         """Return True if the source is in a shard of this replica."""
@@ -106,7 +106,7 @@ class ShardedSources(Protocol):
         """Return True if two sources have the same repository and ref."""
 
     def is_read(self, source: NamespacedName) -> bool:
-        """Return True if the source's current revision is published here, or if it cannot be."""
+        """Return True if this replica has a GitSource's current revision, or cannot get it, so waiting is pointless."""
 
     def read(self, source: NamespacedName) -> None:
         """Start reading a source. `NeighbourView.on_source_read` is called when that has finished."""
@@ -114,7 +114,7 @@ class ShardedSources(Protocol):
 
 @dataclass(slots=True)
 class _Needs:
-    """The sources that a Sync's last check needed, and those of them that it is still waiting for."""
+    """The other GitSources that a Sync's last ownership check needed, and those that it is still waiting for."""
 
     inputs: tuple[object, ...]
     sources: set[NamespacedName]
@@ -123,7 +123,10 @@ class _Needs:
 
 
 class NeighbourView(ShardView):
-    """The view of a replica that holds some of the shards."""
+    """Tells the Sync reconciles of one manager replica what the Syncs of other replicas declare and have applied.
+
+    It has their GitSources read on this replica where that matters.
+    """
 
     def __init__(self, deps: SyncDependencies, sources: ShardedSources) -> None:
         self._deps, self._sources = deps, sources
@@ -162,7 +165,10 @@ class NeighbourView(ShardView):
         return await self._recorded.load(sync, owner=owner)
 
     def read_parent(self, sync: Sync) -> bool:
-        """Return True if the source that applied a rendered Sync has been read here. If not, start reading it."""
+        """Return True unless another GitSource declares this rendered Sync and has not been read on this replica.
+
+        In that case, also start reading it.
+        """
         parent = _find_parent(sync)
         if parent is None or self._sources.is_read(parent):
             return True
@@ -178,7 +184,7 @@ class NeighbourView(ShardView):
         ) or any(_get_key(sync) in states and _find_parent(sync) == source for sync in self._deps.index.list_syncs())
 
     def on_source_read(self, source: NamespacedName) -> None:
-        """Reconcile the Syncs that were waiting for only this source."""
+        """Note that a GitSource has been read on this replica, and enqueue the Syncs that waited for nothing else."""
         for key, needs in self._needs.items():
             if source in needs.unread:
                 needs.unread.remove(source)
@@ -186,7 +192,7 @@ class NeighbourView(ShardView):
                     self._deps.on_watch_lost(key)
 
     def on_source_dropped(self, source: NamespacedName) -> None:
-        """Forget what was built from a revision that is no longer kept up to date."""
+        """Drop the cached desired states and renders of a GitSource's Syncs, when this replica stops reading it."""
         for key in self._deps.syncs.list_by_source(source):
             self._deps.index.forget(key)
             self._deps.forget_render(key)
@@ -259,7 +265,10 @@ def _get_applied(obj: JsonObject) -> tuple[object, ...]:
 
 
 def _find_parent(sync: Sync) -> NamespacedName | None:
-    """Return the other source that declares a rendered Sync. Its commits authorize the settings of the render."""
+    """Return the GitSource that declares a Sync with `spec.render`, if that is not the Sync's own source, or None.
+
+    Its commits authorize the settings of the render.
+    """
     if sync.spec.render is None:
         return None
     owner = OwnerId.parse_annotation(sync.metadata.annotations.get(ANNOTATION_OWNER_ID, ""), identity=get_sync_id(sync))

@@ -36,11 +36,14 @@ class ShardView:
         return str
 
     def get_remote_commit(self, sync: Sync) -> str | None:
-        """Return the accepted commit of a Sync's source if another replica holds it. It is empty if there is none."""
+        """Return the accepted commit of a Sync's GitSource if another replica reconciles that source, or else None.
+
+        The string is empty if that source has no accepted commit.
+        """
         return None
 
     async def load_recorded(self, client: KubeClient, sync: Sync, *, owner: OwnerId) -> frozenset[ObjectId]:
-        """Return the objects that a Sync has applied or holds.
+        """Return the IDs of the objects in a Sync's Inventory, and of those that its status lists as held.
 
         Raises:
             GitopsError: its inventory cannot be read.

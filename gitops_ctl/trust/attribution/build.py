@@ -34,7 +34,7 @@ def build_provenance(
     documents: Iterable[Document],
     cache: VerdictCache,
 ) -> Provenance:
-    """Return the provenance of an accepted commit.
+    """Return who introduced each authorizing field of the documents at an accepted commit, and which fields are void.
 
     Args:
         store: the object store.
@@ -68,7 +68,7 @@ def build_provenance(
 def find_last_change(
     store: ObjectStore, *, request: RangeRequest, document: Document, cache: VerdictCache
 ) -> str | None:
-    """Return the commit that gave a document its content at the tip; None if it predates the root.
+    """Return the commit that gave a document its content at the tip; None if it is unchanged since the pinned root.
 
     Raises:
         NotFound: history is missing.
@@ -90,7 +90,7 @@ def _find_policy(store: ObjectStore, commit: str, *, request: RangeRequest, cach
 
 
 class _Builder:
-    """Collects provenance one document at a time."""
+    """Collects, one document at a time, who introduced each authorizing field and which fields are void."""
 
     def __init__(
         self,

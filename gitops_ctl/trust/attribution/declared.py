@@ -80,7 +80,7 @@ class _InventoryMatch(NamedTuple):
 
 
 class DeclarationReader:
-    """Looks up declarations, caching each object's document for the latest revision."""
+    """Finds the Git document that declares a live object, in the accepted revision of the Sync that applied it."""
 
     def __init__(self, client: KubeClient, *, revisions: AcceptedRevisions, read: ReadDocuments) -> None:
         self._client = client
@@ -90,7 +90,7 @@ class DeclarationReader:
         self._listed: set[tuple[str, str]] = set()
 
     async def read(self, obj: JsonObject) -> GitDeclaration:
-        """Return the declaration of a live object.
+        """Return a live object's document in Git with its revision and Sync, or the reason why there is none.
 
         Raises:
             TransientError, BlockedError: its Sync cannot be read.
@@ -104,7 +104,7 @@ class DeclarationReader:
         return await self._read_from_source(NamespacedName(owner.namespace, owner.source), sync, obj)
 
     async def read_all(self, objects: Mapping[ObjectId, OwnedObject]) -> dict[ObjectId, GitDeclaration]:
-        """Like `read` for many objects, but read each Sync, inventory and document set only once.
+        """Return what Git declares about each live object, reading each Sync, inventory and document set only once.
 
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
@@ -199,7 +199,10 @@ class DeclarationReader:
         return "" if is_owner else "does not manage it"
 
     async def _find_listed(self, sync: JsonObject, uids: Mapping[ObjectId, str]) -> _InventoryMatch:
-        """Look the objects up in the Sync's inventory. Anyone who can edit an object can forge its annotation."""
+        """Return which of these objects the Sync's inventory lists, and which it lists under another UID.
+
+        The owner annotation alone proves nothing, because anyone who can edit an object can forge it.
+        """
         sync_uid = get_str(sync, "metadata", "uid")
         name, namespace = get_str(sync, "metadata", "name"), get_str(sync, "metadata", "namespace")
         missing = {identity for identity, uid in uids.items() if (uid, sync_uid) not in self._listed}
@@ -222,7 +225,7 @@ class DeclarationReader:
 
 
 def _is_recreated(document: Document | None, former_uid: str) -> bool:
-    """Return True if Git has the Sync replace the object with this UID.
+    """Return True if the document's recreate annotation names `former_uid`, so that the Sync replaces that object.
 
     The Sync records the new UID only at the end of its run. Until then, its entry stands for the new object, as the
     entry without a UID does for a first creation.
@@ -292,7 +295,7 @@ def find_declared_document(documents: DocumentSet, object_id: ObjectId, *, targe
 
 
 def get_hold_message(sync: JsonObject, obj: JsonObject) -> str:
-    """Return why the Sync holds the object, from its status, or an empty string."""
+    """Return why a Sync does not apply an object, from the Sync's `status.held`, or an empty string."""
     name = str(ObjectId.from_object(obj))
     for entry in get_objects(sync, "status", "held"):
         if get_str(entry, "object") == name:

@@ -91,8 +91,7 @@ class InputAudit:
         """Return why the authors of the inputs may not do `verb` to an object of this kind, or an empty string.
 
         `is_plain` means that the object is a document in Git, not the output of a template. Its content was verified
-        with its
-        commits, so only the inputs that select it count.
+        with its commits, so only the inputs that select it count.
         """
         key = (kind, verb, is_plain)
         if key not in self._denials:
@@ -150,9 +149,10 @@ def is_change_allowed(
     *,
     newest: TrustPolicy,
 ) -> bool:
-    """Return True if the authors and endorsers of a change satisfy all the rules, then or now.
+    """Return True if the authors and endorsers of a change satisfy every rule that `list_rules` returns for a policy.
 
-    An endorsement counts only from its own policy on: an earlier one may list a role that was withdrawn.
+    It is enough that they do under the policy of the change, of an endorsement, or the `newest`. An endorsement counts
+    only from its own policy on: an earlier one may list a role that was withdrawn.
     """
     seconds = set(change.consenters)
 
@@ -181,7 +181,10 @@ def _is_satisfied(
 
 
 def is_at_least_as_strict(policy: TrustPolicy, path: str, required: Collection[PolicyRule | None]) -> bool:
-    """Return True if whoever could change the file satisfies the rules, so that it does not matter who did."""
+    """Return True if anyone whom the policy lets change `path` also satisfies the `required` rules.
+
+    It then does not matter who made a change.
+    """
     kinds = {None, *(kind for rule in policy.rules for kind in rule.kinds or ())}
     possible = (policy.find_rule(path=path, verb=verb, kind=kind) for verb in ORDINARY_VERBS for kind in kinds)
     return all(

@@ -59,9 +59,10 @@ class _Log:
 
 
 class InputHistoryCache:
-    """Keeps the log of one source between commits. Not thread-safe.
+    """Caches which commit of one GitSource changed which file, and extends that as commits arrive. Not thread-safe.
 
-    `skips_unknown_authors` is for predictions in a checkout, which has unsigned commits and no evidence of reviews.
+    `skips_unknown_authors` leaves out changes whose author is unknown. It is for predictions in a checkout, which has
+    unsigned commits and no evidence of reviews.
     """
 
     def __init__(self, verdicts: VerdictCache | None = None, *, skips_unknown_authors: bool = False) -> None:
@@ -94,8 +95,7 @@ class InputHistoryReader:
     """Says who changed which file in the history of one accepted commit.
 
     A step is one first-parent commit with all that it merges, and is named by its index. Signatures are checked only
-    for
-    the commits that a query reaches.
+    for the commits that a query reaches.
     """
 
     def __init__(
@@ -123,7 +123,7 @@ class InputHistoryReader:
 
     @cached_property
     def baseline(self) -> int:
-        """The index of the step `request.authority_since`, after which changes are audited; -1 if all are."""
+        """The index of the first-parent commit `request.authority_since`. Later changes are audited; -1 means all."""
         steps = enumerate(self._log.steps)
         return next((index for index, (_, commit) in steps if commit == self._request.authority_since), -1)
 
@@ -142,15 +142,21 @@ class InputHistoryReader:
         return any(change.old is not None and change.old.mode == SYMLINK for _, change in self._log.changes[path])
 
     def list_new(self, path: str) -> Sequence[tuple[int, PathChange]]:
-        """Return the index and the change of each step after `baseline` that changed a file, oldest first."""
+        """Return the audited changes of a file, oldest first, each with the index of its first-parent commit.
+
+        Those are the changes after `baseline`.
+        """
         return [item for item in self._log.changes.get(path, ()) if item[0] > self.baseline]
 
     def get_step(self, index: int) -> tuple[str, str]:
-        """Return the first parent and the commit of a step."""
+        """Return the first parent and the ID of the first-parent commit at `index`, counted from the pinned root."""
         return self._log.steps[index]
 
     def list_edits(self, index: int, change: PathChange) -> DocumentEdits:
-        """Return the documents that a step changed in one file."""
+        """Return the documents that the first-parent commit at `index` changed in one file, as (before, after) by ID.
+
+        None stands for a document that is absent on that side.
+        """
         if (known := self._log.edits.get((index, change.path))) is not None:
             return known
         old, new = (
@@ -164,7 +170,7 @@ class InputHistoryReader:
         return edits
 
     def list_removed(self, index: int) -> Mapping[ObjectId, Document]:
-        """Return the documents that a step took out of their files."""
+        """Return the documents that the first-parent commit at `index` removed from their files, even if they moved."""
         if index not in self._removed:
             trees = (self._store.links(commit).tree for commit in self._log.steps[index])
             changes = (change for change in diff_trees(self._store, *trees) if change.old is not None)
@@ -173,13 +179,16 @@ class InputHistoryReader:
         return self._removed[index]
 
     def require_evidence(self, change: InputChange) -> None:
-        """Raise a pending CommitRefused if the forge must be asked again who adopted a change."""
+        """Raise a pending CommitRefused if a change's authors are unknown until the forge's reviews are read again."""
         if not change.persons:
             anything = ClassifiedChange("", "edit", None, None, (), "")
             self._verifier.find_introducer(change.commit, near=self._graph.find_step(change.commit), change=anything)
 
     def extend(self, log: _Log) -> _Log:
-        """Continue a log up to the accepted commit, or start a new one if it belongs to another line."""
+        """Add the commits up to the accepted one to a log of changed files, and return it.
+
+        A new log is started if the given one does not end on this first-parent line.
+        """
         line = [self._graph.tip]
         while line[-1] not in (log.tip, self._graph.root):
             line.append(self._store.links(line[-1]).parents[0])
@@ -194,11 +203,10 @@ class InputHistoryReader:
         return log
 
     def _read_endorsements(self, step: MainlineStep) -> Iterator[Endorsement]:
-        """Yield the endorsements in the trailers of a step's commits.
+        """Yield the endorsements in the `Endorse-Input` trailers of a first-parent commit and the commits it merges.
 
         Only a commit that a person signed counts, because reviewers do not see what a forge writes into a message. With
-        review
-        on, the first-parent commit itself does not count either.
+        review on, the first-parent commit itself does not count either.
         """
         for commit in (*step.merged, step.tip):
             if paths := _TRAILER.findall(self._store.commit(commit).message):
@@ -220,7 +228,10 @@ class InputHistoryReader:
         return InputHistory(path, is_list, tuple(versions))
 
     def list_authors(self, index: int, path: str) -> Sequence[InputChange]:
-        """Return the commits of a step that changed a file, with their later endorsements."""
+        """Return who changed a file in the first-parent commit at `index` or in the commits that it merges.
+
+        Each change comes with the later endorsements that cover it.
+        """
         endorsements = [(at, item) for at, item in self._log.endorsements if item.covers(path)]
         return [
             replace(item, endorsements=tuple(self._list_later(item, index, endorsements))) if endorsements else item

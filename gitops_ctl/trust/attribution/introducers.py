@@ -63,12 +63,17 @@ class IntroducerFinder:
         self._policies = policies
 
     def find_commit(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> str | None:
-        """Return the commit that gave a field its current value. See `find_origin`."""
+        """Return the commit that gave a document's field its value at `commit`; None if it predates the pinned root.
+
+        The arguments are those of `find_origin`.
+        """
         result = self.find_origin(name, pointer, path=path, commit=commit)
         return None if result is None else result[0]
 
     def find_origin(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> tuple[str, str] | None:
         """Return the commit that gave a field its current value, and the document's path in it.
+
+        Return None if the value has not changed since the pinned root.
 
         Args:
             name: the document's identity.
@@ -92,12 +97,18 @@ class IntroducerFinder:
         return origin
 
     def trace(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> list[tuple[str, str]]:
-        """Return (commit, path) from `commit` back to the introducer; empty if there is none."""
+        """Return each (commit, path) at which a field has its value, from `commit` back to the one that introduced it.
+
+        The list is empty if the value has not changed since the pinned root.
+        """
         trail = list(self._walk(name, pointer, path=path, commit=commit))
         return [step for step in trail if step] if trail[-1] else []
 
     def _walk(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> Iterator[tuple[str, str] | None]:
-        """Yield each (commit, path) before its file is read, and at the end None if the walk reaches the root."""
+        """Yield each (commit, path) at which a field has its value, going back from `commit`.
+
+        The last one introduced the value, unless a final None says that the walk reached the pinned root.
+        """
         version = None
         while commit in self._graph.above_root:
             yield commit, path
@@ -155,7 +166,10 @@ class IntroducerFinder:
     def _find_in_parent(
         self, name: ObjectId, pointer: str, *, version: _Version, child: str, parent: str
     ) -> _Version | None:
-        """Find the document in a parent, in the same file or the one it moved from. A copy is new."""
+        """Return a document's version in a parent commit, from the same file or the one it moved from, or None.
+
+        A copy counts as a new document.
+        """
         entry = find_entry(self._store, self._get_tree(parent), version.path)
         if entry is not None and entry.id == version.blob:
             return version

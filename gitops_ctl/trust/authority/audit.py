@@ -36,7 +36,10 @@ _Step = tuple[int, str, Document | None, Document | None]
 
 
 class AuthorityAudit:
-    """Audits the documents of one commit. Its history is opened only if a document decides about a write."""
+    """Checks that whoever changed a document that controls writes to a device was allowed to cause those writes.
+
+    It covers the documents of one commit. The history is opened only if there is such a document.
+    """
 
     def __init__(self, writes: WriteIndex, open_history: Callable[[], InputHistoryReader]) -> None:
         self._writes = writes
@@ -68,9 +71,10 @@ class AuthorityAudit:
         return Authority(held, frozenset(confirmed), self._writes)
 
     def find_rendered_denial(self, document: Document, inputs: Iterable[InputHistory], *, namespace: str) -> str:
-        """Return why a rendered document is held, or an empty string.
+        """Return why a rendered document is held for its authors' lack of authority, or an empty string.
 
-        Any input can have produced it, so the authors of every input must have the authority that the document needs.
+        Any input file can have produced it, so the authors of every input must have the authority that the document
+        needs.
         """
         needs = self._writes.list_needs(document, namespace=namespace)
         for history in inputs if needs else ():
@@ -89,7 +93,8 @@ class AuthorityAudit:
     def _find_denial(self, document: Document, needs: Sequence[AuthorityNeed]) -> str:
         """Return why a document is held, or an empty string.
 
-        It is held if one of its deciding values was last changed without authority. Undoing such a change needs none.
+        It is held if a value that affects writes to a device was last changed by someone without the verbs in `needs`.
+        Undoing such a change needs no authority.
         """
         history = self._history
         changes = (
@@ -118,7 +123,10 @@ class AuthorityAudit:
         return next(iter(denials.values()), "")
 
     def _trace(self, document: Document) -> Iterator[_Step]:
-        """Yield the changes of a document since the baseline, newest first, and follow it through moves."""
+        """Yield the audited changes of a document, newest first, following it through moves.
+
+        Each is the index of a first-parent commit, the file, and the document before and after.
+        """
         path, pending = document.file, list(self._history.list_new(document.file))
         while pending:
             step, change = pending.pop()
@@ -175,10 +183,10 @@ class AuthorityAudit:
         return start is not None and start <= step
 
     def _find_start(self, need: AuthorityNeed) -> int | None:
-        """Return the step since which a need applies: the last in which an authorized person caused it.
+        """Return the index of the first-parent commit since which a required verb applies to a document's authors.
 
-        The result is -1 if it has always applied, and None if only someone without the verb caused it. Such a need does
-        not
+        That is the last commit in which an authorized person caused the requirement, as by referring to a Secret. The
+        result is -1 if it has always applied, and None if only someone without the verb caused it. It then does not
         count, because anyone could otherwise have a Secret held by referring to it.
         """
         was_in_force = True
@@ -196,7 +204,10 @@ def _list_differences(before: Fields, after: Fields) -> set[tuple[str, ...]]:
 
 
 def _list_rules_below(policy: TrustPolicy, verb: str, prefix: str) -> list[PolicyRule | None]:
-    """Return the rules that give a verb on configs in a directory, whatever files it has today."""
+    """Return the policy rules that govern a verb on device or controller configs anywhere below a path prefix.
+
+    They are found with sample paths from the rules' patterns, so the existing files do not matter.
+    """
     globs = [glob for rule in policy.rules if verb in rule.verbs for glob in rule.paths or ()]
     samples = {glob.text.replace("**", _ANY_FILE).replace("*", "x").replace("?", "x") for glob in globs}
     rules = (
@@ -208,7 +219,7 @@ def _list_rules_below(policy: TrustPolicy, verb: str, prefix: str) -> list[Polic
 
 
 def _list_device_holders(policy: TrustPolicy) -> list[PolicyRule | None]:
-    """Return one made-up rule with every role that has a verb on some device; an empty list if nobody may enforce.
+    """Return one synthetic rule with every role that has `enforce` or `topology`; an empty list if none may enforce.
 
     Any Sync needs such a role, because it can take the name, and so the place, of one that an administrator made by
     hand.

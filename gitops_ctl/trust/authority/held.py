@@ -25,11 +25,10 @@ def list_held_documents(
     drafts: Mapping[str, Signer] | None = None,
     cache: DocumentCache | None = None,
 ) -> Sequence[Diagnostic]:
-    """Return a diagnostic for each document of the tip that is held because of a change in the range.
+    """Return a diagnostic for each document of the tip that is held because an author in the range lacks authority.
 
     Without `request.accepted` they are warnings, because only the cluster knows what an earlier release accepted.
-    `drafts`
-    are unsigned commits to read as if these people had signed them.
+    `drafts` are unsigned commits to read as if these people had signed them.
 
     Raises:
         NotFound, Refused: the history or the tree cannot be read.

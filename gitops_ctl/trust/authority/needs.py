@@ -59,7 +59,7 @@ Fields = Mapping[tuple[str, ...], bytes]
 
 @dataclass(frozen=True, slots=True)
 class AuthorityNeed:
-    """A verb that the authors of a document must have.
+    """A policy verb that the authors of a document must have, because it controls a write to a device.
 
     Attributes:
         path: the file whose rule counts. Without a `kind`, a directory in which every rule for the verb counts.
@@ -126,15 +126,18 @@ class WriteIndex:
                 self._by_kind.setdefault(document.id.group_kind, []).append(document)
 
     def list_candidates(self) -> Iterator[Document]:
-        """Yield the revision's documents of the kinds that can have needs."""
+        """Yield the documents of the kinds that can control a write to a device, such as Syncs and Secrets."""
         return self._list_documents(*sorted(DECIDING_KINDS))
 
     def list_enforced(self) -> Iterator[Document]:
-        """Yield the revision's configs that write."""
+        """Yield the device and network controller configs that are written to their target, not only compared."""
         return (config for config in self._list_documents(*_CONFIG_KINDS) if is_enforced(config.tree))
 
     def list_needs(self, document: Document, *, namespace: str = "") -> Sequence[AuthorityNeed]:
-        """Return what the authors of a document need. `namespace` is its default, if that is known."""
+        """Return the policy verbs that a document's authors need because of the writes that it controls, if any.
+
+        `namespace` is the default for a document without one, if that is known.
+        """
         kind = document.id.group_kind
         if kind == GIT_SOURCE:
             return [
@@ -153,7 +156,7 @@ class WriteIndex:
         return self._list_user_needs(document, namespace) if kind in DECIDING_KINDS else ()
 
     def list_devices(self, config: Document) -> list[Document]:
-        """Return the documents that may be the CiscoDevice of an IOSXEConfig."""
+        """Return the CiscoDevice documents that a device config's `spec.deviceRef` may refer to."""
         named = self._devices.get(get_str(config.tree, "spec", "deviceRef", "name"), ())
         return [device for device in named if _may_meet(device, config.id.namespace)]
 
@@ -268,7 +271,7 @@ def _may_meet(document: Document, namespace: str) -> bool:
 
 
 def _list_references(obj: JsonObject) -> set[tuple[GroupKind, str]]:
-    """Return the Secrets and ConfigMaps that a spec names. Every such field is called after its kind."""
+    """Return the kind and name of each Secret and ConfigMap that a spec refers to, as by a `…SecretRef` field."""
     found, pending = set[tuple[GroupKind, str]](), list(get_object(obj, "spec").items())
     while pending:
         key, value = pending.pop()

@@ -1,4 +1,4 @@
-"""Open the authority audit of a commit."""
+"""Set up the audit of whether the authors of a commit's documents may cause the device writes that they control."""
 
 from collections.abc import Callable, Sequence
 
@@ -21,7 +21,7 @@ def open_audit(
     policy_path: str,
     open_history: Callable[[], InputHistoryReader],
 ) -> AuthorityAudit:
-    """Return the audit for the documents of a whole tree.
+    """Return an `AuthorityAudit`, not yet run, over all documents of a Git tree.
 
     Ignored files count too, because a Sync below the ignore file or a kustomization can still read them.
     """

@@ -1,4 +1,4 @@
-"""Keep the documents without authority from having any effect, also on the objects beside them. No I/O."""
+"""Apply the result of the authority audit to a document set, so that unauthorized documents have no effect. No I/O."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -47,8 +47,7 @@ class Authority:
         """Return the set with an error for each held document, and without second declarations of a confirmed object.
 
         A second declaration, even an unreadable one, would otherwise hold the first. `namespace` is the default for
-        documents
-        without one.
+        documents without one.
         """
         if not self.held and not (self.confirmed and (namespace or documents.problems)):
             return documents

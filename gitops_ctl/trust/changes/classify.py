@@ -55,7 +55,7 @@ class ClassifiedChange:
     is_upgrade: bool = False
 
     def find_rule(self, policy: TrustPolicy) -> PolicyRule | None:
-        """Return the rule that decides about the change."""
+        """Return the policy rule for this change's path, verb and kind, or None if no rule matches."""
         return policy.find_rule(path=self.path, verb=self.verb, kind=UPGRADE if self.is_upgrade else self.kind)
 
 
@@ -121,7 +121,10 @@ class _ChangedFile:
 
     @property
     def kinds(self) -> Iterable[GroupKind | None]:
-        """The kinds in either version, so that a rule by kind also covers a comment in such a file."""
+        """The kinds of the documents in either version of the file, or just None if it has no documents.
+
+        A rule by kind thus also covers a changed comment in such a file.
+        """
         both = (*self.old.documents, *self.new.documents)
         return dict.fromkeys(map(get_ruled_kind, both)) or {None: None}
 
@@ -133,7 +136,7 @@ def _collect_errors(loaded: Loaded) -> set[tuple[ErrorCode, str, str, ObjectId |
 def classify_changes(
     documents: BlobDocuments, paths: Iterable[PathChange], *, policy_path: str, policy: TrustPolicy | None
 ) -> tuple[ClassifiedChange, ...]:
-    """Return each distinct (path, verb, kind) of the changed paths, sorted by path.
+    """Return the changes that the policy must allow for these paths: one per path, verb and kind, sorted by path.
 
     If a rule may depend on the author, there is one change per document, since authors can differ. `policy` is the
     first-parent policy, which decides what counts as a move.

@@ -43,7 +43,10 @@ _LIST_INDEX: Final = re.compile(r"/[0-9]+(?=/|$)")
 
 
 def find_config_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Return the verbs beyond `edit` that a change of an IOSXEConfig needs, with the fields that need them."""
+    """Return the policy verbs beyond `edit` that a change of a device config needs, with the fields that need them.
+
+    None for `old` or `new` means that the document is absent on that side.
+    """
     if new is None:
         return {}
     if not is_same_json(get_value(old, _DEVICE_REF), get_value(new, _DEVICE_REF)):
@@ -77,7 +80,10 @@ def _list_items(value: JsonValue) -> tuple[JsonValue, ...]:
 
 
 def identify_secret_ref(ref: JsonValue, field: str = "pointer") -> bytes:
-    """Identify a reference by its Secret, key and leaf. Indexes do not count: they shift when a list entry is inserted."""
+    """Return a comparison key for an item of `secretRefs`: its JSON, with `*` for each list index in `field`.
+
+    Indexes do not count, because they shift when a list entry is inserted.
+    """
     if isinstance(ref, Mapping) and isinstance(pointer := ref.get(field), str):
         return canonical_json({**ref, field: _LIST_INDEX.sub("/*", pointer)})
     return canonical_json(ref)

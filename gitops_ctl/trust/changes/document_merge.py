@@ -20,9 +20,9 @@ _PLAIN_VERBS: Final = ("edit", "delete")
 def is_document_merge(
     result: Sequence[Document], *, base: Sequence[Document], ours: Sequence[Document], theirs: Sequence[Document]
 ) -> bool:
-    """Return True if each merged document follows from both sides.
+    """Return True if the documents in `result` are a field-wise three-way merge of `ours` and `theirs` from `base`.
 
-    Each authorizing value must also come entirely from one side.
+    Each value that needs a special verb, such as an approval, must also come entirely from one side.
     """
     versions = [_index_by_identity(documents) for documents in (base, ours, theirs, result)]
     for name in {name for version in versions for name in version}:
@@ -45,7 +45,7 @@ def _index_by_identity(documents: Sequence[Document]) -> dict[tuple[ObjectId, in
 
 
 def _is_three_way_merge(result: JsonValue, *, base: JsonValue, ours: JsonValue, theirs: JsonValue) -> bool:
-    """Check a field-wise three-way merge, where None means absent.
+    """Return True if `result` is a field-wise three-way merge of the two sides. None means absent.
 
     A list or string that both sides changed may have any value of the same type.
     """

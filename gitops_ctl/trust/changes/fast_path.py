@@ -39,7 +39,7 @@ FastPathCache: TypeAlias = LruCache[tuple[str, frozenset[bytes]], bool]
 
 
 class FastPath:
-    """Applies the fast path to the files of one store.
+    """Authorizes a commit's ordinary edits and deletions without parsing the files, where their content cannot matter.
 
     Args:
         store: the object store.
@@ -56,7 +56,9 @@ class FastPath:
         self._needles: dict[frozenset[str], frozenset[bytes]] = {}
 
     def allows(self, changes: Sequence[PathChange], *, views: Iterable[PolicyView]) -> bool:
-        """Return True if every policy allows all that the changes could mean. On False, they must be parsed.
+        """Return True if the signer may make these changes under every policy in `views`, whatever the files mean.
+
+        False is no rejection: the files must then be parsed.
 
         Raises:
             NotFound, Refused: a blob cannot be read.
@@ -96,7 +98,10 @@ class FastPath:
 
 
 def _list_possible_verbs(change: PathChange, *, is_document: bool) -> tuple[str, ...]:
-    """Return the possible verbs. A document can leave a file that stays, or move out of a deleted one."""
+    """Return which of `edit` and `delete` a changed file may need, without parsing it.
+
+    An existing document file may need both: a document can leave a file that stays, or move out of a deleted one.
+    """
     if is_document and change.old is not None:
         return ("edit", "delete")
     return ("edit",) if change.new is not None else ("delete",)

@@ -1,13 +1,11 @@
-"""The verbs of the kinds that have authorizing fields.
+"""The policy verbs that changes need, for the kinds that have authorizing fields.
 
 They are defined here, not in the domains, because a policy can name a kind that has no controller, and every reader of
 the history must compute the same verbs. For every kind:
 
 * A field with its own verb is compared separately, so it can never hide in an `edit`, even on creation.
-
 * Any other change is `edit`.
-
-* Removing a field requires its verb. Removing a consent annotation or an opt-in is only `edit`.
+* Removing a field usually requires its verb. Removing a consent annotation or an opt-in is only `edit`.
 """
 
 from collections.abc import Iterator, Mapping
@@ -112,7 +110,11 @@ _INSTALL_FIELDS: Final = (CILIUM_HELM, "/spec/machineConfig", "/spec/kubernetes"
 
 
 def find_talos_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Return the verbs for a TalosCluster change. Setting or changing an install field is `install`; removal is `edit`."""
+    """Return the policy verbs beyond `edit` that a TalosCluster change needs, with the fields that need them.
+
+    Setting or changing `cni.helm`, `machineConfig` or `kubernetes` needs `install`; removing them does not. A change of
+    `cni.operation` needs `control`, and confirming the kube-proxy switch needs `consent`.
+    """
     verbs = TALOS_VERBS(old, new)
     changed = tuple(
         pointer
@@ -162,9 +164,10 @@ CONTROLLER_VERBS: Final = FieldVerbs(
 
 
 def find_controller_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Return the verbs for a NetworkController change.
+    """Return the policy verbs beyond `edit` that a NetworkController change needs, with the fields that need them.
 
-    Letting it delete adopted devices needs `prune`. So does changing its limits, address or account while it may.
+    A change of its address, TLS, Secrets or device adoption needs `endpoint`. Letting it delete adopted devices needs
+    `prune`, and so does changing its limits, address or account while it may.
     """
     verbs = dict(CONTROLLER_VERBS(old, new))
     enabled, policy, removal = (f"/spec/deviceAdoption/{name}" for name in ("enabled", "prunePolicy", "removal"))
@@ -193,11 +196,11 @@ _ADOPTION: Final = _annotation_pointers(
 
 
 def find_device_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Return the verbs for a CiscoDevice change.
+    """Return the policy verbs beyond `edit` that a CiscoDevice change needs, with the fields that need them.
 
-    Identity, protected labels, adoption, a certificate and any new device require `topology`. Opting in to writes that the device
-    cannot roll back requires `unconfirmed`, allowing SHA-1 in SSH requires `endpoint`, and setting or changing app
-    hosting requires `apps`; opting out is `edit`.
+    Identity, protected labels, adoption, a certificate and any new device require `topology`. Opting in to writes that
+    the device cannot roll back requires `unconfirmed`, allowing SHA-1 in SSH requires `endpoint`, and setting or
+    changing app hosting requires `apps`; opting out is `edit`.
     """
     if new is None:
         return {}

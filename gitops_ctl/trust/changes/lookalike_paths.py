@@ -15,7 +15,10 @@ from gitops_ctl.core.repository.tree import PathChange
 
 
 def reject_lookalikes(paths: Iterable[PathChange], *, policy_path: str) -> None:
-    """Reject files that could replace the policy in a checkout. Existing ones may be deleted."""
+    """Raise Refused if an added or changed file could replace the trust policy on a case-insensitive file system.
+
+    Deleting such a file is allowed.
+    """
     for change in paths:
         if change.new is not None and is_lookalike(change.path, original=policy_path):
             raise Refused(

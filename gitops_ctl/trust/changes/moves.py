@@ -19,9 +19,9 @@ Declarations: TypeAlias = Mapping[str, Document]
 
 
 def find_moves(old: Declarations, new: Declarations, *, policy: TrustPolicy | None) -> dict[str, str]:
-    """Map new paths to old paths, pairing identical documents first and the rest in path order.
+    """Return the old path by new path for each move of a document, pairing identical ones first and the rest in order.
 
-    Without a policy, all paths have the same requirements.
+    A pair counts only if the policy has the same requirements at both paths. Without a policy, every pair counts.
     """
     removed, added = sorted(old.keys() - new.keys()), sorted(new.keys() - old.keys())
     equal: dict[str, list[str]] = {}

@@ -37,7 +37,10 @@ def list_markers() -> frozenset[str]:
 
 
 def find_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Return the verbs and fields of a document change; empty if the versions are equal."""
+    """Return the policy verbs that a document change needs, each with the JSON pointers of the fields that need it.
+
+    None means that the document is absent on that side. The result is empty if the versions are equal.
+    """
     if is_same_json(old, new):
         return {}
     verbs = _find_special_verbs(old, new)
@@ -51,7 +54,10 @@ def find_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
 
 
 def get_authorized_fields(kind: GroupKind | None, verb: str) -> tuple[str, ...] | None:
-    """Return the fields whose introducers are the verb's authors, or None if the signer is."""
+    """Return the pointers of the fields that a verb approves for a kind, such as a rollout's plan for `approve`.
+
+    For `distinctFromAuthor`, those who introduced these fields are the authors. None means that the signer is.
+    """
     registered = _VERBS_BY_KIND.get(kind) if kind is not None else None
     fields = registered.authorizes.get(verb) if registered is not None else None
     return (SPEC,) if fields is None and verb == "consent" else fields
@@ -71,7 +77,10 @@ def get_consented_fields(kind: GroupKind, pointer: str, *, verb: str) -> tuple[s
 
 
 def list_authorizing_fields(obj: JsonObject, *, kind: GroupKind | None = None) -> tuple[tuple[str, str], ...]:
-    """Return (verb, pointer) of the document's authorizing fields. Pass `kind` to avoid parsing it."""
+    """Return (verb, pointer) for each field in a document whose introducer matters, such as an approval or consent.
+
+    `kind` defaults to the document's own.
+    """
     kind = kind or GroupVersionKind.from_object(obj).group_kind
     registered = _VERBS_BY_KIND.get(kind)
     own = registered.fields if registered is not None else ()

@@ -13,7 +13,7 @@ PolicyCache = LruCache[tuple[str, str], TrustPolicy]
 
 
 class PolicyReader:
-    """Reads the policy at one path from the commits of one store."""
+    """Reads and caches the trust policy at one path from the commits of one Git object store."""
 
     def __init__(self, store: ObjectStore, *, path: str, cache: PolicyCache) -> None:
         self._store = store
@@ -24,7 +24,7 @@ class PolicyReader:
         self._blobs: LruCache[str, str] = LruCache(1024)
 
     def get(self, commit: str) -> TrustPolicy:
-        """Return the policy in a commit.
+        """Return the parsed trust policy of a commit, or `override` if that is set.
 
         Raises:
             Refused: POLICY_INVALID if it is missing, not a regular file, or invalid.
@@ -44,7 +44,7 @@ class PolicyReader:
         return cached or self._cache.put((self._path, blob), self._read(blob))
 
     def get_blob_id(self, commit: str) -> str | None:
-        """Return the blob ID of the policy file, or None if it is not a regular file."""
+        """Return the blob ID of a commit's policy file, or None if it is missing or not a regular file."""
         cached = self._blobs.get(commit)
         if cached is None:
             entry = find_entry(self._store, self._store.links(commit).tree, self._path)

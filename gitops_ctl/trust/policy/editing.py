@@ -22,9 +22,9 @@ def add_person(
     emails: Sequence[str] = (),
     accounts: Sequence[str] = (),
 ) -> bytes:
-    """Return the policy with this person. An existing one gets the keys, roles, addresses and accounts that they lack.
+    """Return the policy text with this person added. An existing person gets the given values that they lack.
 
-    A missing role is created.
+    `accounts` are forge accounts. A missing role is created.
 
     Raises:
         SpliceRefused: the text cannot be edited in place.
@@ -35,7 +35,9 @@ def add_person(
 
 
 def add_rule(text: bytes, rule: JsonObject, *, policy_path: str) -> bytes:
-    """Return the policy with the rule, placed before the first wider rule for one of its verbs.
+    """Return the policy text with the rule added before the first wider rule for one of its verbs, or else at the end.
+
+    The text is unchanged if it already has the rule.
 
     Raises:
         Refused: the rule is invalid, or an existing rule would never apply again.
@@ -64,7 +66,7 @@ def add_rule(text: bytes, rule: JsonObject, *, policy_path: str) -> bytes:
 
 
 def add_kind(text: bytes, kind: str, *, rule_number: int) -> bytes:
-    """Return the policy with one more kind in a rule; raises SpliceRefused."""
+    """Return the policy text with `kind` appended to the `kinds` of a rule, counted from 1. Raises SpliceRefused."""
     return splice_addition(
         text, YamlEdit(_read_policy(text)[0], f"/rules/{rule_number - 1}/kinds/-", "add", after=kind)
     )

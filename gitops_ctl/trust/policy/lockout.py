@@ -41,7 +41,7 @@ def find_lockout(policy: TrustPolicy, *, now: datetime) -> str:
 
 
 def list_people_with_keys(policy: TrustPolicy, *, now: datetime) -> frozenset[str]:
-    """Return the people who have a key that is neither expired nor revoked."""
+    """Return the names of the people who have a key that is neither expired nor revoked at `now`."""
     revoked = {entry.fingerprint for entry in policy.revoked if entry.time is None or entry.time <= now}
     return frozenset(
         key.owner.name
@@ -77,7 +77,7 @@ def _may_cover_consents(rule: PolicyRule) -> bool:
 
 
 def _has_approver(policy: TrustPolicy, eligible: set[str]) -> bool:
-    """Return True if one of these people can approve the change of another."""
+    """Return True if there are at least two eligible people, and one of them may merge without a second person."""
     rule = policy.find_merge_rule()
     if rule is None or rule.threshold > 1 or len(eligible) < 2:
         return False

@@ -39,7 +39,7 @@ _JQ_STEP: Final = re.compile(
 
 
 def convert_application(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
-    """Return one Sync for each source that provides objects."""
+    """Convert an Argo CD Application into one draft Sync for each of its sources that provides objects."""
     spec = _convert_policy(context, source) | _convert_destination(context, source)
     spec |= {
         "ignoreFields": _convert_ignored(source),
@@ -131,7 +131,10 @@ def _convert_ignored(source: SourceObject) -> list[JsonValue]:
 
 
 def convert_jq_path(expression: str) -> str:
-    """Return the pointer for a jq path with at most equality filters on list items, or else an empty string."""
+    """Convert a jq path to a pointer for `spec.ignoreFields`, or return an empty string if it is more than a path.
+
+    `[]` becomes `*`, and `[] | select(.name == "x")` becomes `name=x`.
+    """
     steps: list[str] = []
     position = 0
     while position < len(expression):

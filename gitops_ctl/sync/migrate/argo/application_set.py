@@ -22,7 +22,10 @@ _PLACEHOLDER: Final = re.compile(r"\{\{\s*(.*?)\s*\}\}")
 
 
 def expand_application_set(context: ClusterContext, source: SourceObject) -> list[JsonObject]:
-    """Return the Applications that a set generates now."""
+    """Return the Applications that an Argo CD ApplicationSet generates now.
+
+    A generator that cannot be evaluated from Git is reported as a BLOCKED finding.
+    """
     applications: list[JsonObject] = []
     template = {"template": source.take("template"), "patch": source.take_text("templatePatch")}
     evaluator = _Evaluator(context, is_go=bool(source.take("goTemplate")))
@@ -44,7 +47,7 @@ def expand_application_set(context: ClusterContext, source: SourceObject) -> lis
 
 
 class _Evaluator:
-    """Evaluates the generators and templates of one set. Raises ValueError for what needs more than Git."""
+    """Evaluates the generators and templates of one ApplicationSet. Raises ValueError for what needs more than Git."""
 
     def __init__(self, context: ClusterContext, *, is_go: bool) -> None:
         self._context, self._is_go = context, is_go

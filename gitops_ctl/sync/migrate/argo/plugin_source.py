@@ -39,7 +39,11 @@ _PROVIDED: Final = re.compile(r"ARGOCD_(?:APP|ENV)_\w+|PARAM_\w+|KUBE_(?:API_)?V
 def convert_plugin(
     context: ClusterContext, source: SourceObject, at: str, draft: SyncDraft, *, env: Mapping[str, str]
 ) -> None:
-    """Give a draft the plugin of the source at a field path. `env` has its expanded variables."""
+    """Set a draft's `render.plugin` from the Application's source at the field path `at`.
+
+    Findings say to install the plugin, and name the secrets and downloads that it would lack. `env` has the plugin's
+    expanded variables.
+    """
     field, location, known = f"{at}.plugin", context.locate(draft), context.options.plugin_definitions
     name = source.take_text(f"{field}.name") or _discover(known, location)
     if not name:
@@ -97,7 +101,11 @@ def _discover(definitions: Mapping[str, JsonObject], location: Location) -> str:
 
 
 def _read_inputs(location: Location, settings: str) -> tuple[list[str], dict[str, str]]:
-    """Return the paths outside the directory that its files lead to with `../`, and the text of all those files."""
+    """Return the outside paths that a plugin's directory refers to with `../`, and the text of each file by path.
+
+    References are followed from `settings` and from the files, transitively. The texts cover the directory and those
+    paths, except Markdown files.
+    """
     files, directory = location
     roots, texts = [directory], dict[str, str]()
 
@@ -118,9 +126,9 @@ def _is_in(path: str, root: str) -> bool:
 
 
 def _list_secret_needs(name: str, commands: str, texts: Mapping[str, str]) -> Iterator[str]:
-    """Yield the secrets and variables that a plugin appears to need.
+    """Yield descriptions of the secrets and variables that a plugin appears to need, judging by its commands and files.
 
-    A variable that the sidecar had, often from a Secret, would silently be empty.
+    A variable that Argo CD's plugin sidecar had, often from a Secret, would silently be empty.
     """
     if program := _SECRET_PROGRAM.search(commands or name):
         yield f"Secrets or keys for {program[0]}"

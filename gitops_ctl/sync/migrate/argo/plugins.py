@@ -1,4 +1,4 @@
-"""Find the Argo CD plugins that a checkout defines, and those among them that only run Kustomize, or Helm and then that."""
+"""Find the Argo CD plugins that a checkout defines, and those that only run Kustomize, or Helm and then Kustomize."""
 
 import re
 from collections.abc import Iterator, Mapping

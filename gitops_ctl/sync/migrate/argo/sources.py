@@ -28,7 +28,10 @@ _COPIED_FIELDS: Final = (
 
 
 def convert_source(context: ClusterContext, source: SourceObject, at: str, *, spec: JsonObject) -> SyncDraft | None:
-    """Return the Sync for the source at a field path, or None if it has no objects in reach."""
+    """Convert the Application's source at the field path `at`, such as `sources.0`, into a draft Sync based on `spec`.
+
+    Return None if the source only provides values files, or its repository or directory cannot be found.
+    """
     url, revision = source.take_text(f"{at}.repoURL"), source.take_text(f"{at}.targetRevision")
     chart, path = source.take_text(f"{at}.chart"), source.take_text(f"{at}.path")
     is_only_values = source.take_text(f"{at}.ref") and not path and not chart
@@ -93,7 +96,10 @@ def _convert_directory(context: ClusterContext, source: SourceObject, at: str, d
 
 
 def _copy_kustomization(source: SourceObject, at: str, location: Location, output: str) -> dict[str, JsonValue]:
-    """Return the edits of a kustomization whose only resource is the output of Helm, as options of the Sync."""
+    """Return a Sync's Kustomize options, copied from a kustomization that edits the Helm output in the file `output`.
+
+    A kustomization that does more than that, or patches a Secret, is reported as BLOCKED.
+    """
     files, directory = location
     file = files.find_kustomization(directory)
     content = {key: value for key, value in files.read_mapping(file).items() if key not in ("apiVersion", "kind")}
@@ -220,7 +226,10 @@ def _convert_helm(context: ClusterContext, source: SourceObject, at: str, draft:
 
 
 def _expand_variables(source: SourceObject, path: str) -> str:
-    """Replace the variables of Argo CD's build environment that do not depend on the commit."""
+    """Return the text at a field path with `$ARGOCD_APP_NAME` and `$ARGOCD_APP_NAMESPACE` replaced.
+
+    Any other variable stays, and is reported as BLOCKED.
+    """
     known = {"ARGOCD_APP_NAME": source.id.name, "ARGOCD_APP_NAMESPACE": source.take_text("destination.namespace")}
 
     def expand(match: re.Match[str]) -> str:
@@ -235,7 +244,10 @@ def _expand_variables(source: SourceObject, path: str) -> str:
 
 
 def _convert_value_files(context: ClusterContext, source: SourceObject, helm: str, draft: SyncDraft) -> list[JsonValue]:
-    """Return the files of the checkout, and add those of another source to `render.remote`."""
+    """Return the paths of an Application's Helm values files that are in the checkout.
+
+    Those of a remote source are added to the draft's `render.remote`. Unusable ones are reported as BLOCKED.
+    """
     may_be_missing = source.take(f"{helm}.ignoreMissingValueFiles")
     own: list[JsonValue] = []
     for index, item in enumerate(source.list_items(f"{helm}.valueFiles")):

@@ -1,1 +1,1 @@
-"""Convert Flux Kustomizations and HelmReleases."""
+"""Convert Flux Kustomizations, HelmReleases and ResourceSets."""

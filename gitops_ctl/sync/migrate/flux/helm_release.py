@@ -32,7 +32,10 @@ _Chart = tuple[dict[str, JsonValue], dict[str, JsonValue]]
 
 
 def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
-    """Return the Sync for a HelmRelease, or none if its chart cannot be named."""
+    """Convert a Flux HelmRelease into a list of one draft Sync.
+
+    The list is empty, and a finding says why, if the chart cannot be located or installs Flux itself.
+    """
     located = _locate_chart(context, source)
     if located is None:
         return []
@@ -122,7 +125,10 @@ def _locate_chart(context: ClusterContext, source: SourceObject) -> _Chart | Non
 def _convert_chart_template(
     context: ClusterContext, source: SourceObject, holder: SourceObject, prefix: str
 ) -> _Chart | None:
-    """Convert the fields of a HelmChart, which `holder` has below `prefix`."""
+    """Return the Sync fields and the Helm options that name a chart, or None if it cannot be located.
+
+    `holder` has the fields of a Flux HelmChart below `prefix`. It is the HelmRelease `source`, or a HelmChart.
+    """
     chart, version = holder.take_text(f"{prefix}chart"), holder.take_text(f"{prefix}version")
     files = holder.take_texts(f"{prefix}valuesFiles")
     kind, namespace, name = reference = take_reference(holder, f"{prefix}sourceRef")
@@ -222,7 +228,7 @@ def _parse_values(source: SourceObject, path: str, text: str) -> Mapping[str, Js
 
 
 def _find_values_file(context: ClusterContext, source: SourceObject, text: str) -> str:
-    """Return the file beside the HelmRelease from which a generator made the values, if there is one."""
+    """Return a file in or below the HelmRelease's directory whose content is exactly `text`, or an empty string."""
     files = context.checkout.list_below(source.locate()[0].rpartition("/")[0])
     return next((file for file in files if context.checkout.read(file) == text.encode()), "")
 

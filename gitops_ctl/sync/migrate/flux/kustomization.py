@@ -24,7 +24,7 @@ _VARIABLE: Final = re.compile(rb"(?<!\$)\$\{([A-Za-z_]\w*)")
 
 
 def convert_kustomization(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
-    """Return the Sync for a Kustomization, or none if its files are out of reach."""
+    """Convert a Flux Kustomization into a list of one draft Sync, or of none if its directory cannot be found."""
     location = resolve_path(context, source, reference="sourceRef", path=source.take_text("path"))
     if location is None:
         return []
@@ -96,7 +96,7 @@ def _convert_health(source: SourceObject, draft: SyncDraft) -> None:
 
 
 def _qualify_fields(expression: str) -> str:
-    """Prefix the top-level fields in an expression with `object`. Flux exposes them as variables."""
+    """Prefix `status`, `spec`, `metadata` and `data` in a CEL expression with `object.`. Flux has them as variables."""
     return _CEL_TOKEN.sub(lambda match: match[1] or f"object.{match[2]}", expression)
 
 

@@ -35,7 +35,10 @@ _DEFINITIONS: Final = r"""
 
 
 def convert_resource_set(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
-    """Return the Sync for the objects that a set generates now, or none if that depends on the cluster."""
+    """Convert a Flux ResourceSet into a list of one draft Sync for the objects that it generates now.
+
+    The list is empty, and a finding says why, if the set cannot be evaluated from Git alone.
+    """
     try:
         objects = _generate(context, source)
     except ValueError as error:
@@ -73,7 +76,11 @@ def _is_disabled(obj: JsonObject) -> bool:
 
 
 def _generate(context: ClusterContext, source: SourceObject) -> list[JsonObject]:
-    """Return the objects that a ResourceSet generates. Of two with one name, the first wins."""
+    """Return the objects that a ResourceSet generates. Of two with one ID, the first wins.
+
+    Raises:
+        ValueError: the set cannot be evaluated from Git alone.
+    """
     if source.peek("steps") or source.take_text("inputStrategy.name") not in ("", "Flatten"):
         raise ValueError("it has steps or permutes its inputs: split it into sets with plain inputs")
     # The operator fills the YAML text of a resource, so how that text is quoted decides the type of a value.
@@ -135,7 +142,7 @@ def _add_provider(row: JsonObject, provider: SourceObject) -> JsonObject:
 
 
 def _translate(template: str) -> str:
-    """Return Helm's form of a template. Its delimiters are `<<` and `>>`, so braces are ordinary text."""
+    """Convert a ResourceSet template, delimited by `<<` and `>>`, to a Helm template. Braces stay plain text."""
 
     def translate_function(match: re.Match[str]) -> str:
         if match[2]:

@@ -36,12 +36,15 @@ _COPY: Final = re.compile(r"@([^/]+)/(?:([^*?]*)/)?(\*\*)?")
 
 
 def get_base_name(item: ObjectId) -> str:
-    """Return the name for an object's Sync. All Syncs share a namespace, so it includes the former one."""
+    """Return the name for the Sync that replaces a Flux object: `NAMESPACE-NAME`, because all Syncs share a namespace.
+
+    The prefix is omitted if the namespace is `flux-system` or equals the name.
+    """
     return item.name if item.namespace in (FLUX_NAMESPACE, item.name) else f"{item.namespace}-{item.name}"
 
 
 def convert_common(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> None:
-    """Carry over timing, dependencies, common metadata and the identity that applies."""
+    """Copy a Flux object's interval, timeout, suspension, dependencies, metadata, account and kubeconfig to a draft."""
     for name in _DURATIONS:
         if text := source.take_text(name):
             draft.spec[name] = convert_duration(source, name, text)
@@ -94,7 +97,10 @@ def _convert_identity(context: ClusterContext, source: SourceObject, draft: Sync
 
 
 def convert_ignore_rules(source: SourceObject, path: str) -> list[JsonValue]:
-    """Convert drift rules whose target names objects literally."""
+    """Convert the Flux drift rules at a field path into rules for `spec.ignoreFields`.
+
+    A rule whose target uses a pattern or a selector is left out and reported as a TODO.
+    """
     rules: list[JsonValue] = []
     for item in source.list_items(path):
         target, paths = dict(source.take_mapping(f"{item}.target")), source.take_texts(f"{item}.paths")
@@ -109,13 +115,19 @@ def convert_ignore_rules(source: SourceObject, path: str) -> list[JsonValue]:
 
 
 def take_reference(source: SourceObject, path: str) -> FluxSourceReference:
-    """Return the source that a field names. It is in the object's namespace by default."""
+    """Return the Flux source that the field at `path` names, and mark that field as converted.
+
+    The namespace defaults to that of `source`, the referring object.
+    """
     kind, namespace, name = (get_str(source.take_mapping(path), key) for key in FluxSourceReference._fields)
     return FluxSourceReference(kind, namespace or source.id.namespace, name)
 
 
 def resolve_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> Location | None:
-    """Return the directory that a path in a source stands for, or report why there is none."""
+    """Return the directory `path` in the Flux source that the field `reference` names.
+
+    If there is no such source or directory, report a finding and return None.
+    """
     target = take_reference(source, reference)
     target, path, child = _resolve_artifact(context, target, path) or (target, path, "")
     (kind, namespace, name), repository = target, context.find(target)
@@ -199,7 +211,10 @@ def convert_access(context: ClusterContext, repository: SourceObject) -> dict[st
 
 
 def list_ignored(context: ClusterContext, source: SourceObject, location: Location) -> list[str]:
-    """Return patterns for the documents that Flux leaves out of a directory. The last matching rule decides."""
+    """Return ignore patterns for the documents that Flux leaves out of a directory, as by `.sourceignore`.
+
+    The list is empty if the directory has a kustomization, which names its files itself.
+    """
     (files, directory), reference = location, take_reference(source, "sourceRef")
     below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
     if (copy := _resolve_artifact(context, reference, source.take_text("path"))) and copy.child:
