@@ -1,6 +1,6 @@
 """The diagnostic type: what is wrong with a document, where, and how to fix it.
 
-A diagnostic never contains a value that could be secret. Messages name only positions, types and keys.
+A diagnostic must never contain a value that could be secret.
 """
 
 from collections.abc import Iterable
@@ -54,7 +54,7 @@ class Diagnostic:
         return self.hint or self.code.fix
 
     def render(self) -> str:
-        """Format the code, message, position and hint on one line each."""
+        """Format the diagnostic as four lines: severity and code, message, position, and hint."""
         parts = [self.place]
         if self.document:
             parts.append(f"document {self.document}")

@@ -1,6 +1,7 @@
 """Assemble the documents of a Git tree or directory into a set, with their diagnostics.
 
-Objects are independent: an error holds the object of its own document and stops pruning, but affects nothing else.
+Objects are independent: an error keeps its own object from being applied and stops pruning, but other objects are still
+applied.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -65,12 +66,15 @@ class DocumentSet:
 
     @cached_property
     def held(self) -> Mapping[ObjectId, Diagnostic]:
-        """The first error of each object whose document has one."""
+        """The first error of each object whose document has one. Such an object is not applied."""
         return get_first_errors(self.problems)
 
     @cached_property
     def unreadable(self) -> Mapping[str, Diagnostic]:
-        """Files with an error that cannot be attributed to an object. All objects that came from them are held."""
+        """The first error of each file that cannot be attributed to an object, by file name.
+
+        No object that came from such a file is applied.
+        """
         errors: dict[str, Diagnostic] = {}
         for problem in self.problems:
             if problem.object is None:
@@ -79,7 +83,7 @@ class DocumentSet:
 
     @property
     def declared(self) -> frozenset[ObjectId]:
-        """Every object ID in Git, whether its document is valid or not."""
+        """The IDs of the objects in `documents`, and of those whose document has an error."""
         return frozenset(self.by_id) | frozenset(self.held)
 
 
@@ -106,6 +110,8 @@ def load_directory(
     root: Path, *, path: str = "", limits: LoadLimits | None = None, decrypts: bool = False
 ) -> DocumentSet:
     """Load the documents under the local directory `root/path`. The root's `.gitops-ctl` goes into `git_only`.
+
+    With `decrypts`, SOPS-encrypted Secrets are documents and not errors.
 
     Raises:
         OSError: the directory cannot be read.
@@ -145,10 +151,11 @@ def assemble_set(
     tree: str = "",
     per_sync: bool = False,
 ) -> DocumentSet:
-    """Load the document files among `entries` into a set.
+    """Load the document files among `entries` that are under the directory `path` into a set.
 
-    `control` lists the trust policy and consent files. With `per_sync`, each Sync among the documents reads its
-    directory as it would in a cluster, and different Syncs may declare the same object ID.
+    `control` lists the trust policy and consent files, and `tree` is the Git tree ID, if any. With `per_sync`, each
+    Sync among the documents reads its directory as it would in a cluster, and different Syncs may declare the same
+    object ID.
     """
     selection, sync_paths = (
         _select_per_sync(reader, entries, path)
@@ -194,7 +201,10 @@ def _load_file(reader: FileReader, entry: TreeFile, sync_paths: SyncPathIndex) -
 def _split_data(
     reader: FileReader, entries: Sequence[TreeFile], loaded: Sequence[Loaded]
 ) -> tuple[tuple[str, ...], list[Diagnostic]]:
-    """Return the raw data files, and the diagnostics of all files except the templates that they use."""
+    """Return the paths of the raw Network as Code data files, and the diagnostics of the loaded files.
+
+    Diagnostics of the templates that those data files use are left out.
+    """
     data_files = tuple(entry.path for entry, file in zip(entries, loaded, strict=True) if file.is_data)
     by_path = {entry.path: entry for entry in entries} if data_files else {}
     problems = (problem for file in loaded for problem in file.problems)

@@ -142,7 +142,10 @@ class Document:
         return to_source_pointer(pointer) if self.is_converted else pointer
 
     def to_diagnostic(self, diagnostic: ObjectDiagnostic) -> Diagnostic:
-        """Add the file position to a diagnostic about this object."""
+        """Convert a diagnostic about this object to one with file, line and column.
+
+        A key that may be part of a Secret's value is hidden, and a value that must be a string gets a hint to quote it.
+        """
         line, column = self.where(diagnostic.pointer)
         diagnostic = self._redact_secret_key(diagnostic)
         return Diagnostic(
@@ -163,7 +166,10 @@ class Document:
         return self.to_diagnostic(flaw)
 
     def _redact_secret_key(self, diagnostic: ObjectDiagnostic) -> ObjectDiagnostic:
-        """Hide a null key in a Secret's data, because it may be a fragment of an unquoted value (guarantee 9)."""
+        """Hide the key in a diagnostic about a Secret's data entry without a value. Others are returned unchanged.
+
+        Such a key may be a fragment of an unquoted value (guarantee 9).
+        """
         field_name = diagnostic.pointer.removeprefix("/").partition("/")[0]
         is_entry = self.gvk.kind == "Secret" and diagnostic.pointer.startswith(("/data/", "/stringData/"))
         if not is_entry or diagnostic.pointer not in self.nulls:
@@ -172,7 +178,10 @@ class Document:
         return replace(diagnostic, message=message, pointer=f"/{field_name}", hint=_QUOTE_VALUES)
 
     def _suggest_quoting(self, diagnostic: ObjectDiagnostic) -> str:
-        """Return a hint that shows the value in quotes, unless it could be a secret."""
+        """For a value that must be a string, return a hint that shows it in quotes.
+
+        Return "" for other diagnostics, and for a value that is long or could be a secret.
+        """
         if diagnostic.code is not ErrorCode.NOT_A_STRING or is_sensitive(self.tree, diagnostic.pointer):
             return ""
         text = get_scalar_source(self.text, self.base + self._to_written(diagnostic.pointer))
@@ -192,9 +201,10 @@ class Loaded:
 def load(
     data: bytes, *, file: str, blob: str = "", limits: LoadLimits | None = None, allow_encrypted: bool = False
 ) -> Loaded:
-    """Parse one file. Errors are returned as diagnostics, never raised.
+    """Parse the YAML or JSON file named `file` into documents. Errors are returned as diagnostics, never raised.
 
-    A document that is encrypted with SOPS is an error, unless `allow_encrypted` is set.
+    Network as Code data and Terraform files give no documents. A document that is encrypted with SOPS is an error,
+    unless `allow_encrypted` is set. `blob` is the file's Git blob ID, if any.
     """
     limits = limits or LoadLimits()
     if not data.startswith(_LFS) and is_data_file(file, data) and not _BLANK.match(data):
@@ -259,12 +269,12 @@ def _split_documents(data: bytes) -> Iterator[_Part]:
 
 
 def split_texts(data: bytes) -> Iterator[bytes]:
-    """Yield the text of each YAML document. Together they are the input."""
+    """Yield the text of each YAML document of a file. Concatenated, they equal the input."""
     return (part.text for part in _split_documents(data))
 
 
 def remove_empty_documents(data: bytes) -> bytes:
-    """Return the text with the same line numbers, but without documents that have only markers and comments."""
+    """Replace each YAML document that has only markers and comments with blank lines, so line numbers stay."""
     return b"".join(b"\n" * text.count(b"\n") if _is_blank(text) else text for text in split_texts(data))
 
 
@@ -280,10 +290,11 @@ def _read_json_stream(complete: _Part, limits: ParseLimits) -> Iterator[tuple[_P
 
 
 def _parse_relaxed(part: _Part, limits: ParseLimits) -> list[tuple[_Part, ParsedDocument]]:
-    """Parse what strict YAML rejects as kubectl would: as JSON or relaxed YAML. Empty if strict mode applies.
+    """Parse a document that strict YAML rejects as kubectl would: as relaxed YAML or a JSON stream.
 
-    Strict mode always applies to gitops-ctl's own kinds. Changes to them need approvals and consents, so finding one in
-    a previously unreadable file would turn an accepted history into a rejected one.
+    Return the source and result of each document found, or [] if one is of gitops-ctl's own kinds. Those are always
+    parsed strictly. Changes to them need approvals and consents, so finding one in a previously unreadable file would
+    turn an accepted history into a rejected one.
     """
     results = [(part, parse_yaml(part.text, limits=limits, relaxed=True))]
     unmarked = _Part(b"   " + part.text[3:], part.offset) if part.text.startswith(b"---") else part
@@ -436,7 +447,10 @@ def _add_remarks(document: Document, remarks: list[Diagnostic]) -> Document:
 
 
 def _redact(diagnostic: ParseDiagnostic, value: JsonValue) -> ParseDiagnostic:
-    """Remove anything that could be part of a secret. If parsing failed, assume that anything could be."""
+    """Return a parser's diagnostic without the parts of its message and pointer that could quote a secret.
+
+    `value` is the parsed document. If that is no mapping, anything is assumed to be secret.
+    """
     if isinstance(value, dict) and not is_sensitive(value, diagnostic.pointer):
         return diagnostic
     pointer = get_safe_prefix(value, diagnostic.pointer) if isinstance(value, dict) else ""

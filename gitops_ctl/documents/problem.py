@@ -1,4 +1,4 @@
-"""A former import path that programs of earlier releases use; see docs/reference/python.md."""
+"""Keeps `Problem`, the former name of `Diagnostic`, importable for older programs; see docs/reference/python.md."""
 
 from gitops_ctl.documents.diagnostic import Diagnostic
 

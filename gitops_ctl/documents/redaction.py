@@ -1,4 +1,4 @@
-"""Decide whether a value may appear in a message (guarantee 9)."""
+"""Decide whether a document's value could be a secret, and so must not appear in a message (guarantee 9)."""
 
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final, TypeAlias
@@ -22,17 +22,24 @@ _SPEC_COMPARISONS: Final[dict[GroupKind, tuple[tuple[str, ...], CompareSpecs]]] 
 
 
 def register_spec_comparison(group_kind: GroupKind, fields: tuple[str, ...], compare: CompareSpecs) -> None:
-    """Let a domain compare these fields of a kind's spec, because only it knows which values are secret."""
+    """Register the function that diffs these spec `fields` of a kind, in place of the generic comparison.
+
+    Only the package that owns the kind knows which of their values are secret.
+    """
     _SPEC_COMPARISONS[group_kind] = fields, compare
 
 
 def find_spec_comparison(group_kind: GroupKind) -> tuple[tuple[str, ...], CompareSpecs] | None:
-    """Return the fields and the function that were registered for a kind."""
+    """Return the spec fields and the diff function that were registered for a kind, or None."""
     return _SPEC_COMPARISONS.get(group_kind)
 
 
 def is_sensitive(obj: JsonObject, pointer: str) -> bool:
-    """Return True for values in a Secret, under a secret-like key, or next to a secret-like `name` field."""
+    """Return True if the value at a JSON pointer could be a secret.
+
+    That holds in a Secret, in a device's inline configuration or CLI, under a secret-like key, and next to a
+    secret-like `name` field.
+    """
     kind = get_str(obj, "kind")
     if kind in _KINDS or (kind in _CONFIG_KINDS and pointer.startswith(_DEVICE_CONFIGURATION)):
         return True
@@ -51,7 +58,7 @@ def is_sensitive(obj: JsonObject, pointer: str) -> bool:
 
 
 def get_safe_prefix(obj: JsonObject, pointer: str) -> str:
-    """Return the prefix of a sensitive pointer whose segments are certain to be field names.
+    """Shorten a JSON pointer to a secret value, so that it has only field names and no fragment of that value.
 
     An unquoted value can be parsed as keys: `{p: a,b}` has a null key `b`, and `p: {a}` has one below `p`.
     """

@@ -71,7 +71,7 @@ class DocumentCache:
         return loaded
 
     def preload(self, files: Iterable[tuple[str, str, bytes]]) -> None:
-        """Parse files that will be needed, on several cores if they are many. Each is its path, blob and content."""
+        """Parse files into the cache, on several cores if there is much text. Each is (path, blob ID, content)."""
 
         def parse(part: Sequence[tuple[str, str, bytes]]) -> list[Loaded]:
             return [load(data, file=file, blob=blob) for file, blob, data in part]
@@ -84,7 +84,7 @@ class DocumentCache:
                 self._put((blob, file), loaded, size=len(data))
 
     def get_set(self, key: tuple[object, ...], *, limits: TreeLimits) -> DocumentSet | None:
-        """Return the cached set for this key, if it was built within these limits."""
+        """Return the cached document set for a key, or None if there is none or it was built with looser `limits`."""
         with self._lock:
             cached = self._sets.get(key)
         return cached.documents if cached is not None and cached.is_within(limits) else None
@@ -117,9 +117,10 @@ def load_set(  # noqa: PLR0913 - the options are independent
     tree_limits: TreeLimits = DEFAULT_LIMITS,
     decrypts: bool = False,
 ) -> DocumentSet:
-    """Load the documents under `path` in a Git tree. A leading `./` and outer slashes are ignored.
+    """Load the documents under `path` in a Git tree, using `cache`. A leading `./` and outer slashes are ignored.
 
-    With `decrypts`, encrypted Secrets are documents. No commit has been verified for them.
+    With `decrypts`, SOPS-encrypted Secrets are documents and not errors. This does not verify the commits that added
+    them.
 
     Raises:
         NotFound: the tree, an object in it, or the path does not exist.
@@ -166,7 +167,10 @@ def load_per_sync(store: ObjectStore, *, tree: str, root: str) -> DocumentSet:
 
 
 def _find_link_above(store: ObjectStore, tree: str, directory: str) -> str:
-    """Return a symlink or submodule above the directory, if any. Unreported, it would make the directory look empty."""
+    """Return the path of a symlink or submodule among the parents of `directory` in a Git tree, or "".
+
+    Unreported, it would make the directory look empty.
+    """
     for above in (directory[:end] for end, character in enumerate(directory) if character == "/"):
         entry = find_entry(store, tree, above)
         if entry is None or entry.mode != DIRECTORY:

@@ -62,7 +62,11 @@ class ShapeResult:
 
 
 def check_shape(value: JsonValue, *, nulls: tuple[str, ...] = (), allow_encrypted: bool = False) -> ShapeResult:
-    """Check one object and strip its server-written fields. `nulls` are the pointers of its null fields."""
+    """Check that a document is one Kubernetes object with a valid kind, name, labels and annotations.
+
+    Return it without `status` and server-written metadata, and its diagnostics. `nulls` are the pointers of its null
+    fields. A SOPS-encrypted document is an error unless `allow_encrypted` is set.
+    """
     if not isinstance(value, Mapping):
         kind = "a list" if isinstance(value, list) else "a single value"
         return ShapeResult(None, (ObjectDiagnostic(ErrorCode.NOT_AN_OBJECT, f"the document is {kind}, not an object"),))
@@ -108,7 +112,10 @@ def _check_identity(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
 
 @lru_cache(maxsize=1024)
 def _check_gvk(gvk: GroupVersionKind) -> tuple[ObjectDiagnostic, ...]:
-    """Reject a malformed kind or version. It could not be stored in an Inventory, and its URL would be wrong."""
+    """Return errors for a malformed `apiVersion` or `kind`.
+
+    Such an object could not be stored in an Inventory, and its URL would be wrong.
+    """
     diagnostics: list[ObjectDiagnostic] = []
     if not (_matches(gvk.group, patterns.OPTIONAL_NAME, 253) and _matches(gvk.version, patterns.LABEL, 63)):
         diagnostics.append(
@@ -133,7 +140,7 @@ def _compile(pattern: str) -> re.Pattern[str]:
 
 
 def _is_path_segment(name: str) -> bool:
-    """Return True if the API server accepts the name for some kind and it is printable."""
+    """Return True if a name is safe in an API URL: at most 253 printable characters, no `/` or `%`, not `.` or `..`."""
     return len(name) <= 253 and name.isprintable() and name not in (".", "..") and not set(name) & set("/%")
 
 
@@ -187,7 +194,10 @@ def _check_metadata(obj: JsonObject, *, nulls: tuple[str, ...]) -> Iterator[Obje
 
 
 def _strip_server_fields(obj: JsonObject) -> tuple[JsonObject, tuple[ObjectDiagnostic, ...]]:
-    """Drop server-written fields with a warning. Applying them would be rejected or cause endless drift."""
+    """Return a copy of the object without `status` and server-written metadata, and a warning for each such field.
+
+    Applying them would be rejected or cause endless drift. Kinds that exist only in Git keep their `status`.
+    """
     diagnostics: list[ObjectDiagnostic] = []
     kept = dict(obj)
     # Git-only kinds have no `status`; their own validation reports it as an unknown field.

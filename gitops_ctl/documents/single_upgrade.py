@@ -1,6 +1,6 @@
-"""Reads an IOSXESoftwareUpgrade in Git as the rollout for its one device.
+"""Converts an IOSXESoftwareUpgrade in Git to the IOSXESoftwareRollout for its one device.
 
-The loader converts it, so verbs, consents and Syncs see only a rollout, and no other path leads to a reload.
+The loader converts it, so permissions, consents and Syncs see only a rollout, and no other path leads to a reload.
 Verdicts on old commits depend on the conversion, so the result for a valid document must never change.
 
 It drops only the two deprecated fields. Approvals and controls keep their pointers, so commands and pull requests can
@@ -86,13 +86,19 @@ def _build_image(source: Mapping[str, JsonValue]) -> JsonObject:
 
 
 def _find_file_digest(source: Mapping[str, JsonValue]) -> JsonObject:
-    """Return the image's `sha256` from the digest of a file. `check_converted` reports a missing or malformed one."""
+    """Return `{"sha256": digest}` from the digest of an image file on the device, or {} if it is missing or malformed.
+
+    `check_converted` reports that.
+    """
     digest = get_str(source, "localPathSHA256") if "localPath" in source else get_str(source, "deviceFile", "sha256")
     return {"sha256": digest} if re.fullmatch(patterns.SHA256_HEX, digest) else {}
 
 
 def check_converted(rollout: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Yield the errors that the rollout's schema would report in terms that the author did not write."""
+    """Check the device and image source of a rollout that was converted from an IOSXESoftwareUpgrade.
+
+    The errors name the upgrade's fields, because the rollout's schema would name fields that the author did not write.
+    """
     plan, at = get_object(rollout, "spec", "plan"), "/spec/plan/image/sources/0"
     (source,) = get_objects(plan, "image", "sources")
     if get_object(plan, "targets").get("device") == "":
@@ -133,7 +139,7 @@ def _check_location(source: JsonObject, at: str, *, has_digest: bool) -> Iterato
 
 
 def to_source_pointer(pointer: str) -> str:
-    """Return where a field of the rollout is written in the IOSXESoftwareUpgrade."""
+    """Map a JSON pointer into a converted rollout to the same field of the IOSXESoftwareUpgrade it came from."""
     for converted, written in _SOURCE_POINTERS:
         if pointer == converted or pointer.startswith(f"{converted}/"):
             return written + pointer.removeprefix(converted)

@@ -1,4 +1,4 @@
-"""A former import path that programs of earlier releases use; see docs/reference/python.md."""
+"""Keeps `TreeLimits`, the former name of `ParseLimits`, importable; see docs/reference/python.md."""
 
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits
 

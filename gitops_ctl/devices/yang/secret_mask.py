@@ -19,17 +19,21 @@ _NO_SECRETS: Final = frozenset(("", "true", "false"))
 
 
 def has_masked(text: str) -> bool:
-    """Return True if a text contains a result of `SecretMask.format_masked`."""
+    """Return True if a text contains a secret's stand-in: `masked-` and 12 hex digits."""
     return _MASKED.search(text) is not None
 
 
 def is_masked(text: str) -> bool:
-    """Return True if a text is a result of `SecretMask.format_masked`, and nothing else."""
+    """Return True if the whole text is a secret's stand-in: `masked-` and 12 hex digits."""
     return _MASKED.fullmatch(text) is not None
 
 
 def compile_search(values: Iterable[str]) -> re.Pattern[str]:
-    """Return a pattern for each line of these secrets: a long one anywhere, and a short one as a word of its own."""
+    """Return one regular expression that finds any line of these secrets in a text.
+
+    A line shorter than `MIN_SUBSTRING_LENGTH` matches only as a word of its own. Blank lines, `true` and `false` are
+    ignored.
+    """
     lines = {line.strip() for value in values for line in value.splitlines()} - _NO_SECRETS
     forms = [
         re.escape(line) if len(line) >= MIN_SUBSTRING_LENGTH else rf"(?<![\w./:-]){re.escape(line)}(?![\w/:-])"
@@ -39,7 +43,10 @@ def compile_search(values: Iterable[str]) -> re.Pattern[str]:
 
 
 class SecretMask:
-    """Makes keyed fingerprints, which show that a secret changed but cannot be guessed offline without the key."""
+    """Collects secret values for redaction, and fingerprints and encrypts values with a key.
+
+    A fingerprint shows that a secret changed, but cannot be guessed offline without the key.
+    """
 
     def __init__(self, key: bytes) -> None:
         self._key = key
@@ -58,24 +65,24 @@ class SecretMask:
             self._values.add(value)
 
     def add_referenced(self, values: Iterable[str]) -> None:
-        """Learn values that come or came from Secrets. They are secret in any key, however short they are."""
+        """Remember values that come or came from Kubernetes Secrets, to hide them in any setting, however short."""
         self._referenced.update(filter(None, values))
         self._values |= self._referenced
         self._search = compile_search(self._referenced) if self._referenced else None
 
     def add_placed(self, values: Iterable[str]) -> None:
-        """Learn the values that a device has where the data uses a Secret.
+        """Remember the values that a device has in settings which the configuration fills from a Secret.
 
-        They can be ordinary text, so only an exactly equal value is hidden.
+        They can be ordinary text, so `has_referenced` counts only an exactly equal value.
         """
         self._placed |= {value.strip() for value in values} - _NO_SECRETS
 
     def has_referenced(self, text: str) -> bool:
-        """Return True if a text has a value that `add_referenced` or `add_placed` was given."""
+        """Return True if a text contains a value given to `add_referenced`, or equals one given to `add_placed`."""
         return text.strip() in self._placed or (self._search is not None and self._search.search(text) is not None)
 
     def redact_referenced(self, text: str) -> str:
-        """Return a text without the values that `add_referenced` or `add_placed` was given."""
+        """Return a text with `REDACTED` in place of the values given to `add_referenced` or `add_placed`."""
         text = self._search.sub(REDACTED, text) if self._search else text
         return compile_search(self._placed).sub(REDACTED, text) if self._placed else text
 
@@ -83,7 +90,7 @@ class SecretMask:
         return hmac.digest(self._key, value.encode(), "sha256")[:12].hex()
 
     def format_masked(self, value: str) -> str:
-        """Return what the history stores in place of a value."""
+        """Return `masked-` and 12 hex digits of the value's keyed fingerprint, to store in place of a secret."""
         return f"masked-{self.fingerprint(value)[:12]}"
 
     def seal(self, text: str) -> str:
@@ -91,7 +98,7 @@ class SecretMask:
         return base64.b64encode(self._build_cipher().encrypt(text.encode(), None)).decode()
 
     def unseal(self, sealed: str) -> str:
-        """Decrypt the result of `seal`; empty if it was made with another key."""
+        """Decrypt the result of `seal`. Return "" if it is damaged or was made with another key."""
         try:
             return self._build_cipher().decrypt(base64.b64decode(sealed), None).decode()
         except (InvalidTag, ValueError):

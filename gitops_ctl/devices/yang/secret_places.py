@@ -1,7 +1,7 @@
-"""Finds what a device has at the places that the data fills from Secrets. No I/O.
+"""Finds the values that a device has in the settings which its configuration in Git fills from Secrets. No I/O.
 
-Whatever stands there is a secret, also if no Secret has it now: a former value, a value that was set by hand, or one
-that the device has respelt.
+Such a value is a secret, also if no Secret has it now: a former value, a value that was set by hand, or one that the
+device has reformatted.
 """
 
 from collections.abc import Collection, Iterator
@@ -14,14 +14,20 @@ from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 
 
 def render_places(configuration: JsonObject, pointers: Collection[str], profile: DeviceProfile) -> ConfigNode:
-    """Return the tree of the top-level keys that use Secrets, with a placeholder for each value. Errors are ignored."""
+    """Render the top-level keys of `configuration` that use Secrets as a YANG tree. Errors are ignored.
+
+    `pointers` are the JSON pointers of the values from Secrets. Each becomes a placeholder in the tree.
+    """
     keys = {pointer.split("/")[1] for pointer in pointers if "/" in pointer}
     used = {key: value for key, value in configuration.items() if key in keys}
     return validate_and_render(used, profile, secret_pointers=pointers)[0]
 
 
 def list_placed_values(places: ConfigNode, observed: ConfigNode) -> Iterator[str]:
-    """Yield the values that `observed` has where the result of `render_places` has a placeholder."""
+    """Yield the values and list keys that a device's tree `observed` has where `places` has a secret's placeholder.
+
+    `places` is the result of `render_places`.
+    """
     for node_id, place in places.children.items():
         if any(SECRET_PLACEHOLDER in key for key in place.keys):
             # The entry's name is not known, so it can be any entry that the data does not name.

@@ -55,23 +55,26 @@ class ConfigNode:
 
     @property
     def key(self) -> str:
-        """The top-level key of the data that a desired node comes from."""
+        """The top-level key of the configuration data that a desired node was rendered from."""
         return self.pointer[1:].partition("/")[0]
 
     @property
     def number(self) -> int:
-        """The first key of an entry whose rules say `is_numbered`."""
+        """The first key of a list entry as an integer, or 0 if it is none. It is meant for `is_numbered` lists."""
         text = self.keys[0].strip()
         return int(text) if text.isdecimal() else 0
 
     @property
     def is_default(self) -> bool:
-        """True if the node is a leaf with the value that applies when it is absent."""
+        """True if the node is a leaf whose value equals its YANG default. Always False if it is `explicit`."""
         default = None if self.explicit else self.schema.default
         return default is not None and normalize_value(self.schema, self.value) == normalize_value(self.schema, default)
 
     def format_step(self, *, secret: bool = False) -> str:
-        """Return `name[key=value]` without secrets."""
+        """Return the node's step of a YANG path: `name`, or `name[key=value]` for a list entry.
+
+        Secret keys are redacted, and with `secret` all keys are.
+        """
         if not self.keys:
             return self.schema.name
         hide_all = secret or self.secret
@@ -81,7 +84,10 @@ class ConfigNode:
         )
 
     def format_value(self, *, secret: bool = False) -> str:
-        """Return the value of a leaf without secrets, or `present` for a node that has no value."""
+        """Return a leaf's value for display, or `present` for a node that has no value.
+
+        A secret is replaced by a marker. With `secret`, any value is.
+        """
         if self.schema.kind != "leaf" or not self.schema.has_value:
             return "present"
         if self.kept and self.secret:
@@ -109,7 +115,7 @@ class AssumedNode(ConfigNode):
 
 @lru_cache(maxsize=4096)
 def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
-    """Return the id of a node, the same for every spelling of its keys."""
+    """Return the id of a node among its siblings: its name and its normalized keys, the same for every spelling."""
     if not keys:
         return schema.rules.resolve_id((name,))
     return schema.rules.resolve_id(
@@ -118,12 +124,12 @@ def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
 
 
 def format_path(nodes: Iterable[ConfigNode]) -> str:
-    """Return the YANG path of the last of these nodes, without secrets."""
+    """Join nodes, given from the top down, into a YANG path with secret keys redacted."""
     return "".join(f"/{node.format_step()}" for node in nodes)
 
 
 def set_node(root: ConfigNode, trail: Iterable[ConfigNode], value: str) -> None:
-    """Create the nodes of a path, and give the last one a value."""
+    """Set a value in the tree `root` at the path `trail`, creating missing nodes as childless copies of its steps."""
     node = root
     for step in trail:
         node = node.children.setdefault(step.node_id, replace(step, children={}))

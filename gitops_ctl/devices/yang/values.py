@@ -18,7 +18,10 @@ _MAX_NAMES_SHOWN: Final = 12
 
 @cache
 def compile_pattern(pattern: str) -> jsonschema_rs.Validator:
-    """Compile a pattern for an engine that takes linear time, because the values come from users."""
+    """Compile a YANG pattern into a validator that matches whole strings.
+
+    Its engine takes linear time, because the values come from users.
+    """
     schema = {"type": "string", "pattern": f"^(?:{pattern})$"}
     return jsonschema_rs.validator_for(schema, pattern_options=jsonschema_rs.RegexOptions())
 
@@ -28,7 +31,7 @@ def _is_within(number: float, member: YangType) -> bool:
 
 
 def accepts_text(member: YangType, text: str) -> bool:
-    """Return True if one member of a union accepts the text."""
+    """Return True if the text is a valid value of a YANG type that is not a union."""
     match member.base:
         case "integer":
             return _INTEGER.fullmatch(text) is not None and _is_within(int(text), member)
@@ -55,7 +58,7 @@ def is_valid_value(leaf: YangNode, text: str) -> bool:
 
 
 def find_enumeration_name(leaf: YangNode, text: str) -> str | None:
-    """Return the name for a number that the leaf accepts only by name, such as `ef` for 46."""
+    """Return the name in a leaf's enumeration that stands for the number `text`, such as `ef` for 46, or None."""
     for member in leaf.type:
         if member.numbers and _INTEGER.fullmatch(text) and int(text) in member.numbers:
             return member.names[member.numbers.index(int(text))]
@@ -93,7 +96,7 @@ def _normalize_ipv6(text: str) -> str | None:
 
 
 def describe_type(leaf: YangNode) -> str:
-    """Describe the valid values of a leaf, to follow "expected"."""
+    """Describe the valid values of a leaf, such as "an integer from 1 to 4094", for an error message."""
     return ", or ".join(dict.fromkeys(_describe_member(member) for member in leaf.type))
 
 

@@ -48,7 +48,7 @@ class _Validation:
 
 @dataclass(frozen=True, slots=True)
 class AdmissionPolicy:
-    """A compiled policy. `params` is its parameter object."""
+    """A ValidatingAdmissionPolicy with its bindings, compiled for local use. `params` is its parameter object."""
 
     name: str
     match: JsonObject
@@ -136,7 +136,9 @@ class PolicyEngine:
 def compile_policies(
     manifests: Iterable[JsonObject], *, params: Mapping[str, JsonObject] | None = None
 ) -> PolicyEngine:
-    """Compile the admission policies among the objects. A policy without a binding denies.
+    """Compile the ValidatingAdmissionPolicies and their bindings among the objects, for local evaluation.
+
+    A policy without a binding denies. One that needs the API server is listed as server-only.
 
     Args:
         params: parameter objects that are available offline, by policy name.
@@ -211,7 +213,10 @@ def _compile(obj: JsonObject, *, bindings: tuple[_Binding, ...], params: JsonObj
 
 
 def _compile_variables(obj: JsonObject) -> tuple[tuple[tuple[str, CelExpression], ...], dict[str, str]]:
-    """Return the variables to bind, and the source of those to inline because their type is not JSON."""
+    """Compile a policy's variables. Return (name, expression) pairs, and the source text of the other variables.
+
+    The others have a type that is not JSON, so they are inlined into the expressions that use them.
+    """
     bound: list[tuple[str, CelExpression]] = []
     inlined: dict[str, str] = {}
     for entry in get_objects(obj, "spec", "variables"):

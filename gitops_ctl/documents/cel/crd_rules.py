@@ -35,7 +35,7 @@ _MAX_MESSAGE: Final = 300
 
 
 class RuleResult(NamedTuple):
-    """The violated rules, and whether every rule could be evaluated."""
+    """The diagnostics for an object's violated CRD rules, and whether every rule could be evaluated."""
 
     diagnostics: list[ObjectDiagnostic]
     is_complete: bool
@@ -91,7 +91,10 @@ def _find_uses(value: JsonValue, schema: JsonObject, steps: _Steps) -> Iterator[
 
 
 def _is_exact(rule: str, schema: JsonObject) -> bool:
-    """Return False if the rule needs the stored object, or a value that the server types or compares specially."""
+    """Return True if a CRD's CEL rule gives the same result here as in the API server.
+
+    It does not if it needs the stored object (`oldSelf`), or a value that the server types or compares specially.
+    """
     words = set(re.findall(r"\w+", rule))
     return "oldSelf" not in words and not _touches_special_value(rule, words, schema, name="self")
 
@@ -112,7 +115,7 @@ def _touches_special_value(rule: str, words: set[str], schema: JsonObject, *, na
 
 
 def _to_cel(value: JsonValue, schema: JsonObject) -> JsonValue:
-    """Add the escaped names that CEL uses for struct fields, such as `__namespace__`."""
+    """Return a copy of a value in which each schema field also has its escaped CEL name, such as `__namespace__`."""
     if isinstance(value, list):
         return [_to_cel(item, get_object(schema, "items")) for item in value]
     if not isinstance(value, Mapping):
@@ -131,7 +134,10 @@ def _escape(name: str) -> str:
 
 
 def _make_evaluator(_nothing: object) -> Callable[[_Request], list[bool | None]]:
-    """Build the evaluator in the sandbox process, which is the only one to load the CEL engine."""
+    """Return a function that evaluates (CEL rule, value of `self`) pairs to True, False, or None on an error.
+
+    It is built in the sandbox process, so that only that one loads the CEL engine.
+    """
     from gitops_ctl.documents.cel.errors import EvaluationError  # noqa: PLC0415
     from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415
 

@@ -2,4 +2,4 @@
 
 
 class EvaluationError(Exception):
-    """An expression could not be evaluated. The message is safe to display."""
+    """A CEL expression could not be evaluated. The message is safe to display."""

@@ -118,7 +118,11 @@ def compile_condition(text: str, *, variables: Iterable[str]) -> CelExpression:
 
 
 def sanitize_error(text: str, *, source: str = "") -> str:
-    """Return the first line of an engine error, keeping only the strings and numbers that occur in `source`."""
+    """Return the first line of a CEL error message, without values that may come from the evaluated document.
+
+    Strings and numbers are kept only if they occur in the expression's `source`. An unfamiliar message is cut at its
+    first colon.
+    """
 
     def keep(match: re.Match[str]) -> str:
         return match.group() if match.group().strip("\"'") in source else "…"
@@ -130,7 +134,10 @@ def sanitize_error(text: str, *, source: str = "") -> str:
 
 
 def find_names(text: str) -> set[str]:
-    """Return the names used outside strings and comments, alone and with their first field (`request.name`)."""
+    """Return the identifiers in a CEL expression, alone and with their first field (`request`, `request.name`).
+
+    Strings and comments are skipped.
+    """
     matches = [match for match in _NAMES.finditer(text) if match["name"]]
     return {match["name"] for match in matches} | {_get_qualified_name(match) for match in matches}
 
@@ -151,7 +158,7 @@ def _get_qualified_name(match: re.Match[str]) -> str:
 
 @cache
 def _get_environment(variables: frozenset[str]) -> cel.Env:
-    """Return the environment for a set of variable names. All environments have the same functions."""
+    """Return the cached CEL environment with these variables, and the strings, optional and math extensions."""
     return cel.NewEnv(
         variables=dict.fromkeys(variables, cel.Type.DYN),
         extensions=[ext_strings.ExtStrings(), ext_optional.ExtOptional(), ext_math.ExtMath()],

@@ -23,10 +23,10 @@ class HealthSandbox:
         self._lock = Lock()
 
     def find_first_true(self, conditions: Sequence[str], binding: Mapping[str, JsonValue]) -> int | None:
-        """Return the index of the first true condition, or None.
+        """Evaluate CEL conditions in order with the variables in `binding`. Return the first true one's index, or None.
 
         Raises:
-            EvaluationError: an earlier condition failed, or the time or memory limit was exceeded.
+            EvaluationError: a condition before it is invalid or failed, or the time or memory limit was exceeded.
         """
         with self._lock:
             response = self._sandbox.call((tuple(conditions), binding))

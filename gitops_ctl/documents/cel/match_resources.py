@@ -33,7 +33,7 @@ class AdmissionSubject:
         return "CREATE" if self.before is None else "UPDATE"
 
     def in_namespace(self, namespace: str) -> "AdmissionSubject":
-        """Return the subject as a Sync with this target namespace would send it."""
+        """Return a copy with `metadata.namespace` set in the new and the old object, as a Sync would set it."""
 
         def within(obj: JsonObject) -> JsonObject:
             return {**obj, "metadata": {**get_object(obj, "metadata"), "namespace": namespace}}
@@ -55,7 +55,10 @@ class AdmissionSubject:
 
 
 def needs_server(match: JsonObject) -> bool:
-    """Return True if the namespace selector uses labels that only the server knows."""
+    """Return True if the `namespaceSelector` of `match` uses a label other than the namespace's name.
+
+    Only the API server knows such labels.
+    """
     selector = get_object(match, "namespaceSelector")
     keys = {
         *get_object(selector, "matchLabels"),

@@ -58,7 +58,7 @@ class StoredRun:
         return row[1].digest
 
     def get_report(self, path: str, digest: str, *, key: str, now_ns: int) -> FileReport | None:
-        """Return the cached report for this content and key, or None."""
+        """Return a file's cached report, or None if its content `digest` or the cache `key` differs, or it expired."""
         row = self.rows.get(path)
         if row is None or row[1].digest != digest or key != self.key:
             return None
@@ -71,7 +71,7 @@ class StoredRun:
 
 
 class CheckCache:
-    """The cache file of one repository, in the user's cache directory."""
+    """The file in the user's cache directory that holds the `check` results of one repository and `scope`."""
 
     def __init__(self, root: Path, *, directory: Path | None = None, scope: str = "") -> None:
         name = hashlib.sha256(os.fsencode(f"{root}\0{scope}")).hexdigest()[:32]
@@ -91,7 +91,10 @@ class CheckCache:
         return self.load_as(StoredRun) or StoredRun()
 
     def load_as(self, kind: type[_RunT]) -> _RunT | None:
-        """Load the last saved value, or None if the cache is missing or corrupt."""
+        """Load the last saved value as the type `kind`.
+
+        Return None if the file is missing, corrupt, too large, of another type, or owned by another user.
+        """
         try:
             status = self._file.stat()
             if status.st_uid != os.getuid() or status.st_size > _MAX_BYTES:
@@ -104,7 +107,7 @@ class CheckCache:
             return None
 
     def save(self, run: object) -> None:
-        """Replace the cache atomically. A full disk, read-only home or non-Unicode name is ignored."""
+        """Write `run` as JSON with a checksum, replacing the cache file atomically. A failure to write is ignored."""
         try:
             payload = msgspec.json.encode(run)
             digest = hashlib.sha256(payload).hexdigest().encode()

@@ -47,7 +47,11 @@ class DocumentChecker:
     def check(
         self, document: Document, *, before: JsonObject | None = None, namespaces: Sequence[str] = ()
     ) -> list[Diagnostic]:
-        """Validate a document. `before` is its accepted version; `namespaces` are its Syncs' target namespaces."""
+        """Validate a document against its schema, the rules and the admission policies, and return its diagnostics.
+
+        `before` is its previously accepted version. `namespaces` are its Syncs' target namespaces; the policies are
+        evaluated for each.
+        """
         if document.is_converted and (written := list(check_converted(document.tree))):
             return list(map(document.to_diagnostic, written))
         document = _fill_identity_fields(document, before=before)
@@ -82,7 +86,10 @@ class DocumentChecker:
 
 
 def _fill_identity_fields(document: Document, *, before: JsonObject | None) -> Document:
-    """Fill in the identity fields that Git may omit, as a Sync would."""
+    """Return the document with the fields filled in that name who requested or approved something, as a Sync would.
+
+    It is returned unchanged if its kind has no such fields, or they cannot be filled. `before` is the accepted version.
+    """
     if not has_identity(document.id.group_kind):
         return document
     filled = fill_identity(document.tree, provenance=assume_pending_signer(), live=before)
@@ -92,7 +99,10 @@ def _fill_identity_fields(document: Document, *, before: JsonObject | None) -> D
 def check_cross_references(
     nodes: Iterable[ReferenceNode], *, declared: frozenset[ObjectId], documents: Mapping[ObjectId, Document]
 ) -> list[Diagnostic]:
-    """Report missing references and dependency cycles. `documents` supplies their positions."""
+    """Report references to objects that are not `declared`, and dependency cycles, among the `nodes`.
+
+    `documents` supplies the positions. Problems of objects that are not in it are dropped.
+    """
     return [
         documents[name].to_diagnostic(diagnostic)
         for name, diagnostic in check_references(nodes, declared=declared)
@@ -101,7 +111,10 @@ def check_cross_references(
 
 
 def check_own_source(document_set: DocumentSet, *, own: NamespacedName) -> list[Diagnostic]:
-    """Reject a repository that declares its own GitSource, which would let it change where it is read from."""
+    """Return an error if the documents declare the GitSource `own` that they are read from, else [].
+
+    That would let a repository change where it is read from.
+    """
     document = document_set.by_id.get(ObjectId(_SOURCE.group, _SOURCE.kind, own.namespace, own.name))
     if document is None:
         return []

@@ -1,4 +1,4 @@
-"""The validation result of one file: its diagnostics and the little that cross-file checks need."""
+"""The validation result of one file: its diagnostics, and the IDs and references that cross-file checks need."""
 
 from typing import NamedTuple, TypeAlias
 
@@ -11,7 +11,7 @@ ProblemRow: TypeAlias = tuple[str, str, int, int, int, str, str, Severity, Objec
 
 
 class ReportRow(NamedTuple):
-    """A report in its cached form. Plain tuples, which msgspec decodes natively; every run reads thousands."""
+    """A `FileReport` in its cached form. It uses plain tuples, which decode fast, because a run reads thousands."""
 
     digest: str
     problems: tuple[ProblemRow, ...]

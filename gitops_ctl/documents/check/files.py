@@ -60,7 +60,9 @@ class CheckInputs:
 
 
 def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | None = None) -> list[FileReport]:
-    """Return one report for each path, in order.
+    """Parse and validate each file under `inputs.root`, and return their reports in the order of `paths`.
+
+    Many files are spread over `processes` processes, by default one for each core.
 
     Raises:
         OSError: a file cannot be read.

@@ -19,7 +19,10 @@ if TYPE_CHECKING:
 
 
 class PerSyncChecker:
-    """Validates a document with the CRDs of its own Sync, then those of other Syncs, then the fallback CRDs."""
+    """Validates the documents of a repository, each with the CRDs and target namespace of the Sync that reads it.
+
+    For a kind without a CRD in that Sync, it uses one from another Sync, or else from `fallback_crds`.
+    """
 
     def __init__(
         self,
@@ -46,7 +49,10 @@ class PerSyncChecker:
             self._evaluator.close()
 
     def check(self, document: Document, *, before: JsonObject | None, namespace: str = "") -> list[Diagnostic]:
-        """Validate one document. `before` is its accepted version; `namespace` is that of a Sync that renders it."""
+        """Return a document's diagnostics from its schema, rules, policies and CRD rules, and for a missing namespace.
+
+        `before` is its previously accepted version. `namespace` is the target namespace of a Sync that renders it.
+        """
         readers = self._sync_paths.list_readers(document.file)
         checker = self._get_checker(readers[0] if readers else "")
         namespaces = []
@@ -68,7 +74,8 @@ class PerSyncChecker:
     def _check_cel_rules(self, document: Document, catalog: SchemaCatalog) -> list[ObjectDiagnostic]:
         """Return the document's violations of the CEL rules in its CRD.
 
-        The kinds of gitops-ctl are skipped, because their models already enforce their rules.
+        If some cannot be evaluated here, that is noted in `server_only`. The kinds of gitops-ctl are skipped, because
+        their models already enforce their rules.
         """
         schema = None if document.gvk.group in OWN_GROUPS else catalog.get_schema(document.gvk)
         if schema is None or schema.defaults is None or not schema.has_cel_rules:

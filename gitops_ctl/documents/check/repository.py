@@ -140,7 +140,9 @@ class _Files:
 
 
 def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) -> CheckReport:
-    """Check all files under the requested directories.
+    """Validate the documents under the requested directories, alone and across files, and return a report.
+
+    With `cache`, unchanged files are not validated again, and the new results are saved to it.
 
     Raises:
         OSError: a file or directory cannot be read.
@@ -171,7 +173,10 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
 
 
 def _render(request: CheckRequest, files: _Files) -> CheckRequest:
-    """Check the Syncs that render, and set their inputs aside. Return the request with the CRDs that they produce."""
+    """Check the Syncs that render or decrypt, and move the files that they render from `files.visible` to `hidden`.
+
+    Return the request with the CRDs that they produce added. Nothing changes without such Syncs or a `render` callback.
+    """
     ignored = {file.path for file in files.hidden} - files.unrendered
     paths = [
         path
@@ -331,7 +336,10 @@ def _add_cross_file_problems(
     problems: list[Diagnostic],
     files: _Files,
 ) -> list[Diagnostic]:
-    """Add cross-document diagnostics, separately for each Sync if an object ID is declared more than once."""
+    """Return `problems` with those that span files: duplicates, missing references, cycles and set rules.
+
+    If an object ID is declared more than once, each Sync's files are checked separately.
+    """
     names = [node.id for report in visible for node in report.nodes]
     broken = {problem.object for report in visible for problem in report.problems if problem.object is not None}
     declared = frozenset(names)
@@ -348,7 +356,7 @@ def _add_cross_file_problems(
 
 
 def _filter_reports(reports: Iterable[FileReport], predicate: Callable[[ReferenceNode], bool]) -> list[FileReport]:
-    """Return the reports that have a matching document, in order. One flat loop is faster for thousands of files."""
+    """Return the file reports, in order, that have at least one document for which `predicate` is true."""
     return list({report.path: report for report in reports for node in report.nodes if predicate(node)}.values())
 
 
@@ -387,7 +395,10 @@ def _check_across_files(
 def _add_set_problems(
     request: CheckRequest, visible: Sequence[FileReport], problems: list[Diagnostic]
 ) -> list[Diagnostic]:
-    """Add the diagnostics of set rules. The files that they need are parsed again, even if cached."""
+    """Return `problems` with the diagnostics of the rules that compare several documents, minus redundant ones.
+
+    The files that those rules need are parsed again, even if cached.
+    """
     sharing = _find_sharing(visible, request.shared_rule_kinds)
     first = _filter_reports(visible, lambda node: node.id.group_kind in request.set_rule_kinds or node.id in sharing)
     if not first:
@@ -406,9 +417,9 @@ def _add_set_problems(
 
 
 def _find_sharing(visible: Sequence[FileReport], kinds: frozenset[GroupKind]) -> set[ObjectId]:
-    """Return the documents of these kinds that share a reference target.
+    """Return the IDs of the documents of these kinds that refer to an object which is referred to more than once.
 
-    Namespaces are ignored: a Sync may set them.
+    References that only set an order do not count. Namespaces are ignored: a Sync may set them.
     """
     uses = [
         (node.id, (reference.target.kind, reference.target.name))

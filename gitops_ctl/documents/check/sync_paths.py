@@ -33,7 +33,7 @@ _OTHER_DIRECTORY_HINT: Final = (
 
 
 class SyncPath(NamedTuple):
-    """A Sync's directory (empty for the root) and its target namespace (empty if unset)."""
+    """A Sync's directory ("" for the root), its target namespace ("" if unset), and whether it renders or decrypts."""
 
     directory: str
     namespace: str
@@ -63,7 +63,7 @@ class SyncPathIndex:
         return [directory for directory in list_parents(file) if directory in self.syncs and len(directory) >= start]
 
     def is_decrypted(self, file: str) -> bool:
-        """Return True if Syncs read a file, and all of them decrypt."""
+        """Return True if at least one Sync reads the file, and all that do decrypt SOPS-encrypted Secrets."""
         readers = self.list_readers(file) if self.decrypting else ()
         return bool(readers) and self.decrypting.issuperset(readers)
 
@@ -76,19 +76,22 @@ class SyncPathIndex:
         return sorted({namespace for directory in self.list_readers(file) for namespace in self.syncs[directory]})
 
     def merge(self, before: "SyncPathIndex") -> "SyncPathIndex":
-        """Return the index with the directories of an earlier revision added."""
+        """Return a copy with the Sync directories of an earlier revision added. This index wins a conflict."""
         return SyncPathIndex({**before.syncs, **self.syncs}, {**before.unignored, **self.unignored}, self.decrypting)
 
 
 @dataclass(frozen=True, slots=True)
 class RenderedFiles:
-    """The files and directories that rendering Syncs read. They are validated through the output."""
+    """The files and directories that Syncs with `spec.render` read. Only the rendered output is validated."""
 
     files: frozenset[str]
     directories: frozenset[str]
 
     def has(self, file: str, plain: SyncPathIndex) -> bool:
-        """Return True if a render reads the file, and no plain Sync does."""
+        """Return True if a rendering Sync reads the file, and none of the other Syncs, which `plain` indexes, does.
+
+        It is False for the files in `.gitops-ctl`.
+        """
         is_read = file in self.files or not self.directories.isdisjoint(list_parents(file))
         return is_read and not file.startswith(f"{CONTROL_DIRECTORY}/") and not plain.list_readers(file)
 
@@ -122,7 +125,11 @@ def select_per_sync(
     read: Callable[[EntryT], bytes],
     syncs_in: Callable[[EntryT], Iterable[SyncPath]],
 ) -> tuple[FileSelection[EntryT], SyncPathIndex]:
-    """Select the files under `paths`, and those that their Syncs read despite an ignore file above the Sync's path."""
+    """Select the document files under `paths`, and those that Syncs among them read despite an ignore file.
+
+    A Sync honors no ignore file above its path. Return the selection, and an index of the Syncs' directories.
+    `syncs_in` returns the Syncs that a file declares.
+    """
     ordered = sorted(entries, key=_PATH)
     renderers = [entry for entry in ordered if is_renderer_file(entry.path)]
     ignoring = {entry.path.rpartition("/")[0] for entry in ordered if has_ignore_name(entry.path)}
@@ -164,7 +171,7 @@ def _slice_directory(ordered: Sequence[EntryT], directory: str) -> Sequence[Entr
 def _merge_selections(
     selections: Sequence[FileSelection[EntryT]], files: Mapping[str, EntryT]
 ) -> FileSelection[EntryT]:
-    """Merge selections. A file that any of them reads is neither hidden nor unrendered."""
+    """Merge several file selections into one that reads exactly `files`. None of those is hidden or unrendered."""
     unrendered = {item.path: item for selection in selections for item in selection.unrendered}
     hidden = {item.path: item for selection in selections for item in selection.hidden if item.path not in unrendered}
     problems = dict.fromkeys(
@@ -182,7 +189,10 @@ def _merge_selections(
 
 
 class OldVersions:
-    """The documents of the base revision. The same ID in another cluster's directory is a different object."""
+    """Finds a document's previous version among those of a base revision.
+
+    The same ID in another Sync's directory, such as another cluster's, is a different object.
+    """
 
     def __init__(
         self, documents: Iterable["Document"], *, sync_paths: SyncPathIndex, exists: Callable[[str], bool]
@@ -195,7 +205,10 @@ class OldVersions:
         self._deleted = {file for versions in self._by_id.values() for file, _ in versions if not exists(file)}
 
     def find(self, document: "Document") -> JsonObject | None:
-        """Return the old version from the same file, else the nearest in the same Sync or a deleted file, else None."""
+        """Return the previous version of a document, or None.
+
+        One in the same file is preferred, then the nearest in the same Sync, then the nearest in a deleted file.
+        """
         known = dict(reversed(self._by_id.get(document.id, [])))
         if not known or document.file in known:
             return known.get(document.file)

@@ -90,7 +90,7 @@ def splice(text: bytes, edits: Sequence[YamlEdit]) -> bytes:
 
 
 def splice_with_notes(text: bytes, edits: Sequence[YamlEdit]) -> SpliceResult:
-    """Like `splice`, but also return notes to include in a proposal.
+    """Apply the edits to a YAML text as `splice` does, and return it with notes about comments to review.
 
     Raises:
         SpliceRefused: as for `splice`.
@@ -113,11 +113,16 @@ class YamlReader:
         self._level = open_level(read_text(text), read_only=True)
 
     def read_documents(self, *, keeps_spelling: bool = False) -> tuple[JsonValue, ...]:
-        """Return the values of all documents, in order. An empty document is None. See `NodeReader` for the option."""
+        """Return the values of all documents, in order. An empty document is None.
+
+        With `keeps_spelling`, a number that would be written back differently, such as `0101`, is read as text.
+        """
         return tuple(NodeReader(root, keeps_spelling=keeps_spelling).get_value(root) for root in self._level.roots)
 
     def get_value(self, document: int, pointer: str, inner: Sequence[EmbeddedLocation] = ()) -> MaybeValue:
-        """Return the value at a location, following aliases and merge keys, or ABSENT.
+        """Return the value at a JSON pointer in the 0-based `document`, following aliases and merge keys, or ABSENT.
+
+        `inner` continues into YAML that is embedded in the string at that pointer.
 
         Raises:
             SpliceRefused: an enclosing location is not a literal block.
@@ -131,7 +136,10 @@ class YamlReader:
         return _read(level, *address[-1])
 
     def get_line(self, document: int, pointer: str, inner: Sequence[EmbeddedLocation] = ()) -> int:
-        """Return the 1-based line on which a value starts, or 0 if it is not written at that location."""
+        """Return the 1-based line on which the value at a JSON pointer starts.
+
+        Return 0 if it is missing, or if the path leads through an alias, a merge key or an anchor that is in use.
+        """
         try:
             address = _build_address(document, pointer, inner)
             level = _descend(self._level, address)[-1]
@@ -142,7 +150,9 @@ class YamlReader:
 
 
 def read_value(text: bytes, *, document: int, pointer: str, inner: Sequence[EmbeddedLocation] = ()) -> MaybeValue:
-    """Like `YamlReader.get_value`, for a single lookup.
+    """Parse a YAML text, and return the value at a JSON pointer in its 0-based `document`, or ABSENT.
+
+    `inner` continues into YAML that is embedded in the string at that pointer.
 
     Raises:
         SpliceRefused: the text cannot be parsed, or an enclosing location is not a literal block.
@@ -151,7 +161,7 @@ def read_value(text: bytes, *, document: int, pointer: str, inner: Sequence[Embe
 
 
 def read_documents(text: bytes) -> tuple[JsonValue, ...]:
-    """Like `YamlReader.read_documents`, for a single lookup.
+    """Parse a YAML text, and return the values of all its documents in order. An empty document is None.
 
     Raises:
         SpliceRefused: the text cannot be parsed.
@@ -186,7 +196,11 @@ class _Editor:
     _added: dict[_Address, list[str]] = field(default_factory=dict)
 
     def apply(self, edits: Sequence[YamlEdit]) -> None:
-        """Apply independent edits that are at the same level of embedding."""
+        """Apply a group of independent edits to `file`, and verify that nothing else changed.
+
+        They must be in the same document, at the same level of embedded YAML. Edits that touch the same lines are
+        applied one by one.
+        """
         if self.file.read_only:
             self.file = open_level(self.file.text)
         address = _get_address(edits[0])
@@ -263,7 +277,10 @@ _EMBEDDED_TEXT: Shape = ("the text inside",)
 def _require_only_changes(
     old: Sequence[YamlLevel], new: Sequence[YamlLevel], *, address: _Address, planned: Sequence[_PlannedEdit]
 ) -> None:
-    """Verify that the old and new text differ only in the edited fields."""
+    """Raise SpliceRefused unless the old and new YAML differ only in the edited fields, which have their new values.
+
+    `old` and `new` have the file, followed by each embedded text on the way to `address`.
+    """
     for before, after, (document, steps) in zip(old[:-1], new[:-1], address[:-1], strict=True):
         _require_same_others(before, after, document)
         masked = (_override_shape(level.roots[document], {steps: _EMBEDDED_TEXT}) for level in (before, after))
@@ -326,7 +343,10 @@ def _group_edits(edits: Sequence[YamlEdit]) -> Iterator[Sequence[YamlEdit]]:
 
 
 def _are_independent(one: YamlEdit, other: YamlEdit) -> bool:
-    """Return True if two edits of the same text cannot affect each other."""
+    """Return True if two YAML edits can be planned on the same parse of a text.
+
+    They must be in the same document, and neither path may contain the other. Removals and new list items never are.
+    """
     first_address, second_address = _get_address(one), _get_address(other)
     if (
         one.removes

@@ -61,7 +61,7 @@ def replace(level: YamlLevel, document: int, steps: tuple[str, ...], after: Json
 def add(
     level: YamlLevel, document: int, steps: tuple[str, ...], after: JsonValue, *, added: Collection[str]
 ) -> EditPlan:
-    """Plan adding a field to a mapping or an item to a list.
+    """Plan adding a field to a mapping or an item to a list. An item that equals the list's last one is not added.
 
     Args:
         added: fields that were just added to the same mapping. The new one is inserted after them.
@@ -108,7 +108,7 @@ def remove(level: YamlLevel, document: int, steps: tuple[str, ...]) -> EditPlan:
 
 
 def remove_item(level: YamlLevel, document: int, steps: tuple[str, ...]) -> EditPlan:
-    """Plan removing the lines of an existing list item. The last one takes its list with it.
+    """Plan removing the lines of an existing list item. If it is the only item, the list's field is removed too.
 
     Raises:
         SpliceRefused: the list is in flow style, the item starts below its dash, or as for `remove`.
@@ -206,7 +206,11 @@ def _find_insertion_line(level: YamlLevel, node: YamlNode, *, column: int) -> in
 
 
 def _find_removal_depth(level: YamlLevel, nodes: tuple[YamlNode, ...], steps: tuple[str, ...]) -> int:
-    """Return the depth of the innermost mapping that loses a key but does not become empty."""
+    """Return the depth of the innermost mapping that stays non-empty when the field at `steps` is removed.
+
+    Parents that become empty are removed with it. Raises SpliceRefused if that reaches a list item or the whole
+    document.
+    """
     depth = len(steps) - 1
     while nodes[depth].kind == "mapping" and len(nodes[depth].entries) == 1:
         if depth == 0:
@@ -276,13 +280,13 @@ def _find_commented_out(level: YamlLevel, name: str) -> tuple[str, ...]:
 
 
 def _get_comment_column(line: str) -> int:
-    """Return the column of a comment-only line, or ROOT for any other line."""
+    """Return the column of the `#` in a comment-only line, or `ROOT` (-1) for any other line."""
     stripped = line.lstrip(" ")
     return len(line) - len(stripped) if stripped.startswith("#") else ROOT
 
 
 def _detect_indent(nodes: tuple[YamlNode, ...]) -> int:
-    """Return the number of columns by which the file indents nested mappings."""
+    """Return the columns by which the document `nodes[0]` indents its first nested block mapping, or else 2."""
     for node in nodes[0].walk():
         if node.kind == "mapping" and node.style == "block":
             for _, value in node.entries:

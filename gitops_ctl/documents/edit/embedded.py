@@ -40,7 +40,7 @@ class YamlLevel:
     read_only: bool = False
 
     def error(self, reason: SpliceReason, message: str, *, at: int) -> SpliceRefused:
-        """Build an error at a 0-based line of this text."""
+        """Build a SpliceRefused for the 0-based line `at` of this text, reported as a line of the whole file."""
         return SpliceRefused(reason, message, line=at + 1 + self.line_offset)
 
     def get_root(self, document: int) -> YamlNode:
@@ -96,7 +96,7 @@ class YamlLevel:
         return YamlLevel(inner, roots, line_offset=line_offset, block_range=block_range, read_only=self.read_only)
 
     def lift_changes(self, changes: Iterable[LineChange]) -> tuple[LineChange, ...]:
-        """Translate line changes in this text to changes in the enclosing text."""
+        """Translate line changes in this embedded YAML to changes in the enclosing text, by shifting and indenting."""
         assert self.block_range is not None
         first, pad = self.block_range.first, " " * self.block_range.indent
         return tuple(
@@ -143,7 +143,7 @@ class YamlLevel:
 
 
 def open_level(text: SpliceText, *, read_only: bool = False) -> YamlLevel:
-    """Parse a file. Pass `read_only` if it will not be edited.
+    """Parse a file's text into YAML nodes with positions. Pass `read_only` for a faster parse if it is not edited.
 
     Raises:
         SpliceRefused: the text cannot be parsed.
@@ -159,7 +159,7 @@ def get_column(node: YamlNode) -> int:
 
 
 def find_block_range(lines: tuple[str, ...], node: YamlNode, *, column: int) -> BlockRange:
-    """Locate the content of a block scalar. `column` is that of the parent collection."""
+    """Return the line range and indentation of a block scalar's content. `column` is that of the parent collection."""
     first = node.start.line + 1
     header = _HEADER.search(lines[node.start.line], node.start.column)
     digit = (header.group(1) or header.group(4)) if header else None

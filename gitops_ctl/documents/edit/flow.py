@@ -16,7 +16,7 @@ from gitops_ctl.documents.pointer import parse_pointer
 
 
 def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
-    """Apply an `add` edit of a new key, or of a list item (an index or `-`), in either style.
+    """Add a mapping key or a list item (at an index or `-`) to a YAML text, in block or flow style. Return the text.
 
     Raises:
         SpliceRefused: the edit is not possible, or would change more than that field, as through an anchor.
@@ -43,7 +43,9 @@ def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
 
 
 def splice_removal(text: bytes, edit: YamlEdit) -> bytes:
-    """Apply a `remove` or `remove-item` edit in either style. What is removed may use aliases, or follow a dash.
+    """Remove a field or a list item from a YAML text, in block or flow style, and return the new text.
+
+    Unlike with `splice`, what is removed may contain aliases, or be the first key after a list item's dash.
 
     Raises:
         SpliceRefused: the edit is not possible, or would change more than that field, as through an anchor.
@@ -92,7 +94,10 @@ def _cut_from_flow(level: YamlLevel, parent: YamlNode, position: int) -> list[Li
 
 
 def _cut_from_block(level: YamlLevel, parent: YamlNode, position: int) -> list[LineChange]:
-    """Cut the lines of a child. If it is the first key of a list item, the dash moves to the next key."""
+    """Return the line changes that remove the child at `position` from a block mapping or list.
+
+    If it is the first key of a list item, the dash moves to the next key.
+    """
     _, key, value = parent.children[position]
     first, column, lines = (key or value).start.line, get_column(parent), level.text.lines
     while key is None and first > parent.start.line and not lines[first].lstrip().startswith("-"):

@@ -57,10 +57,10 @@ class SpliceText:
 
 
 def read_text(data: bytes) -> SpliceText:
-    """Split a file into lines.
+    """Decode a file and split it into lines, noting its byte order mark, newline style and final newline.
 
     Raises:
-        SpliceRefused: the file is too large, is not UTF-8, or mixes newline styles.
+        SpliceRefused: the file is too large, is not UTF-8, mixes newline styles, or has a Unicode line separator.
     """
     if len(data) > MAX_EDITABLE_BYTES:
         raise SpliceRefused("TooLarge", f"the file is larger than {MAX_EDITABLE_BYTES} bytes")

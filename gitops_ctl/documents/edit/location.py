@@ -73,7 +73,10 @@ def _iter_documents(file: Path, text: bytes) -> Iterator[DocumentLocation]:
 
 
 def list_documents(file: Path, text: bytes) -> list[DocumentLocation]:
-    """Return the documents of a file, or none if it cannot be parsed; `check` reports such files."""
+    """Return the YAML documents in a file's `text` that are mappings, or [] if it cannot be parsed.
+
+    An IOSXESoftwareUpgrade is read as its rollout. `check` reports files that cannot be parsed.
+    """
     try:
         return list(_iter_documents(file, text))
     except SpliceRefused:
@@ -81,7 +84,7 @@ def list_documents(file: Path, text: bytes) -> list[DocumentLocation]:
 
 
 def scan_documents(root: Path, kind: str, *, aliases: Sequence[str] = ()) -> Iterator[DocumentLocation]:
-    """Yield the documents of a kind in a checkout. `aliases` are other kinds that are read as this one."""
+    """Yield the documents of a kind in a checkout. `aliases` are kinds that the loader converts to this one."""
     for entry in scan_worktree(root):
         data = (root / entry.path).read_bytes() if stat.S_ISREG(entry.mode) else b""
         if any(name.encode() in data for name in (kind, *aliases)):
@@ -117,10 +120,10 @@ def build_annotation_edits(document: DocumentLocation, *, name: str, value: str)
 
 
 def build_block_edits(document: DocumentLocation, *, pointer: str, value: JsonValue) -> tuple[YamlEdit, ...]:
-    """Return the edit that adds a block, or none if it already has this value.
+    """Return the YAML edit that adds `value` at a JSON pointer, or () if the document already has it there.
 
     Raises:
-        Refused: the block exists with another value.
+        Refused: the field exists with another value.
     """
     current = document.get_value(pointer)
     if current == value:

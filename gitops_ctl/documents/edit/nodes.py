@@ -71,7 +71,7 @@ class YamlNode:
         return tuple((key.value if key.kind == "scalar" else None, key, value) for key, value in self.entries)
 
     def get_entry(self, name: str) -> tuple["YamlNode", "YamlNode"] | None:
-        """Return the key and value nodes of a field, ignoring merge keys."""
+        """Return the key and value nodes of a mapping's own field, or None. Merge keys are not followed."""
         return next((entry for entry in self.entries if entry[0].kind == "scalar" and entry[0].value == name), None)
 
     def walk(self) -> Iterator["YamlNode"]:
@@ -136,7 +136,10 @@ def get_shape(node: YamlNode) -> Shape:
 
 
 def get_shape_with(node: YamlNode, overrides: Mapping[tuple[str, ...], Shape | None]) -> Shape:
-    """Return the shape of `node` with the shapes at some non-empty paths overridden. None removes a path."""
+    """Return a node as nested tuples without positions, as `get_shape` does, with some descendants replaced.
+
+    `overrides` has the replacement for each non-empty path. None leaves that descendant out.
+    """
     by_step: dict[str, dict[tuple[str, ...], Shape | None]] = {}
     for path, other in overrides.items():
         by_step.setdefault(path[0], {})[path[1:]] = other

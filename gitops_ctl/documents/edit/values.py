@@ -34,10 +34,10 @@ MaybeValue: TypeAlias = "JsonValue | Absent"
 
 
 class NodeReader:
-    """Reads values from the nodes of one document, following aliases and merge keys.
+    """Reads values from the YAML nodes of one document, following aliases and merge keys.
 
-    Every method raises SpliceRefused if alias expansion exceeds the limits. With `keeps_spelling`, a number that would
-    be written back differently, such as `0101` or `2.10`, is read as text.
+    Its methods raise SpliceRefused for an undefined alias, or if alias expansion exceeds the limits. With
+    `keeps_spelling`, a number that would be written back differently, such as `0101` or `2.10`, is read as text.
     """
 
     def __init__(self, root: YamlNode, *, keeps_spelling: bool = False) -> None:
@@ -74,7 +74,7 @@ class NodeReader:
         return merged | own
 
     def get_child(self, node: YamlNode, step: str, depth: int = 0) -> YamlNode | None:
-        """Return the child of `node` at `step`, including one that a merge key supplies."""
+        """Return the child of `node` at the key or index `step`, including one that a merge key supplies, or None."""
         node = self.resolve_alias(node)
         if node.kind == "list":
             return node.items[int(step)] if step.isdecimal() and int(step) < len(node.items) else None
@@ -82,7 +82,7 @@ class NodeReader:
         return own[1] if own is not None else self.get_merged_child(node, step, depth)
 
     def get_merged_child(self, node: YamlNode, step: str, depth: int = 0) -> YamlNode | None:
-        """Return the child named `step` that a merge key of `node` supplies."""
+        """Return the child named `step` that a merge key (`<<`) of `node` supplies, or None."""
         self._spend(depth)
         result = (self.get_child(source, step, depth + 1) for source in self._get_merge_sources(node))
         return next((item for item in result if item is not None), None)
@@ -110,7 +110,10 @@ class NodeReader:
 
 
 def parse_scalar(node: YamlNode) -> JsonScalar:
-    """Return the value of a scalar. Tagged scalars and numbers that JSON cannot represent stay strings."""
+    """Return the JSON value of a YAML scalar. Quoted, block and tagged scalars stay strings.
+
+    So do numbers that JSON cannot represent.
+    """
     if node.style or node.tag:
         return node.value
     try:
@@ -140,7 +143,10 @@ def to_token(value: JsonScalar) -> str:
 
 
 def format_scalar(value: JsonScalar, *, style: str = "") -> str:
-    """Format a scalar as YAML, in the style of the value that it replaces if possible."""
+    """Format a scalar as YAML, with quotes if a string needs them. `style` is that of the value it replaces.
+
+    A quoted style is kept if possible, even for a number or boolean. None is always `null`.
+    """
     text = to_token(value)
     if value is None:
         return text
@@ -152,7 +158,7 @@ def format_scalar(value: JsonScalar, *, style: str = "") -> str:
 
 
 def format_block(value: JsonValue, *, indent: int, step: int) -> list[str]:
-    """Format the fields of a non-empty mapping, or the items of a non-empty list, as block lines."""
+    """Format a mapping's fields or a list's items as YAML block lines at column `indent`, nested by `step` columns."""
     pad = " " * indent
     lines: list[str] = []
     if isinstance(value, Mapping):
@@ -167,7 +173,7 @@ def format_block(value: JsonValue, *, indent: int, step: int) -> list[str]:
 
 
 def format_entry(name: str, value: JsonValue, *, indent: int, step: int) -> list[str]:
-    """Format a new field of a block mapping."""
+    """Return the YAML lines of a mapping's field at column `indent`. Nested values are indented by `step` more."""
     key = " " * indent + format_scalar(name) + ":"
     if is_block(value):
         return [key, *format_block(value, indent=indent + step, step=step)]
@@ -175,13 +181,16 @@ def format_entry(name: str, value: JsonValue, *, indent: int, step: int) -> list
 
 
 def format_item(value: JsonValue, *, indent: int, gap: int, step: int) -> list[str]:
-    """Format a new item of a block list. `gap` is the distance from the dash to the item."""
+    """Return the YAML lines of a list item with its dash at column `indent`.
+
+    `gap` is the distance from the dash to the item, and `step` the indentation of nested values.
+    """
     dash, pad = " " * indent + "-" + " " * (gap - 1), " " * (indent + gap)
     return [(dash if first else pad) + line for first, line in _format_item_body(value, step=step)]
 
 
 def is_block(value: JsonValue) -> bool:
-    """Return True if the value needs its own lines."""
+    """Return True for a non-empty mapping or list, which needs its own lines in YAML."""
     return not is_scalar(value) and bool(value)
 
 

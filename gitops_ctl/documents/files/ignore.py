@@ -90,7 +90,7 @@ class IgnoreRules:
     """The active patterns of the most recently queried directory. One entry suffices because paths arrive sorted."""
 
     def is_ignored(self, path: str, *, is_directory: bool = False) -> bool:
-        """Return True if `path`, which must be under the directory, is ignored."""
+        """Return True if a pattern matches `path` or one of its parents. The path must be under `directory`."""
         relative = path[len(self.directory) + 1 :] if self.directory else path
         directory, _, name = relative.rpartition("/")
         if directory not in self._active:
@@ -101,7 +101,10 @@ class IgnoreRules:
         return patterns is None or any(end is None or end.matches(name) for end in ends)
 
     def _find_active(self, names: list[str]) -> list[_Pattern] | None:
-        """Return the patterns with only their last segment left to match, or None if the directory is ignored."""
+        """Return the patterns that can match an entry of the directory with the path segments `names`.
+
+        Only their last segment is left to match. Return None if the directory itself is ignored.
+        """
         active = []
         for pattern in self.patterns:
             reached = pattern.enter(names)
@@ -168,7 +171,7 @@ def _compile_pattern(line: str, *, count: int) -> _Pattern:
 
 
 def _translate_character(text: str, index: int) -> tuple[str, int]:
-    """Return the regex for the character at `index`, and the index of the next character."""
+    """Return the regex for the glob character, `?`, class or escape at `index`, and the index after it."""
     character = text[index]
     if character == "?":
         return ".", index + 1

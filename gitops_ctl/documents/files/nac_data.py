@@ -43,7 +43,10 @@ _BOM: Final = b"\xef\xbb\xbf"
 
 
 def is_data_file(path: str, content: bytes) -> bool:
-    """Return True for a file named `*.nac.yaml`, or a YAML file with a product as a top-level key."""
+    """Return True for a raw Network as Code file: one named `*.nac.yaml`, or YAML with a top-level key like `iosxe`.
+
+    A file that looks like a Kubernetes manifest never is one.
+    """
     content = _to_ascii_compatible(content)
     has_word = any(word in content for word in _WORDS)
     if not path.endswith(_DATA_SUFFIXES) and (not has_word or path.endswith(".json")):
@@ -57,14 +60,17 @@ def is_data_file(path: str, content: bytes) -> bool:
 
 
 def is_terraform_file(path: str, content: bytes) -> bool:
-    """Return True for Terraform's JSON syntax. Other Terraform files do not have a manifest suffix."""
+    """Return True for a `*.tf.json` or `*.tfvars.json` file, unless it looks like a Kubernetes manifest."""
     return path.endswith(_TERRAFORM_SUFFIXES) and not _is_manifest(content)
 
 
 def drop_template_problems(
     problems: Iterable[Diagnostic], *, data_files: Sequence[str], read: Callable[[str], bytes]
 ) -> list[Diagnostic]:
-    """Drop the diagnostics of files that raw data uses as templates, which are not YAML until rendered."""
+    """Return `problems` without those of files that Network as Code `data_files` name as templates.
+
+    Such files are not YAML until rendered. A file that looks like a manifest keeps its diagnostics.
+    """
     all_problems = list(problems)
     suspects = {problem.file for problem in all_problems if problem.object is None and problem.line}
     if not data_files or not suspects:

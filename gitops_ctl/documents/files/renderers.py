@@ -41,7 +41,7 @@ _MAX_FILE_BYTES: Final = 2**20
 
 @dataclass(frozen=True, slots=True)
 class RendererFile:
-    """A renderer file.
+    """A file such as `kustomization.yaml` or `Chart.yaml`, which marks other files as input for its `tool`.
 
     Attributes:
         inputs: the files and directories that it lists, relative to the repository root.
@@ -58,7 +58,7 @@ class RendererFile:
         return posixpath.dirname(self.file)
 
     def explain(self, file: str) -> Diagnostic:
-        """Return the error for a file that this renderer claims."""
+        """Return the error which says that `file` is input for this tool, and is not applied unrendered."""
         message = f"the file is {self.tool} input according to {self.file}, and is not applied unrendered"
         if file == self.file:
             message = f"the directory is {self.tool} input and is not applied unrendered"
@@ -66,7 +66,7 @@ class RendererFile:
 
 
 def is_renderer_file(path: str) -> bool:
-    """Return True if the file name is that of a renderer file."""
+    """Return True if the file's name marks input for Kustomize, Helm, Helmfile or kpt, as `Chart.yaml` does."""
     return path.endswith(_SUFFIXES) and path.rpartition("/")[2] in RENDERER_FILES
 
 
@@ -76,12 +76,16 @@ def list_parents(path: str) -> list[str]:
 
 
 def list_candidates_above(directory: str) -> list[str]:
-    """Return the paths in the ancestors of `directory` at which a renderer file could be."""
+    """Return every path in the ancestors of `directory` at which a file such as `kustomization.yaml` could be."""
     return [posixpath.join(parent, name) for parent in list_parents(directory) for name in RENDERER_FILES]
 
 
 def read_renderer(file: str, content: bytes) -> RendererFile | None:
-    """Parse a renderer file; return None if it claims nothing. An unparsable file claims its directory."""
+    """Parse a file such as `kustomization.yaml` to find which paths are input for its tool.
+
+    Return None if it is annotated to be ignored, or is a Kptfile without mutators. An unparsable file still marks its
+    directory.
+    """
     directory, name = posixpath.split(file)
     tool, obj = RENDERER_FILES[name], _parse(content)
     annotations = get_object(obj, "annotations") or get_object(obj, "metadata", "annotations")
@@ -104,10 +108,10 @@ def read_renderer(file: str, content: bytes) -> RendererFile | None:
 def find_claims(
     renderers: Collection[RendererFile], files: Collection[str], *, ignored: Collection[str]
 ) -> dict[str, Diagnostic]:
-    """Return the error for each of `files` that a renderer claims.
+    """Return an error, by path, for each of `files` that is input for Kustomize, Helm or a similar tool.
 
     Args:
-        renderers: the renderer files in the directory being read.
+        renderers: the renderer files, such as `kustomization.yaml`, in the directory being read.
         files: the document files in that directory that are not ignored.
         ignored: renderer files that are ignored. Ignoring one frees only the files that rendering would leave
             unchanged, or the whole directory if all of its inputs are ignored too.

@@ -1,8 +1,8 @@
 """Select the files in a tree that contain documents.
 
 These are the `*.yaml`, `*.yml` and `*.json` files under a path, except for dotfiles and files listed in
-`.gitops-ctlignore`. Symlinks, submodules, invalid names and the input of renderers such as Kustomize are reported and
-never read.
+`.gitops-ctlignore`. Symlinks, submodules, invalid names and the input of renderers such as Kustomize are reported
+instead of selected.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -186,7 +186,7 @@ def _find_lookalikes(paths: Iterable[str]) -> Iterator[Diagnostic]:
 
 
 def _is_plain(text: str) -> bool:
-    """Return True if the names, one per line, are unchanged by folding."""
+    """Return True if paths, one per line, are lowercase ASCII that no file system could confuse with another name."""
     return text.isascii() and text == text.lower() and not any(mark in f"{text}\n" for mark in _UNPORTABLE)
 
 
@@ -205,7 +205,10 @@ def _index_with_parents(paths: Iterable[str]) -> dict[str, str]:
 
 
 def _find_lookalike(path: str, known: dict[str, str]) -> str:
-    """Return the known path that this one or an ancestor folds to, or an empty string. Adds it to `known`."""
+    """Return a path in `known` that some file system would confuse with `path` or one of its parents, or "".
+
+    `known` maps normalized names to real ones. The path and its parents are added to it, up to a conflict.
+    """
     folded_path, end = "", 0
     for segment in path.split("/", _MAX_DEPTH):
         end += len(segment) + 1
@@ -248,7 +251,10 @@ def format_path(path: str) -> str:
 
 
 def check_path(entry: EntryT, *, read: Callable[[EntryT], bytes]) -> Diagnostic | None:
-    """Return why an entry cannot be read as a file, or None if it can or is not a document."""
+    """Return an error for a symlink, a submodule, or a document file with an unprintable or too long path, else None.
+
+    `read` gives a symlink's target, for the message.
+    """
     shown = format_path(entry.path)
     if entry.mode & _FORMAT == _REGULAR and shown == entry.path:
         return None

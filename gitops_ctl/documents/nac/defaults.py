@@ -4,7 +4,11 @@ from gitops_ctl.documents.nac.model import FindModelType, Node
 
 
 def apply_defaults(node: Node, defaults: Node, find_type: FindModelType, path: tuple[str, ...] = ()) -> Node:
-    """Return `node` with every default that it lacks. An explicit null counts as set, so it switches a default off."""
+    """Return `node` with every value of the `defaults` tree that it lacks, also in each item of its lists.
+
+    An explicit null counts as set, so it switches a default off. `find_type` tells which paths are lists: defaults
+    create no list item.
+    """
     if type(defaults.value) is not dict:
         return node
     if type(node.value) is list:

@@ -1,4 +1,7 @@
-"""Resolves one device: variables, the nine layers, defaults, interface groups, CLI blocks and secrets."""
+"""Resolves one device's Network as Code data: variables, templates, defaults, interface groups, CLI and secrets.
+
+Nine layers are merged: file templates, model templates and configuration, each of `global`, the groups and the device.
+"""
 
 import posixpath
 import re
@@ -100,11 +103,14 @@ class DeviceResolver:
         return self._renderer.has_read(self._inventory.product)
 
     def read_global(self) -> None:
-        """Read `GLOBAL` and drop the result, so that the read of a template in a child process is noticed here too."""
+        """Mark the `GLOBAL` variable as read in this process, after a template has read it in a child process."""
         self._inventory.product.to_plain()
 
     def resolve(self, device: Section, budget: Budget) -> ResolvedDevice:
-        """Resolve a device, or raise `NacError` or `LimitError`."""
+        """Merge a device's global, group and own data, render its templates and apply defaults. Return the result.
+
+        `budget` limits the work. Raises `NacError` or `LimitError`.
+        """
         self._renderer.budget = budget
         self._merger = Merger(budget, self._problems)
         levels = self._list_contributors(device)
@@ -128,7 +134,7 @@ class DeviceResolver:
         )
 
     def _list_contributors(self, device: Section) -> list[list[_Contributor]]:
-        """Return the three levels: global, the groups, and the device."""
+        """Return the sources of a device's configuration with their variables, as lists: global, its groups, itself."""
         global_section, groups = self._inventory.global_section, self._inventory.groups_by_device[device.name]
         variables = {"GLOBAL": self._inventory.product}
         for section in (global_section, *groups, device):
@@ -147,7 +153,10 @@ class DeviceResolver:
                 yield template, f"{contributor.layer}, {kind} template {template.name}"
 
     def _build_layers(self, level: list[_Contributor]) -> Iterator[Node]:
-        """Yield the file templates, then the model templates, then the configurations of one level."""
+        """Yield the configuration layers of one level (global, groups or device), lowest precedence first.
+
+        They are the rendered file templates, then the model templates, then the `configuration` mappings.
+        """
         for contributor in level:
             for template, layer in self._list_templates(contributor, "file"):
                 yield self._renderer.render_file(self._read_source(template), contributor.variables, layer)
@@ -189,7 +198,10 @@ class DeviceResolver:
         return self._sources[reference]
 
     def _complete(self, tree: Node, device: _Contributor) -> Node:
-        """Apply defaults and interface groups."""
+        """Return a device's configuration with the project's defaults applied and its interface groups expanded.
+
+        Which comes first depends on the version of the Terraform module.
+        """
 
         @cache
         def render_group(group: Section) -> Node:
@@ -228,10 +240,10 @@ class DeviceResolver:
         return tree
 
     def _apply_module_defaults(self, tree: Node, device: Section) -> Node:
-        """Apply the defaults of the Terraform module's version.
+        """Return a device's configuration with the built-in defaults of the Terraform module's version applied.
 
         If the project leaves the version open, report each default of the newest one that would switch something on,
-        such as `shutdown`.
+        such as `shutdown`. If the newest defaults then differ from those of the project's version, none is applied.
         """
         newest, inputs = self._module.select_rules("").defaults, self._inputs
         is_open = not inputs.version or (inputs.allows_newer and newest != self._rules.defaults)
@@ -306,7 +318,10 @@ def _find_winning_defaults(node: Node) -> Iterator[Diagnostic]:
 
 
 def _find_set_flags(node: Node, path: tuple[str, ...]) -> Iterator[tuple[Node, tuple[str, ...]]]:
-    """Yield each managed item in which a default of the module switches something on, with the path of that key."""
+    """Yield (mapping, key path) for each key that a default of the Terraform module has set to true.
+
+    Mappings with `managed: false` are skipped.
+    """
     if type(node.value) is list:
         for item in node.value:
             yield from _find_set_flags(item, path)
@@ -318,7 +333,11 @@ def _find_set_flags(node: Node, path: tuple[str, ...]) -> Iterator[tuple[Node, t
 
 
 def _extract_configuration(node: Node, path: list[str | int], secrets: list[SecretReference], budget: Budget) -> Any:
-    """Return plain data without nulls, and collect the secret references in it."""
+    """Convert resolved nodes to plain data without nulls.
+
+    Each secret reference is replaced by a placeholder and appended to `secrets`. Raises NacError for leftover template
+    syntax.
+    """
     value = node.value
     if type(value) is str:
         budget.spend(len(value) >> 6)
@@ -349,7 +368,10 @@ def _check_resolved(node: Node) -> None:
 
 
 def _read_yang_profile(sections: Iterable[Section], module: DeviceModule) -> dict[str, Node]:
-    """Return the device's release and platform by key; a later section wins. Upstream's data model lacks this key."""
+    """Return the validated `release` and `platform` from the sections' `yang_profile`; a later section wins.
+
+    The key is an extension to Cisco's data model. Raises NacError for an invalid one.
+    """
     values: dict[str, Node] = {}
     for section in sections:
         for key, node in section.get("yang_profile", {}).items():

@@ -1,4 +1,4 @@
-"""Finds the products for devices that a project has data for, with the inputs of each."""
+"""Finds which device products, such as `iosxe`, a Network as Code project has data for, and the inputs of each."""
 
 import re
 from contextlib import suppress
@@ -12,7 +12,10 @@ from gitops_ctl.documents.nac.terraform import ProjectInputs, find_inputs, read_
 
 
 def list_device_inputs(files: ProjectFiles, root: str) -> dict[str, ProjectInputs]:
-    """Return the inputs of every product. One without a module block of its own has the files of another.
+    """Return the data files and settings of the project at `root` for every device product, such as `iosxe`.
+
+    A product without a Terraform module block of its own gets the files of another block, or else those found under
+    `root`.
 
     Raises:
         NacError: there is no data, or a module block is not valid.
@@ -26,7 +29,10 @@ def list_device_inputs(files: ProjectFiles, root: str) -> dict[str, ProjectInput
 
 
 def find_device_inputs(files: ProjectFiles, root: str) -> dict[str, ProjectInputs]:
-    """Return the inputs of the products that are in the data; of the first product, if there is none."""
+    """Return the data files and settings for each device product, such as `iosxe`, that the project has data for.
+
+    If it has none, the result has the first known product.
+    """
     inputs = list_device_inputs(files, root)
     first, *later = inputs
     found = [product for product in later if _has_product(files, inputs[product], product)]

@@ -55,7 +55,8 @@ class ExportOptions:
     Attributes:
         enforces: given an object's name and the drift policy that it would have, returns True to make that `revert`.
         first_check_mode: the `check_mode` of a new file, if the other files have none in common.
-        group: the `checks.group` of its members. Any other file loses its group when its content changes.
+        group: the `checks.group` to set in the devices that it lists. Any other file loses its group when its content
+            changes.
     """
 
     namespace: str = ""
@@ -84,7 +85,10 @@ class ExportPlan:
 
 
 def find_source(file: str, obj: JsonObject, *, kinds: Collection[str] = _DEVICE_KINDS) -> str | None:
-    """Return the project of a resolved file, relative to the checkout; None for any other document."""
+    """Return the Network as Code project from which the object in `file` was generated, relative to the checkout.
+
+    Return None if the object has no source annotation, or is not of one of `kinds`.
+    """
     source = get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
     if not source or get_str(obj, "kind") not in kinds:
         return None
@@ -93,7 +97,7 @@ def find_source(file: str, obj: JsonObject, *, kinds: Collection[str] = _DEVICE_
 
 
 def report_lost_source(files: ProjectFiles, file: str, root: str) -> Diagnostic | None:
-    """Return an error for a resolved file if the project that it names is not in the checkout."""
+    """Return an error for a generated `file` if its source project `root` is not in the checkout, else None."""
     is_outside = f"{root}/".startswith("../") or root.startswith("/")
     if not is_outside and (files.is_directory(root) or files.is_file(root)):
         return None
@@ -105,7 +109,10 @@ def report_lost_source(files: ProjectFiles, file: str, root: str) -> Diagnostic 
 
 
 def sort_keys(value: Any) -> Any:
-    """Order keys by name, after those that identify a list item, so that the order in the raw data does not matter."""
+    """Return a copy with the keys of all mappings sorted: identifying ones such as `id` first, the rest by name.
+
+    The order in the raw data then does not matter.
+    """
     if type(value) is dict:
         return {key: sort_keys(value[key]) for key in _order_keys(*value)}
     return [sort_keys(item) for item in value] if type(value) is list else value
@@ -119,7 +126,11 @@ def _order_keys(*keys: str) -> list[str]:
 def build_document(
     device: ResolvedDevice, *, source: str, options: ExportOptions, existing: JsonObject
 ) -> dict[str, Any]:
-    """Build the configuration object of a device. Metadata and the other fields of `existing` are kept."""
+    """Build the Kubernetes object, such as an IOSXEConfig, that holds a device's resolved configuration.
+
+    `source` is the path to the project. The metadata and the fields that are not generated are kept from `existing`.
+    Raises NacError if the object is too large.
+    """
     secret_name = options.secret_name or _find_secret_name(existing) or DEFAULT_SECRET_NAME
     content: dict[str, Any] = {"source": {"inline": sort_keys(device.configuration)}}
     if device.secrets:
@@ -174,14 +185,17 @@ def build_group(devices: Iterable[ResolvedDevice]) -> JsonObject:
 
 
 def is_edited_by_hand(obj: JsonObject) -> bool:
-    """Return True if the generated content of a resolved file is not what it was written with."""
+    """Return True if `source`, `secretRefs` or `cli` of a generated object no longer matches its recorded digest."""
     spec = get_object(obj, "spec")
     content = {key: spec[key] for key in ("source", "secretRefs", "cli") if key in spec}
     return get_str(spec, "modelSource", "digest") != digest_bytes(canonical_json(content))
 
 
 def build_metadata(name: str, *, namespace: str, source: str, existing: JsonObject) -> dict[str, Any]:
-    """Build the metadata of a resolved file, keeping that of `existing`."""
+    """Build the metadata of a generated object: that of `existing`, with the name and the `source` annotation set.
+
+    An empty `namespace` keeps the existing one.
+    """
     metadata: dict[str, Any] = {"name": name}
     if namespace := namespace or get_str(existing, "metadata", "namespace"):
         metadata["namespace"] = namespace
@@ -221,7 +235,10 @@ def _format_document(document: JsonObject, device: ResolvedDevice) -> bytes:
 def read_resolved_files(
     files: ProjectFiles, directory: str, problems: list[Diagnostic], *, kinds: Collection[str] = _DEVICE_KINDS
 ) -> Iterator[tuple[str, JsonObject]]:
-    """Yield the path and the object of each resolved file of a kind. Diagnostics are appended to `problems`."""
+    """Yield the path and the object of each file in `directory` that `nac resolve` generated, of one of `kinds`.
+
+    A file with errors is skipped, and they are appended to `problems`. An unreadable file raises NacError.
+    """
     contents, unreadable = [], None
     try:
         for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
@@ -281,10 +298,10 @@ def plan_export(
     options: ExportOptions = ExportOptions(),
     has_moved: Callable[[str], bool] = lambda _: False,
 ) -> ExportPlan:
-    """Compare a project without errors with the files in `directory`.
+    """Plan which device files in `directory` to create, change and remove, to match a project resolved without errors.
 
-    `source` is the path from that directory to the project. `has_moved` tells whether another such path no longer
-    exists, in which case this project takes over the files of its devices.
+    Nothing is written. `source` is the path from that directory to the project. `has_moved` tells whether another such
+    path no longer exists, in which case this project takes over the files of its devices.
     """
     plan = ExportPlan()
     desired = {device.object_name for device in project.devices}
@@ -363,7 +380,10 @@ def _build_file(device: ResolvedDevice, target: _Target, options: ExportOptions,
 
 
 def format_resolve_command(root: str, directory: str) -> str:
-    """Return the command that writes the resolved files, for the top of the checkout."""
+    """Return the `gitops-ctl nac resolve` command line that writes the project `root` to `directory`.
+
+    Both paths are relative to the top of the checkout.
+    """
     names = [shlex.quote(f"./{path}" if path.startswith("-") else path or ".") for path in (root, directory)]
     return f"gitops-ctl nac resolve {names[0]} --write {names[1]}"
 

@@ -124,7 +124,7 @@ class EditedFiles:
 
 
 class RecordingFiles:
-    """Remembers which files were read, and reads each once."""
+    """Wraps a project's files to read each one only once. `contents` has the files that were read, by path."""
 
     def __init__(self, files: ProjectFiles) -> None:
         self._files = files
@@ -146,7 +146,10 @@ class RecordingFiles:
 
 
 def join_path(base: str, relative: str, origin: Origin) -> str:
-    """Join a path from user data to a directory. `origin` is where the path is written."""
+    """Join a path from user data to a directory of the checkout, and normalize it.
+
+    Raises NacError at `origin`, where the path is written, if it leads out of the checkout.
+    """
     path = posixpath.normpath(posixpath.join(base, relative.replace("\\", "/")))
     if path.startswith("/") or path.partition("/")[0] == ".." or "\0" in path:
         hint = "use a relative path that stays inside the repository"
@@ -155,7 +158,10 @@ def join_path(base: str, relative: str, origin: Origin) -> str:
 
 
 def list_files(files: ProjectFiles, directory: str, *, hidden: bool = True) -> list[str]:
-    """Return the files at any depth below a directory, sorted by path. `hidden` enters directories like `.old`."""
+    """Return the files at any depth below a directory, sorted by path. `.git` and `.terraform` are skipped.
+
+    Other directories whose names start with a dot are entered only with `hidden`.
+    """
     paths: list[str] = []
     pending = [directory]
     while pending:
@@ -171,7 +177,10 @@ def list_files(files: ProjectFiles, directory: str, *, hidden: bool = True) -> l
 
 
 def read_text(files: ProjectFiles, path: str) -> str:
-    """Read a text file with LF line ends. It is UTF-8, or UTF-16 as PowerShell writes it, or UTF-32."""
+    """Read a text file, and convert its line ends to LF. It is UTF-8, UTF-16 as PowerShell writes it, or UTF-32.
+
+    Raises NacError if it is too large or cannot be decoded.
+    """
     data = files.read_file(path)
     if len(data) > MAX_FILE_BYTES:
         message = f"the file is larger than {MAX_FILE_BYTES // 2**20} MiB"

@@ -56,7 +56,7 @@ class InputDigests:
 
 
 def compute_digest(data: bytes) -> str:
-    """Return a digest that is safe against collisions, since the data may be hostile."""
+    """Return the first 40 hex digits of the SHA-256. It must resist collisions, since the data may be hostile."""
     return hashlib.sha256(data).hexdigest()[:40]
 
 
@@ -78,7 +78,10 @@ class ChangedDevices(DeviceSelection):
 
     @property
     def is_valid(self) -> bool:
-        """False if a selected device has read `GLOBAL`, which was incomplete. All devices must then be resolved."""
+        """False if only some devices were selected and a template read `GLOBAL`, which then lacked the others' data.
+
+        All devices must be resolved again in that case.
+        """
         return self.names is None or not self._has_read_global
 
     @property
@@ -235,7 +238,10 @@ class _WatchedNode(Node):
 
 
 class _WatchedFiles:
-    """Records each access, also a failed one, since a template can catch errors."""
+    """Wraps a project's files to record a digest of each access's result in `reads`.
+
+    Failed accesses count too, since a template can catch errors.
+    """
 
     def __init__(self, files: ProjectFiles, reads: dict[tuple[str, str], str]) -> None:
         self._files = files

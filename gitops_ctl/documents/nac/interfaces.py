@@ -40,7 +40,10 @@ class InterfaceExpander:
         self._device_layer = device_layer
 
     def expand(self, configuration: Node) -> Node:
-        """Return the configuration without `ranges`, `interface_groups` and `interface_group_policy`."""
+        """Return a device's configuration with ranges turned into single interfaces, and interface groups merged in.
+
+        The keys that asked for this are removed. An interface's own values win over its groups and its range.
+        """
         interfaces = configuration.value.get("interfaces")
         if interfaces is None or type(interfaces.value) is not dict:
             return configuration

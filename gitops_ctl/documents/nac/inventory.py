@@ -41,7 +41,10 @@ _TYPE_NAMES: Final = {dict: "a mapping", list: "a list", bool: "true or false", 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Section:
-    """A validated mapping, without its null values."""
+    """A validated mapping of Network as Code data, such as a device, group or template.
+
+    `fields` has its known, non-null keys, and `unknown` the keys that it should not have.
+    """
 
     origin: Origin
     fields: Mapping[str, Node]
@@ -49,7 +52,7 @@ class Section:
     unknown: Mapping[str, Node] = field(default_factory=dict)
 
     def get(self, key: str, default: Any) -> Any:
-        """Return the value of a field. The children of a list or mapping are nodes."""
+        """Return the value of a field, or `default`. The children of a list or mapping are nodes."""
         node = self.fields.get(key)
         return default if node is None else node.value
 
@@ -79,7 +82,10 @@ class DataInventory:
 
 
 def read_name(node: Node) -> str:
-    """Return a name, which YAML may have read as a number."""
+    """Return a name as text, as it was written, even if YAML read it as a number.
+
+    Raises NacError if it is empty, a secret, or no text or number.
+    """
     if node.spelling and type(node.value) in (int, float):
         return node.spelling
     if type(node.value) not in (str, int) or node.value == "" or contains_secret(str(node.value)):
@@ -88,7 +94,10 @@ def read_name(node: Node) -> str:
 
 
 def find_named(sections: Mapping[str, Section], reference: Node, kind: str, product: str) -> Section:
-    """Return the section that `reference` names. Upstream skips an unknown name, which would drop configuration."""
+    """Return the template or group that `reference` names, or raise NacError. `kind` and `product` are for the message.
+
+    Cisco's Terraform module skips an unknown name, which would drop configuration.
+    """
     name = read_name(reference)
     if name not in sections:
         hint = _suggest(name, sections) or f"define it in {product}.{kind.replace(' ', '_')}s, or remove the name"
@@ -103,7 +112,11 @@ def _suggest(name: str, known: Iterable[str]) -> str:
 
 
 def read_section(node: Node, keys: Mapping[str, type], problems: list[Diagnostic]) -> Section:
-    """Validate the keys of a mapping. Invalid fields are reported and omitted."""
+    """Check a mapping against `keys`, the allowed keys and their types, and return its valid fields.
+
+    Unknown keys and wrong types are appended to `problems`. Raises NacError if it is no mapping, or lacks a `name` that
+    `keys` has.
+    """
     if type(node.value) is not dict:
         raise NacError(f"a mapping is required here, not {describe_type(node.value)}", node.origin)
     children, unknown = {}, {}
@@ -135,7 +148,10 @@ def _describe_unknown_key(key: str, child: Node, keys: Mapping[str, type]) -> Di
 def report_misplaced_keys(
     inventory: DataInventory, find_type: FindModelType, problems: list[Diagnostic]
 ) -> list[Diagnostic]:
-    """Return `problems` with the warning for each model key outside `configuration` raised to an error."""
+    """Return `problems`, with an error in place of the warning for each setting that belongs below `configuration`.
+
+    Those are unknown keys of `global`, a group or a device that the configuration model has, with the same type.
+    """
     sections = (inventory.global_section, *inventory.groups.values(), *inventory.devices.values())
     errors = {
         node.origin: build_problem(f"{key} belongs below configuration", node.origin, hint="indent it further")

@@ -75,9 +75,10 @@ def read_plain_scalar(text: str) -> Any:
 
 
 class YamlLoader:
-    """Builds nodes from the events of libyaml. Warnings are appended to `problems`; an error raises `NacError`.
+    """Parses one Network as Code YAML text into nodes with positions. An error raises `NacError`.
 
-    A loader reads one text. With another `read_plain` it does not look for the mistakes of people.
+    It appends warnings about likely typing and pasting mistakes to `problems`, unless a custom `read_plain` converts
+    unquoted scalars. `locate` maps positions in rendered text back to its template.
     """
 
     def __init__(
@@ -103,7 +104,7 @@ class YamlLoader:
         self._deepest = 0
 
     def load_documents(self, text: str) -> list[Node]:
-        """Return the documents that are not empty."""
+        """Parse a YAML text, and return the root node of each document that is not empty. Raises NacError."""
         self._text = text
         self._has_comments = self._is_data and pasted_text.NUMBER_SIGN_IN_TEXT.search(text) is not None
         data = text.encode(errors="replace")
@@ -151,7 +152,10 @@ class YamlLoader:
         return self._locate(mark, mark)[0] if self._locate else Origin(self._file, mark.line + 1, mark.column + 1)
 
     def _build_node(self, event: Any, depth: int, key: Any = None) -> Node:
-        """Build a node. A collection gets the position of its key, which is where a reader looks for it."""
+        """Build the node that starts at a parser event, with all its children. `key` is the event of its key, if any.
+
+        A mapping or list gets the position of that key, which is where a reader looks for it.
+        """
         kind = type(event)
         if kind is yaml.AliasEvent:
             return self._expand_alias(event, depth)

@@ -33,7 +33,7 @@ def get_readiness_left_s(upgrade: Upgrade, now: datetime) -> float:
 
 
 def get_blocked_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return how long an upgrade's next device request may stay blocked, as a time, or None if it is not blocked.
+    """Return the time at which an upgrade with a blocked claim gives up, or None if it is not blocked.
 
     That is the install timeout after the block began. A pause restarts it.
     """

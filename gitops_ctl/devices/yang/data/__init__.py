@@ -1,1 +1,4 @@
-"""A configuration, and a change of it, in the keys of the data. Start with `tree`."""
+"""Shows a device configuration, and changes to it, by the keys of its YAML data rather than by YANG paths.
+
+Start with `tree`.
+"""

@@ -1,4 +1,4 @@
-"""Describes the differences of two configurations in the keys of the data."""
+"""Finds and formats the differences of two device configurations, by the keys of their YAML data."""
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -31,10 +31,11 @@ class DataDiff:
 def diff_data(
     before: DataNode, after: DataNode, *, lost: Collection[str] = (), gained: Collection[str] = ()
 ) -> Iterator[DataChange]:
-    """Yield the differences of two trees.
+    """Yield the differences of two configurations, value by value.
 
-    `lost` and `gained` are the pointers, into each, of what leaves and reaches the device. With them, a value that is
-    in both trees is listed if another key turns it on or off, as `managed: false` does.
+    `lost` has the JSON pointers into `before` of what leaves the device, and `gained` those into `after` of what
+    reaches it. With them, an equal value in both trees is listed too if another key turns it on or off, as `managed:
+    false` does.
     """
 
     def compare(old: DataNode | None, new: DataNode | None, entry: DataKey) -> Iterator[DataChange]:
@@ -58,7 +59,10 @@ def diff_data(
 
 
 def describe_values(old: DataNode | None, new: DataNode | None, entry: DataKey = ()) -> DataChange:
-    """Return the change from one value to another; None stands for no value."""
+    """Return the change that creates, updates or removes one value. None stands for no value.
+
+    A secret gets a note. `entry` is the list entry that is added or removed together with the value, if any.
+    """
     node = new or old
     assert node is not None
     operation: Operation = "update" if old and new else "create" if new else "remove"
@@ -77,7 +81,7 @@ def _format_node(node: DataNode | None) -> str:
 
 
 def format_text(text: str) -> str:
-    """Quote a value that would be ambiguous or could forge a line."""
+    """Return a value for a line of a diff, quoted as JSON if it would be ambiguous or could forge a line."""
     is_plain = text.isprintable() and text == text.strip() and not any(part in text for part in ("->", ", ", "}"))
     return text if text == REDACTED or (is_plain and text[:1] not in ("", '"', "[", "{")) else quote_text(text)
 
@@ -101,7 +105,10 @@ def chain_changes(first: Sequence[DataChange], second: Sequence[DataChange]) -> 
 
 
 def fold_entries(changes: Sequence[DataChange]) -> list[DataChange]:
-    """Make one change of each list entry that is added or removed. The entries of its own lists stay separate."""
+    """Merge the changes within each added or removed list entry into one change. Other changes are kept.
+
+    Entries of a list inside such an entry stay separate changes.
+    """
     groups: dict[object, list[DataChange]] = {}
     for position, change in enumerate(changes):
         groups.setdefault((change.operation, change.entry) if change.entry else position, []).append(change)

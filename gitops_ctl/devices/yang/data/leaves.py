@@ -19,7 +19,10 @@ class ConfigLeaf(NamedTuple):
 
 
 def walk_leaves(configuration: JsonObject, is_wanted: PathFilter = lambda _path: True) -> list[ConfigLeaf]:
-    """Return the plain values in document order. The answers of `is_wanted` are cached, so reuse one function."""
+    """Return the scalar values of a configuration whose dotted path `is_wanted` accepts, in document order.
+
+    The answers of `is_wanted` are cached, so reuse one function.
+    """
     leaves: list[ConfigLeaf] = []
     _walk(configuration, "", "", configuration, is_wanted, leaves)
     return leaves

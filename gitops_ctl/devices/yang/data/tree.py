@@ -1,4 +1,7 @@
-"""A configuration as a tree whose list entries are named by their keys, and its changes. It holds no secret value."""
+"""A device's configuration data as a tree whose list entries are named by their keys, and a type for its changes.
+
+Neither holds a secret value.
+"""
 
 import json
 import re
@@ -66,7 +69,7 @@ class DataNode:
         return node
 
     def find_by_pointer(self, pointer: str) -> "DataNode":
-        """Return the lowest node that a JSON pointer leads through."""
+        """Return the deepest node on the path of a JSON pointer, or this node if none of its members is on it."""
         for member in self.members.values():
             if f"{pointer}/".startswith(f"{member.pointer}/"):
                 return member.find_by_pointer(pointer)
@@ -101,7 +104,11 @@ class DataChange:
 
 
 def build_data_tree(tables: TableSet, configuration: JsonObject, secrets: Mapping[str, str] | None = None) -> DataNode:
-    """Read a configuration, which need not be valid. `secrets` has `secret/key` by pointer."""
+    """Convert configuration data, which need not be valid, to a tree for display, with its secrets hidden.
+
+    Keys that the mapping `tables` do not know are left out. `secrets` names the source of each value from a Secret as
+    `secret/key`, by JSON pointer.
+    """
     root, builder = DataNode("mapping"), _TreeBuilder(secrets or {})
     for name, value in configuration.items():
         if name in tables.keys:
@@ -132,7 +139,10 @@ class _TreeBuilder:
     def _name_entries(
         self, parent: DataNode, name: str, value: Any, shape: Shape, names: tuple[str, ...]
     ) -> list[tuple[DataNode, Any]]:
-        """Return the entries of a list; none if it is no list whose keys tell its entries apart."""
+        """Return a node, named like `vlans[id=30]` by the keys `names`, and the data for each entry of a list.
+
+        The result is empty if `value` is no list, or those keys do not tell its entries apart.
+        """
         entries: dict[DataStep, tuple[DataNode, Any]] = {}
         for index, item in enumerate(value) if names and isinstance(value, list | tuple) else ():
             if item is None:
@@ -198,13 +208,13 @@ def _format_name(node: DataNode) -> str:
 
 
 def quote_text(text: str) -> str:
-    """Return a JSON string without characters that could end a line or reorder it."""
+    """Quote a text as a JSON string, escaping characters that could end or visually reorder a line."""
     return json.dumps(text, ensure_ascii=not text.replace("\n", "").isprintable())
 
 
 @cache
 def _find_list_keys(table: MappingTable) -> Mapping[Shape, tuple[str, ...]]:
-    """Return the keys that name the entries of each list: those that select its YANG nodes."""
+    """Return, for each list in a table's data, the keys that identify an entry: those used in its YANG path."""
     found: dict[Shape, dict[str, None]] = {}
 
     def visit(variants: Iterable[TableRow | TableGroup], shape: Shape) -> None:

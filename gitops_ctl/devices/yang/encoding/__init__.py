@@ -1,4 +1,4 @@
-"""The XML of trees, filters and edits, for drivers that speak NETCONF.
+"""Converts configuration trees, filters and edits to and from XML, for drivers that speak NETCONF.
 
-Each is one element. If the schema has one root, it is that root. If it has several, it is the `<config>` that holds them.
+Each is one XML element: the schema's root if it has one, or a `<config>` that holds its several roots.
 """

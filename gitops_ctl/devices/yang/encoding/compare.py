@@ -16,7 +16,10 @@ _KEY_NAMES: Final = frozenset(("name", "id", "number", "first", "sequence"))
 
 
 def compute_digest(payload: etree._Element | None, key: bytes) -> str:
-    """Return a keyed digest. Only the order among entries of one list counts, not that of other siblings."""
+    """Return an HMAC of an XML configuration, as 32 hex digits. None counts as empty.
+
+    The order among entries of one list counts, but not that of other siblings.
+    """
     text = "" if payload is None or not len(payload) else _serialize(payload)
     return hmac.new(key, text.encode(), hashlib.sha256).hexdigest()[:32]
 
@@ -46,7 +49,10 @@ def _compare(left: etree._Element, right: etree._Element, path: str) -> Iterator
 
 
 def list_lines(parent: etree._Element, schema: YangNode | None, start: str = "") -> Iterator[str]:
-    """Yield lines such as `vlan vlan-list 10 name users`. They have every value, so mask the secrets first."""
+    """Yield a line of text for each value below an XML element, such as `vlan vlan-list 10 name users`.
+
+    `start` is the beginning of each line. Values are not hidden, so mask the secrets first.
+    """
     keys = find_keys(parent, schema) if start else []
     start = " ".join(filter(None, (start, *map(_format_value, keys))))
     children = [element for element in parent.iterchildren("*") if element not in keys]
@@ -61,7 +67,11 @@ def list_lines(parent: etree._Element, schema: YangNode | None, start: str = "")
 
 
 def find_keys(element: etree._Element, schema: YangNode | None) -> list[etree._Element]:
-    """Return the leaves that name a list entry. NETCONF sends them first."""
+    """Return the key leaves of a list entry's XML element, or [] for any other element.
+
+    Without a `schema` this guesses: NETCONF sends keys first, so the first leaf counts if the element is repeated or
+    the leaf has a typical key name.
+    """
     if schema is not None:
         return [key for leaf in schema.key_nodes if (key := element.find(leaf.tag)) is not None]
     first = element[0]

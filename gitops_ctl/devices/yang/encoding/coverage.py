@@ -1,4 +1,4 @@
-"""Counts the leaves that an import covers, and writes the rest as lines of configuration."""
+"""Counts how many of a device's configuration values an import covers, and formats the rest as CLI-like lines."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping
@@ -51,7 +51,11 @@ class ImportCoverage:
 def list_leaves(
     element: etree._Element, schema: YangNode, path: str, unmapped: frozenset[str], replaced: Mapping[str, str]
 ) -> Iterator[tuple[etree._Element, bool]]:
-    """Yield each leaf, and whether it was imported. `replaced` has the newer name of a leaf that the schema lacks."""
+    """Yield each XML leaf below `element`, whose YANG path is `path`, and whether the import covered it.
+
+    A leaf is not covered if it is at or below a path in `unmapped`, or a node that the schema lacks. `replaced` excepts
+    the latter: it has the newer name of such a leaf.
+    """
     for child in element.iterchildren("*"):
         name = schema.names_by_tag.get(child.tag)
         node = None if name is None else schema.children[name]
@@ -73,7 +77,7 @@ def _format_step(element: etree._Element, schema: YangNode) -> str:
 
 
 class _Line(NamedTuple):
-    """The words of a command, and those of its section if it has one."""
+    """One CLI-like line of configuration: its words, and those of its section, such as an interface, if it has one."""
 
     section: tuple[str, ...] = ()
     words: tuple[str, ...] = ()
@@ -89,7 +93,10 @@ def get_name(element: etree._Element) -> str:
 
 
 def format_left_out(root: etree._Element, schema: YangNode, leaves: Collection[etree._Element]) -> tuple[str, ...]:
-    """Return the lines for these leaves. Sections with the same lines, such as the ports of a switch, appear once."""
+    """Format the XML `leaves` that an import left out as CLI-like lines, with secrets redacted.
+
+    Sections with the same lines, such as the ports of a switch, appear once.
+    """
     shown = {element for leaf in leaves for element in (leaf, *leaf.iterancestors())}
     sections: dict[tuple[str, ...], dict[str, None]] = {}
     for line in _list_lines(root, schema, shown, _Line(), is_secret=False):

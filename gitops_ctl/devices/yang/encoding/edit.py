@@ -16,7 +16,10 @@ _FILTER_DEPTH: Final = 3
 
 
 def build_subtree_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
-    """Return a filter for everything that is declared or owned. Lists are selected whole; an empty root selects all."""
+    """Return a NETCONF subtree filter for the nodes that `desired` declares or that earlier writes own or must restore.
+
+    Lists are selected whole. If there are no such nodes, the filter is the bare root, which selects everything.
+    """
     root = create_element(None, desired.schema)
     paths = [original.path for original in ownership.originals]
     paths += (path for form in ownership.forms for path in (*form.sent, *form.shown))
@@ -88,7 +91,10 @@ def _append_edits(parent: etree._Element, edit: EditNode) -> None:
 
 
 def _choose_numbers(edit: EditNode) -> dict[EditNode, tuple[str, ...]]:
-    """Return the keys of the numbered entries that are created or moved. Each goes behind those that the device has."""
+    """Return the keys to send for each numbered list entry that the edit creates or moves.
+
+    An entry is numbered after all existing ones if needed. If the order has no effect, it keeps a number that is free.
+    """
     placed = [
         child
         for child in edit.children
@@ -107,7 +113,7 @@ def _choose_numbers(edit: EditNode) -> dict[EditNode, tuple[str, ...]]:
 
 
 def _append_unmapped(parent: etree._Element, edit: EditNode) -> None:
-    """Write the edit of elements that no table names.
+    """Append to `parent` the XML that changes or removes device elements which no mapping table describes.
 
     Their keys are not known without a schema, so each element is sent whole, even to remove it.
     """

@@ -31,7 +31,11 @@ _LOGIN: Final = re.compile(r":[^\s:@]++@")
 
 
 def format_masked(root: etree._Element, schema: YangNode, mask: SecretMask) -> bytes:
-    """Return indented XML. What the mask already knows as a secret is hidden wherever it appears."""
+    """Return a configuration as indented XML, with fingerprints in place of its known and suspected secrets.
+
+    A value is replaced whole if it is in a secret leaf, contains a secret that `mask` knows, or looks like one. `root`
+    is not changed.
+    """
     root = deepcopy(root)
     leaves = [leaf for leaf in _list_values(root, schema, is_below_word=False) if not is_masked(leaf[0].text or "")]
     declared = (element.text.strip() for element, node, _ in leaves if element.text and node and node.secret)
@@ -52,7 +56,10 @@ def mask_text(text: str, mask: SecretMask) -> str:
 
 
 def _mask_line(line: str, mask: SecretMask) -> str:
-    """Mask a line from the start of its first secret to its end, because the end of the secret is not known."""
+    """Replace a line's text from the first thing that looks like a secret to its end with a fingerprint.
+
+    The end of the secret is not known. A line without one is returned unchanged.
+    """
     starts = [found.start() + 1 for found in (_LOGIN.search(line),) if found]
     if found := _IN_COMMAND.search(line):
         starts.append(found.start() + len("://") if found[0].startswith("://") else found.end() - 1)
@@ -73,12 +80,12 @@ def _list_values(
 
 
 def find_child_schema(parent: YangNode | None, element: etree._Element) -> YangNode | None:
-    """Return the schema of an element, or None if the facts do not have it."""
+    """Return the schema node of an XML element among the children of `parent`, or None if either is unknown."""
     return parent.children.get(parent.names_by_tag.get(element.tag, "")) if parent else None
 
 
 def _is_named_secret(leaf: etree._Element) -> bool:
-    """Return True for the value of a variable such as `_email_password`."""
+    """Return True for a `value` leaf whose sibling `name` suggests a secret, such as `_email_password`."""
     parent = leaf.getparent() if leaf.tag.endswith("}value") else None
     return parent is not None and SENSITIVE.search(parent.findtext("{*}name", "")) is not None
 

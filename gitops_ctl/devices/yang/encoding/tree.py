@@ -14,19 +14,28 @@ MOVED: Final = "from-older-node"
 
 
 class ReadingRules(NodeRules):
-    """The rules of a node that a device shows in another form than the tables write."""
+    """Rules with a hook for a node that a device reports in another form than the one that is sent to it."""
 
     def finish_reading(self, observed: ConfigNode) -> None:
-        """Change an interior node that was just read into the form that the tables write."""
+        """Hook to convert in place an interior node that was just parsed into the form that is sent to devices.
+
+        The default does nothing.
+        """
 
 
 def parse_stored(xml: bytes) -> etree._Element:
-    """Parse XML that was serialized here. One text in it, such as a prefix set, can exceed the usual limit of 10 MB."""
+    """Parse XML that this package serialized earlier, without lxml's limit of 10 MB for one text.
+
+    A text such as a prefix set can exceed that.
+    """
     return etree.fromstring(xml, etree.XMLParser(huge_tree=True))
 
 
 def create_element(parent: etree._Element | None, schema: YangNode, keys: tuple[str, ...] = ()) -> etree._Element:
-    """Create the element of a node with its keys, which NETCONF wants first."""
+    """Create the XML element of a schema node under `parent`, with its list keys, which NETCONF wants first.
+
+    If `parent` is None, create a root element without keys.
+    """
     nsmap: dict[str, str] = {None: schema.namespace}  # type: ignore[dict-item]
     if parent is None:
         return etree.Element(schema.tag, nsmap=nsmap)
@@ -37,7 +46,10 @@ def create_element(parent: etree._Element | None, schema: YangNode, keys: tuple[
 
 
 def append_children(element: etree._Element, node: ConfigNode, *, redact: bool) -> None:
-    """Write the value or the children of a node into its element."""
+    """Write the value or the existing children of a node into its XML element, recursively.
+
+    With `redact`, secrets are hidden, and children that the schema does not know are left out.
+    """
     if node.schema.kind == "leaf" and node.schema.has_value:
         element.text = node.format_value() if redact else node.value
     for child in node.children.values():
@@ -50,14 +62,17 @@ def append_children(element: etree._Element, node: ConfigNode, *, redact: bool) 
 
 
 def build_xml(tree: ConfigNode, *, redact: bool = True) -> etree._Element:
-    """Return the element that holds the whole tree."""
+    """Convert a configuration tree to XML. With `redact`, secrets are hidden and unknown nodes are left out."""
     root = create_element(None, tree.schema)
     append_children(root, tree, redact=redact)
     return root
 
 
 def parse_tree(element: etree._Element | None, schema: YangNode, mask: SecretMask | None = None) -> ConfigNode:
-    """Read the configuration of a device. The mask, if any, learns the secrets in it."""
+    """Parse a device's XML configuration into a tree. None gives an empty tree.
+
+    Elements that the schema lacks are kept as raw XML. `mask`, if given, remembers the secrets that are found.
+    """
     root = ConfigNode(schema)
     if element is not None:
         _parse_children(element, root, mask)

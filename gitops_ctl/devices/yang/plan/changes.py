@@ -1,4 +1,4 @@
-"""Lists differences leaf by leaf, without secrets."""
+"""Lists the changes of a planned edit, or between two rendered configurations, leaf by leaf and without secrets."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -16,7 +16,10 @@ from gitops_ctl.devices.yang.values import normalize_value
 def list_edit_changes(
     edit: EditNode, owned: Ownership, mask: SecretMask, steps: tuple[str, ...] = ()
 ) -> Iterator[Change]:
-    """List what an edit changes below its node. `owned` is the record before the edit."""
+    """Yield the changes that an edit makes below its node, leaf by leaf, with secrets hidden.
+
+    `owned` is the node's ownership record before the edit, and `steps` is its path.
+    """
     for child in edit.children:
         for node in child.displaced:
             yield from _list_removed(node, owned, mask, steps, child.desired)
@@ -39,7 +42,10 @@ def list_edit_changes(
 
 
 def format_owned_path(nodes: Iterable[ConfigNode], owned: Ownership, mask: SecretMask) -> str:
-    """Return the path of the last of these nodes, without the keys that came from a Secret."""
+    """Join nodes, given from the top down, into a YANG path with secret keys redacted.
+
+    That includes the keys which the ownership record `owned` shows to have come from a Secret.
+    """
     path = ""
     for node in nodes:
         record, is_hidden = find_record(node, owned, mask)
@@ -49,9 +55,10 @@ def format_owned_path(nodes: Iterable[ConfigNode], owned: Ownership, mask: Secre
 
 
 def hide_referenced(change: Change, mask: SecretMask) -> Change:
-    """Return a change for display, without the values of Secrets that the device has in keys that are not secret.
+    """Return a change for display, with the Secret values that `mask` knows redacted from what the device had.
 
-    Decisions need the real names, such as that of the login's user, so they must not use the result.
+    That covers the observed value, a restored value, and the keys of a path that Git does not declare. Decisions need
+    the real names, such as that of the login's user, so they must not use the result.
     """
     is_declared = change.pointer and change.operation != "remove"
     return replace(
@@ -63,7 +70,7 @@ def hide_referenced(change: Change, mask: SecretMask) -> Change:
 
 
 def hide_referenced_keys(path: str, mask: SecretMask) -> str:
-    """Return a path without the values of Secrets in the names of its entries."""
+    """Redact the Secret values that `mask` knows from a YANG path, after the `=` of its first list key."""
     name, sign, keys = path.partition("=")
     return name + sign + mask.redact_referenced(keys)
 

@@ -45,7 +45,13 @@ _NOTHING: Final = Ownership()
 
 @dataclass(slots=True)
 class NodePlan:
-    """The edit of one node, and its ownership after and during the write."""
+    """The plan for one configuration node. None means no edit, or no record.
+
+    Attributes:
+        edit: what to send.
+        owned: the node's ownership record once the write has succeeded.
+        pending: its record while the outcome of the write is unknown.
+    """
 
     edit: EditNode | None = None
     owned: Ownership | None = None
@@ -62,7 +68,7 @@ class ChildPlans(NamedTuple):
 
 @dataclass(slots=True)
 class TreePlanner:
-    """Walks the desired tree, the observed one and the ownership record together.
+    """Plans edits and ownership records by walking the desired tree, the device's tree and the old record together.
 
     Attributes:
         verifying: skip what cannot be checked right after a write: secrets, and what the device adds to an entry.
@@ -114,7 +120,7 @@ class TreePlanner:
         observed_parent: ConfigNode | None,
         trail: Trail,
     ) -> NodePlan:
-        """Plan one node, which the data creates, forbids, or does not mention."""
+        """Return the edit and ownership of one node, which Git may declare, require to be absent, or not mention."""
         owned = confirm_record(owned, observed)
         if desired is not None and desired.exists:
             if desired.schema.kind == "leaf":
@@ -135,7 +141,7 @@ class TreePlanner:
     def _plan_leaf(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None
     ) -> NodePlan:
-        """Plan a leaf that the data sets.
+        """Return the edit and ownership of a leaf that Git declares. There is no edit if the device has the value.
 
         A device may hash or hide a secret. So a secret is compared with the fingerprint of the last write, and other
         values with the device.
@@ -171,7 +177,10 @@ class TreePlanner:
     def plan_interior(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail, *, atomic: bool
     ) -> NodePlan:
-        """Plan a container or a list entry that the data creates, with all below it."""
+        """Return the edit and ownership of a container or list entry that Git declares, with all below it.
+
+        The edit is None if nothing must be sent. With `atomic`, the node is recorded as owned as a whole.
+        """
         is_container = desired.schema.kind == "container"
         if self.verifying and observed is None and not is_container:
             # An entry that is sent again needs its secrets too.
@@ -192,7 +201,11 @@ class TreePlanner:
     def _plan_undeclared(
         self, absences: ConfigNode | None, observed: ConfigNode, owned: Ownership | None, trail: Trail
     ) -> NodePlan:
-        """Plan an interior node that is on the device but that the data does not create."""
+        """Plan a container or list entry that the device has and Git does not declare.
+
+        An owned entry or atomic node is removed whole, unless it must be kept or holds configuration that others made.
+        Otherwise only owned nodes below it are removed, and those that `absences` marks as absent.
+        """
         is_ours = owned is not None and not owned.implicit
         is_removable = (
             owned is not None and is_ours and not owned.keep and (owned.atomic or observed.schema.kind != "container")
@@ -217,7 +230,7 @@ class TreePlanner:
         )
 
     def _holds_foreign(self, observed: ConfigNode, owned: Ownership) -> bool:
-        """Return True if an owned node has configuration below it that is not ours."""
+        """Return True if the device has configuration below an owned node that this controller did not write."""
         if not (observed.unmapped or {}).keys() <= owned.children.keys():
             return True
         for child, record in self._pair_children(observed, owned):
@@ -240,10 +253,13 @@ class TreePlanner:
 
 
 class PlanningRules(NodeRules):
-    """The rules of a node that a driver plans in its own way. The defaults leave all to the `TreePlanner`."""
+    """Hooks by which a driver changes how a node is planned. The defaults leave everything to the `TreePlanner`."""
 
     def is_partial(self, desired: ConfigNode) -> bool:
-        """Return True if the data only adds to, or takes from, a command that stays the device's own."""
+        """Hook that returns True if `desired` only adds to or removes from a command that the device owns.
+
+        The default is False.
+        """
         return False
 
     def plan_declared(
@@ -254,17 +270,20 @@ class PlanningRules(NodeRules):
         owned: Ownership | None,
         trail: Trail,
     ) -> NodePlan:
-        """Plan an interior node that the data creates."""
+        """Hook to plan a container or list entry that Git declares. The default calls `planner.plan_interior`."""
         return planner.plan_interior(desired, observed, owned, trail, atomic=desired.atomic)
 
     def amend_undeclared(
         self, planner: TreePlanner, plan: NodePlan, observed: ConfigNode, owned: Ownership, trail: Trail
     ) -> NodePlan:
-        """Amend the plan of an owned node that has left the data."""
+        """Hook to change the plan of an owned node that Git no longer declares. The default returns it as is."""
         return plan
 
     def assume_written(self, observed: ConfigNode, owned: Ownership, desired: DesiredConfig) -> ConfigNode:
-        """Return the tree with the nodes that a device has and does not show. Only the root's rules are asked."""
+        """Hook to return `observed` with the written nodes added that a device has but does not show.
+
+        It is called only on the root's rules. The default adds nothing.
+        """
         return observed
 
 
@@ -278,7 +297,11 @@ def get_planning_rules(node: ConfigNode) -> PlanningRules:
 
 
 def _combine_plans(plans: dict[str, NodePlan], desired: ConfigNode | None, observed: ConfigNode | None) -> ChildPlans:
-    """Collect the plans of a node's children, complete their edits and put them in order. Most nodes have no edit."""
+    """Split the plans of a node's children into an ordered list of edits, and their final and pending records.
+
+    Removals come first. The edits are completed with moves in ordered lists, and leaves that must be sent with a
+    secret.
+    """
     edits, after, pending = [], {}, {}
     for owned_id, plan in plans.items():
         if plan.edit:
@@ -308,7 +331,10 @@ def _claim_interior(desired: ConfigNode, after: Ownership, *, is_changed: bool) 
 
 
 def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> NodePlan:
-    """Plan a leaf that the device has and the data lacks. It is removed only if it is owned and not kept."""
+    """Plan a leaf that the device has and Git does not declare.
+
+    It is removed only if this controller wrote it, it is not marked to be kept, and it does not have its default value.
+    """
     if owned is None or owned.implicit:
         return NodePlan(owned=owned, pending=owned)
     if owned.keep or observed.is_default:
@@ -318,7 +344,11 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> Node
 
 @pause_gc()
 def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> ConfigPlan:
-    """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
+    """Plan the write that brings a device from `observed` to `desired`: its edit, changes and ownership records.
+
+    Nodes that `ownership` records and that are no longer declared are removed, or get back their original value. Other
+    undeclared nodes are left alone, except inside a node that is declared as a whole.
+    """
     mask, planner = desired.mask, TreePlanner(desired.mask)
     observed = get_planning_rules(observed).assume_written(observed, ownership, desired)
     declared, waiting, released = restore_originals(desired, observed, ownership)
@@ -351,7 +381,10 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
 
 
 def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
-    """Return the part of a plan's result that the device does not show. Secrets are not compared."""
+    """Return the edit that is still needed after a plan was written, given what the device now shows.
+
+    Secrets are not compared. An edit without children means that nothing is missing.
+    """
     planner = TreePlanner(plan.desired.mask, verifying=True)
     observed = get_planning_rules(observed).assume_written(observed, plan.ownership, plan.desired)
     edits = planner.plan_children(plan.desired, observed, plan.pending_ownership, ()).edits
@@ -359,12 +392,15 @@ def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
 
 
 def settle_ownership(plan: ConfigPlan, observed: ConfigNode) -> Ownership:
-    """Return the record after a successful write, given the configuration that was read back."""
+    """Return the ownership record to store after a successful write, given the configuration that was read back."""
     return release_restored(record_write_effects(plan, plan.ownership, observed), plan.desired, plan.desired.mask)
 
 
 def record_write_effects(plan: ConfigPlan, owned: Ownership, observed: ConfigNode) -> Ownership:
-    """Return the record with what the device added and dropped beside the plan's edit, and how it shows secrets."""
+    """Return the ownership record `owned`, updated with the side effects of a write that `observed` shows.
+
+    Those are the nodes that the device added or dropped by itself, and the form in which it shows secrets.
+    """
     owned = _add_implicit_records(owned, plan.edit, observed, plan.desired.mask, is_new=False)
     if plan.desired.mask.values:
         owned = note_shown_secrets(owned, plan.desired, observed, plan.desired.mask)
@@ -374,7 +410,10 @@ def record_write_effects(plan: ConfigPlan, owned: Ownership, observed: ConfigNod
 def _add_implicit_records(
     owned: Ownership, edit: EditNode | None, observed: ConfigNode, mask: SecretMask, *, is_new: bool
 ) -> Ownership:
-    """Return the record with the nodes that the device added by itself to the entries that we created."""
+    """Return the ownership record with the nodes that the device added by itself to entries that `edit` created.
+
+    They are marked as implicit. `is_new` says that `observed` is inside such an entry.
+    """
     children = dict(owned.children)
     edits = {child.desired: child for child in edit.children} if edit else {}
     declared = edit.desired.children if edit and edit.desired else {}
@@ -413,7 +452,7 @@ def _has_settings(node: ConfigNode) -> bool:
 
 
 def is_change(edit: EditNode) -> bool:
-    """Return False for an edit that only sets absent leaves to their defaults."""
+    """Return False for an edit that only sets absent, non-secret leaves to their defaults, and True for any other."""
     if edit.displaced or edit.observed is not None or edit.desired is None:
         return True
     if edit.desired.schema.kind == "container":
@@ -429,7 +468,10 @@ def _find_displaced(desired: ConfigNode, parent: ConfigNode) -> tuple[ConfigNode
 
 
 def _resolve_choices(edits: list[EditNode], observed: ConfigNode) -> list[EditNode]:
-    """Leave out edits of a case that another one displaces: a device rejects two cases in one edit."""
+    """Note on each creating edit the siblings that it displaces in a YANG choice, and drop the edits of those.
+
+    A device rejects two cases of a choice in one edit.
+    """
     displaced: set[ConfigNode] = set()
     seen = set()
     for edit in edits:
@@ -441,7 +483,10 @@ def _resolve_choices(edits: list[EditNode], observed: ConfigNode) -> list[EditNo
 
 
 def _add_write_only_siblings(edits: list[EditNode], desired: ConfigNode, observed: ConfigNode) -> None:
-    """Send a secret and its encryption type together, because the device has rewritten both."""
+    """If `edits` set a secret or write-only leaf, append edits for the node's other declared leaves of these kinds.
+
+    A secret and its encryption type must be sent together, because the device has rewritten both.
+    """
     sent = {edit.desired for edit in edits if edit.desired and edit.desired.schema.kind == "leaf"}
     if any(leaf.secret or leaf.write_only for leaf in sent):
         edits.extend(

@@ -22,7 +22,7 @@ from gitops_ctl.devices.yang.values import normalize_value
 
 
 class AppliedForms(NamedTuple):
-    """Both trees as the planner must see them, and the records that still hold."""
+    """The desired and observed trees after `apply_forms`, and the `DeviceForm` records that still hold."""
 
     desired: DesiredConfig
     observed: ConfigNode
@@ -30,7 +30,11 @@ class AppliedForms(NamedTuple):
 
 
 def apply_forms(desired: DesiredConfig, observed: ConfigNode, forms: Iterable[DeviceForm]) -> AppliedForms:
-    """Put the forms of the device in place of what was sent. The arguments are not changed."""
+    """Return the trees with each value that the device is known to rewrite replaced by the device's version.
+
+    This keeps it from being sent again. A record in `forms` is dropped if Git or the device has changed at its paths.
+    The arguments are not changed.
+    """
     wanted, seen, mask, valid = TreeOverlay(desired), TreeOverlay(observed), desired.mask, []
     for form in forms:
         if hash_shown(form, wanted.root, observed) != form.shown_hash:
@@ -60,21 +64,24 @@ def apply_forms(desired: DesiredConfig, observed: ConfigNode, forms: Iterable[De
 
 
 def hash_sent(form: DeviceForm, desired: DesiredConfig) -> str:
-    """Return a fingerprint of what the data declares at the places of a record."""
+    """Return a fingerprint of what `desired` has at the paths `form.sent`, or of the list's order if `is_order`."""
     if form.is_order:
         return desired.mask.fingerprint(repr(_list_order(form, desired, desired)))
     return _hash_nodes(desired, form.sent, desired.mask, with_secrets=True)
 
 
 def hash_shown(form: DeviceForm, desired: DesiredConfig, observed: ConfigNode) -> str:
-    """Return a fingerprint of what the device has at the places of a record."""
+    """Return a fingerprint of what the device has at the sent and shown paths of `form`, without secret values.
+
+    If `form.is_order`, it covers the device's order of the declared list entries instead.
+    """
     if form.is_order:
         return desired.mask.fingerprint(repr(_list_order(form, desired, observed)))
     return _hash_nodes(observed, (*form.sent, *form.shown), desired.mask, with_secrets=False)
 
 
 def _list_order(form: DeviceForm, desired: DesiredConfig, tree: ConfigNode) -> list[NodeId]:
-    """Return the declared entries of the record's list, in the order of a tree."""
+    """Return the ids of the entries that `desired` declares in the list of `form`, in the order they have in `tree`."""
     *path, (name,) = form.sent[0]
     declared, parent = (find_node(root, tuple(path), desired.mask) for root in (desired, tree))
     if declared is None or parent is None:
@@ -93,7 +100,7 @@ def _hash_nodes(root: ConfigNode, paths: Sequence[NodePath], mask: SecretMask, *
 
 
 def describe_form(form: DeviceForm, desired: DesiredConfig, observed: ConfigNode, owned: Ownership) -> Change:
-    """Describe a form that still holds as a difference between the data and the device."""
+    """Describe as a `Change`, for display, how the device shows a written value or order differently from Git."""
     mask, path = desired.mask, form.sent[0]
     if form.is_order:
         parent = find_trail(desired, path[:-1], mask)

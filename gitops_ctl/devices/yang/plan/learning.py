@@ -43,11 +43,11 @@ _MAX_PAIRS: Final = 1_000_000
 
 @dataclass(frozen=True, eq=False)
 class DifferingNode:
-    """A node that is missing or differs after a write, or one that may be its form on the device.
+    """A node that is missing or differs after a write, or an undeclared one that the device may show in its place.
 
     Attributes:
-        edit: what would put a declared or removed node right.
-        is_new: the write brought this undeclared node about, or an earlier write of ours did.
+        edit: the edit that would correct a declared or removed node.
+        is_new: this undeclared node was caused by the write, or by an earlier write of this controller.
         was_sent: an earlier write may have sent this declared node too.
     """
 
@@ -74,7 +74,7 @@ class DifferingNode:
 
     @cached_property
     def names(self) -> frozenset[str]:
-        """The names at the ends of the branch, which tell flags apart."""
+        """The names of the childless nodes at or below this one. They tell apart flags, which have no value."""
         return frozenset(_list_ends(self.node))
 
 
@@ -99,12 +99,16 @@ def _list_ends(node: ConfigNode) -> Iterator[str]:
 
 
 def _simplify(text: str) -> str:
-    """Drop case, white space, quotes and leading zeros."""
+    """Return a text in lower case, without white space, quotes and the leading zeros of numbers."""
     return re.sub(r"(?<![0-9])0+(?=[0-9])|[\s\"']+", "", text.casefold())
 
 
 def _is_related(sent: str, kept: str) -> bool:
-    """Return True if one text can be a spelling of the other. Another number or address is another setting."""
+    """Return True if the text `kept` by a device may be another spelling of the text that was `sent`.
+
+    That holds for a number and a name, an address and its network, and a substring or abbreviation. Two numbers are
+    never related.
+    """
     if sent.isdecimal() or kept.isdecimal():
         return sent.isdecimal() != kept.isdecimal()
     with suppress(ValueError):
@@ -132,10 +136,10 @@ def list_differences(edit: EditNode, trail: Trail = ()) -> Iterator[DifferingNod
 
 @dataclass(frozen=True)
 class WriteResult:
-    """One write: what it should have left, and the device before and after it.
+    """The desired tree of a write and the device before and after it. It explains the differences that remain.
 
     Attributes:
-        owned: the record before the write.
+        owned: the ownership record before the write.
         is_repair: the write sent values that had been sent before, so what the device had may be its form of them.
     """
 
@@ -149,7 +153,9 @@ class WriteResult:
     def explain(
         self, places: Sequence[DifferingNode], *, is_trusted: bool
     ) -> list[tuple[DeviceForm, list[DifferingNode]]]:
-        """Return the forms that account for some of the differences, each with the differences that it explains.
+        """Find the differences `places` that arise because the device stores a sent value in another form.
+
+        Return a `DeviceForm` for each such case, with the differences that it explains. Others are left out.
 
         Args:
             is_trusted: nobody else can have changed the device, so weaker evidence counts too.
@@ -199,7 +205,7 @@ class WriteResult:
         return _has_declared(find_node(self.before, place.ids, self.desired.mask), place.node)
 
     def build_unverified(self, place: DifferingNode) -> DeviceForm:
-        """Return the record of a difference that sending it again does not mend."""
+        """Return the record of a sent value, removal or order that the device does not show, so it is not resent."""
         assert place.edit is not None
         if place.edit.move_last and not place.edit.children:
             path = (*build_path(place.trail[:-1], self.desired.mask), place.node.node_id[:1])
@@ -255,7 +261,10 @@ class WriteResult:
         return (is_trusted or sent.startswith(shown)) and _is_related(sent, shown)
 
     def _list_undeclared(self, entry: tuple[NodeId, ...]) -> Iterator[DifferingNode]:
-        """Yield what the device has in a list entry, or outside of all entries, and the data does not declare."""
+        """Yield the nodes that the device has after the write and Git does not declare, in the list entry `entry`.
+
+        An empty `entry` means outside of all list entries.
+        """
         declared, old = (find_node(root, entry, self.desired.mask) for root in (self.desired, self.before))
         trail = find_trail(self.after, entry, self.desired.mask)
         return self._walk_undeclared(trail, declared, old) if len(trail) == len(entry) else iter(())
@@ -294,7 +303,10 @@ def _list_content(node: ConfigNode, path: NodePath) -> Iterator[tuple[NodePath, 
 def _pair_places(
     lost: Sequence[DifferingNode], others: Sequence[DifferingNode], *, is_trusted: bool
 ) -> Iterator[tuple[list[DifferingNode], list[DifferingNode]]]:
-    """Group the missing nodes with those that took their place: one with several, or several with one."""
+    """Match nodes that are missing after a write (`lost`) with undeclared ones that may have taken their place.
+
+    Yield (missing nodes, their replacements) for each match, and nothing if there are too many pairs to compare.
+    """
     if len(lost) * len(others) > _MAX_PAIRS:
         return
     scores = {
@@ -317,7 +329,10 @@ def _pair_places(
 
 
 def _is_whole(sent: Sequence[DifferingNode], shown: Sequence[DifferingNode]) -> bool:
-    """Return False if a value or a flag below a moved node was lost on the way, or may have been."""
+    """Return True if the nodes `shown` by the device keep all values and flags of the `sent` ones that they replace.
+
+    An entry that got another sequence number returns False, because its order may have changed.
+    """
     is_one_list = sent[0].node.schema is shown[0].node.schema
     if is_one_list and sent[0].keys.isdisjoint(shown[0].keys) and any(map(str.isdecimal, sent[0].node.keys)):
         return False  # another sequence number may be another order

@@ -21,16 +21,16 @@ _KEY_VALUE: Final = re.compile(r"\[[^=\]]*=\s*['\"]?([^\]]*?)['\"]?\s*\]")
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """One leaf, or one node without leaves, that differs. No field holds a secret.
+    """A change to one configuration leaf, or to a node without leaves, for display. No field holds a secret.
 
     Attributes:
         steps: the path, one `name[key=value]` per node.
-        pointer: into the configuration; empty for what has left it.
+        pointer: JSON pointer into the configuration data; empty for what has left it.
         key: the top-level key of the configuration.
         desired, observed: the value, `present` for a node without one, or empty if the node is absent.
         fingerprint: set for a secret or write-only leaf, whose value is not compared with the device.
-        restores: the change writes back what the device had before the data that has left Git.
-        kept_steps: for a removal, the number of steps that stay.
+        restores: the change writes back the device's original value, because the setting has left Git.
+        kept_steps: for a removal, the number of leading steps that stay on the device.
     """
 
     operation: Literal["create", "update", "remove", "move"]
@@ -72,7 +72,10 @@ class PathStep:
 
 
 def split_path(path: str, root: str) -> tuple[PathStep, ...]:
-    """Return the steps below the node named `root` of `/vlans/vlan[id=10]` or `/x:ROOT/x:vlans/x:vlan[x:id='10']`."""
+    """Parse a YANG path such as `/vlans/vlan[id=10]` or `/x:ROOT/x:vlans/x:vlan[x:id='10']` into steps.
+
+    Prefixes are dropped, and so are leading `rpc`, `edit-config` and `config` steps and the schema's `root`.
+    """
     steps = tuple(PathStep(name, tuple(_KEY_VALUE.findall(keys))) for name, keys in _STEP.findall(path))
     start = next((index for index, step in enumerate(steps) if step.name not in ("rpc", "edit-config", "config")), 0)
     if root == "config":  # the schema has several roots
@@ -82,10 +85,12 @@ def split_path(path: str, root: str) -> tuple[PathStep, ...]:
 
 @dataclass(slots=True, eq=False, repr=False)
 class EditNode:
-    """One element of the edit. A node that exists on the device is addressed by the device's spelling of its keys.
+    """One node of an edit to a device's configuration, with the edits of its children.
+
+    A node that exists on the device is addressed by the device's spelling of its keys.
 
     Attributes:
-        desired: None for a removal.
+        desired: None if Git does not mention the node.
         observed: None for a creation.
         displaced: observed siblings in another case of a choice, which the device drops when this node is created.
         move_last: the entry moves to the end of its list.
@@ -105,7 +110,7 @@ class EditNode:
         return node
 
     def build_result(self) -> ConfigNode:
-        """Return the node as it is after the edit, with the content that is not ours."""
+        """Return the node as the device should have it after this edit, with the children that a merge keeps."""
         observed = self.observed
         if self.desired and (observed is None or self.operation == "replace" or observed.schema.kind == "leaf"):
             return self.desired
@@ -135,10 +140,13 @@ class EditStages:
         return self._edit
 
     def advance(self) -> None:
-        """Go on to the next stage."""
+        """Go on to the next stage of the edit. This class has only one stage, so it does nothing."""
 
     def postpone(self, commands: Iterable[str]) -> bool:
-        """Move the commands that the device refused to a later stage. Return False if that cannot help."""
+        """Move the commands that the device refused to a later stage, and return True if that may help.
+
+        This class has only one stage, so it returns False.
+        """
         return False
 
 
@@ -184,6 +192,6 @@ class ConfigPlan:
 
     @cached_property
     def digest(self) -> str:
-        """Identifies exactly these changes."""
+        """A SHA-256 of the plan's changes, regardless of their order, that identifies exactly this set of changes."""
         rows = sorted((c.steps, c.operation, c.desired, c.observed, c.fingerprint) for c in self.changes)
         return f"sha256:{hashlib.sha256(msgspec.json.encode(rows)).hexdigest()}"

@@ -8,7 +8,11 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 def is_order_significant(schema: YangNode) -> bool:
-    """Return True for a list in user order, unless its key is a sequence number that the data chooses."""
+    """Return True if the order of a list's entries has an effect and must be enforced by moving them.
+
+    That holds for a list that the device numbers, and for one ordered by user whose first key is not an integer, unless
+    a driver marks it as unordered.
+    """
     if schema.rules.is_numbered:
         return not schema.rules.is_unordered
     if not schema.user_ordered or schema.rules.is_unordered:

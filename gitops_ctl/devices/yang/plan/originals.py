@@ -35,7 +35,7 @@ from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig,
 
 
 class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
-    """The content of an original."""
+    """A configuration node with its children as the device had it before a write, in the form that is stored."""
 
     name: str
     keys: tuple[str, ...] = ()
@@ -49,9 +49,9 @@ class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
 def restore_originals(
     desired: DesiredConfig, observed: ConfigNode, owned: Ownership
 ) -> tuple[DesiredConfig, list[Original], int]:
-    """Add to the desired tree the originals whose data has left Git.
+    """Add to the desired tree the device's saved original values for the settings that Git no longer declares.
 
-    Return that tree, the originals that must still wait, and the number of list entries that go back to the device.
+    Return that tree, the originals that must still wait, and the number of list entries that stop being owned.
     """
     overlay, waiting, mask = TreeOverlay(desired), [], desired.mask
     released: set[Trail] = set()
@@ -81,7 +81,10 @@ def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:
 
 
 def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
-    """Return True if the data rules the node out: by `false` above it, or by another case of a choice."""
+    """Return True if `desired` rules out the node at `trail`.
+
+    It does by marking the node or an ancestor as absent, or by declaring another case of a choice on the way.
+    """
     for node in trail:
         if node.schema.cases and any(
             sibling.exists and node.schema.excludes(sibling.schema) for sibling in desired.children.values()
@@ -108,7 +111,7 @@ def _is_ours(node: ConfigNode, record: Ownership | None, mask: SecretMask) -> bo
 
 
 def _keep_owned(node: ConfigNode, record: Ownership, mask: SecretMask) -> ConfigNode:
-    """Return a saved node with only those children that we still own."""
+    """Return a saved node with only the descendants that have an ownership record. An atomic node stays whole."""
     if node.atomic or record.atomic:
         return node
     records = ((child, find_record(child, record, mask)[0]) for child in node.children.values())
@@ -117,7 +120,10 @@ def _keep_owned(node: ConfigNode, record: Ownership, mask: SecretMask) -> Config
 
 
 def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> ConfigNode | None:
-    """Return the part of an observed node that is not ours, or None if all of it is."""
+    """Return the part of a device's node that this controller did not write, or None if it wrote all of it.
+
+    `parent` is the ownership record of the node's parent.
+    """
     record = find_record(node, parent, mask)[0]
     if record is None or not _is_ours(node, record, mask):
         return node
@@ -126,7 +132,10 @@ def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> Conf
 
 
 def _load_original(original: Original, observed: ConfigNode, present: Trail, mask: SecretMask) -> Trail | None:
-    """Return the trail to the saved node; None if it has no content, its entry is gone, or the release lacks it."""
+    """Decode a saved original, and return the nodes from the root down to it.
+
+    Return None if it has no readable content, its list entry is gone from the device, or the schema lacks it.
+    """
     text = mask.unseal(original.content) if original.is_sealed else original.content
     if not text:
         return None
@@ -152,14 +161,17 @@ def _build_node(saved: SavedNode, parent: ConfigNode) -> ConfigNode | None:
 
 @dataclass(slots=True)
 class _OriginalsCollector:
-    """Collects the originals of one write. `is_first` is True if the configuration object owns nothing yet."""
+    """Saves the device's values that one write replaces. `is_first` is True if nothing on the device is owned yet."""
 
     mask: SecretMask
     is_first: bool
     originals: dict[NodePath, Original] = field(default_factory=dict)
 
     def collect(self, edit: EditNode, owned: Ownership, trail: Trail) -> bool:
-        """Save what an edit replaces below its node. Return True if it changes more than secrets."""
+        """Save the device's values that an edit replaces below its node, to restore them later.
+
+        Return True if it changes anything. At the first write, secrets do not count, because they cannot be compared.
+        """
         is_changed = False
         secrets: list[tuple[Trail, ConfigNode]] = []
         for child in edit.children:
@@ -185,7 +197,10 @@ class _OriginalsCollector:
         return is_changed
 
     def _collect_existing(self, edit: EditNode, record: Ownership | None, trail: Trail) -> bool:
-        """Save what an edit replaces in a node that the device has. Return True if more than secrets change."""
+        """Save the values that an edit replaces in a node that the device has, unless the node is already owned.
+
+        Return True if it changes anything. At the first write, secrets do not count, because they cannot be compared.
+        """
         desired, observed = edit.desired, trail[-1]
         is_known = record is not None and record.expected != UNKNOWN
         if edit.operation == "merge" and observed.schema.kind != "leaf":
@@ -208,7 +223,12 @@ class _OriginalsCollector:
         is_entry: bool = False,
         causes: tuple[NodePath, ...] = (),
     ) -> None:
-        """Save the last node of an observed trail as an original, unless its path already has one."""
+        """Save the device's node at the end of `trail` for a later restore, encrypted if it holds a secret.
+
+        Nothing is saved if its path already has an original, or its value is unreadable. `key` is the top-level key of
+        the data. With `is_entry`, only the children that `desired` declares are saved. `causes` are the paths of the
+        writes that made the device drop the node.
+        """
         path = build_path(trail, self.mask)
         if path in self.originals or (saved := _save_node(trail[-1], desired, is_whole=not is_entry)) is None:
             return
@@ -226,7 +246,10 @@ def _has_comparable(edit: EditNode) -> bool:
 
 
 def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> SavedNode | None:
-    """Return a node whole, or only with the children to which the data gives a value."""
+    """Convert a device's node to its stored form, or return None if its value is unknown or unreadable.
+
+    Unless `is_whole` or `desired` is atomic, only the children that `desired` sets are included.
+    """
     if isinstance(node, AssumedNode) or any(map(is_unreadable, (node.value, *node.keys))):
         return None
     is_atomic = desired is not None and desired.atomic
@@ -256,7 +279,10 @@ def _holds_secret(saved: SavedNode, mask: SecretMask) -> bool:
 def collect_originals(
     edit: EditNode, desired: DesiredConfig, owned: Ownership, known: list[Original]
 ) -> list[Original]:
-    """Return the known originals, and those of the nodes that an edit changes for the first time."""
+    """Return the `known` originals, and the device's values of the nodes that an edit changes for the first time.
+
+    A node that Git requires to be absent gets an empty original if it has none.
+    """
     collector = _OriginalsCollector(desired.mask, not owned.children, {original.path: original for original in known})
     absences = {build_path(trail, desired.mask): trail[-1].key for trail in _list_absences(desired, ())}
     # An absence has no ownership record. Without this mark, a later change by hand would pass for the original.
@@ -277,7 +303,10 @@ def _list_absences(node: ConfigNode, trail: Trail) -> Iterator[Trail]:
 
 
 def collect_side_effects(plan: ConfigPlan, owned: Ownership, after: ConfigNode) -> Ownership:
-    """Return the record with what the device dropped beside a write. It comes back when that write is reverted."""
+    """Return the ownership record with originals for the nodes that the device dropped as a side effect of a write.
+
+    They are restored when the settings that caused this leave Git. `after` is the device after the write.
+    """
     mask, found = plan.desired.mask, []
     dropped = list(_list_dropped(plan.observed, after, plan.edit, plan.pending_ownership, mask, ()))
     written = list(_list_written(plan.edit, ())) if dropped else []
@@ -294,7 +323,10 @@ def collect_side_effects(plan: ConfigPlan, owned: Ownership, after: ConfigNode) 
 def save_originals(
     owned: Ownership, nodes: Iterable[tuple[Trail, str, tuple[NodePath, ...]]], mask: SecretMask
 ) -> Ownership:
-    """Return the record with more originals, each given by its observed trail, its top-level key and its causes."""
+    """Return the ownership record with these device nodes saved as originals, to be restored later.
+
+    Each is given as its trail, its top-level key in the data, and the paths of the writes that displace it.
+    """
     collector = _OriginalsCollector(mask, False, {original.path: original for original in owned.originals})
     for trail, key, causes in nodes:
         collector.save(trail, key, causes=causes)
@@ -309,7 +341,7 @@ def _list_dropped(
     mask: SecretMask,
     trail: Trail,
 ) -> Iterator[Trail]:
-    """Yield the nodes that are not ours and are gone after a write, although the edit did not remove them."""
+    """Yield the trail of each unowned node that is gone after a write, although the edit did not remove it."""
     edits = {child.observed: child for child in edit.children} if edit else {}
     displaced = {node for child in edit.children for node in child.displaced} if edit else set()
     for node_id, child in before.children.items():
@@ -335,7 +367,10 @@ def _list_written(edit: EditNode, trail: Trail) -> Iterator[Trail]:
 
 
 def release_restored(owned: Ownership, desired: ConfigNode, mask: SecretMask) -> Ownership:
-    """Return the record without the nodes that were written back, which belong to the device again."""
+    """Return the ownership record without the nodes whose original value was written back.
+
+    Such a node that still has owned children stays, marked to be kept.
+    """
     children = dict(owned.children)
     for child in desired.children.values():
         if (child.restored or child.children) and (owned_id := find_owned_id(child, owned, mask)) in children:

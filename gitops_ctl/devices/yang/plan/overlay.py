@@ -1,4 +1,4 @@
-"""Stored paths to configuration nodes, and changes to a tree that leave the tree itself as it is."""
+"""Finds configuration nodes by storable paths, and edits a tree copy-on-write, leaving the original unchanged."""
 
 from collections.abc import Iterator, Sequence
 from copy import copy
@@ -18,7 +18,10 @@ Node = TypeVar("Node", bound=ConfigNode)
 
 
 class UnmappedNode(ConfigNode):
-    """All elements with one tag that no table names. `unmapped` has their XML, and the tag is the id."""
+    """Stands for all of a device's sibling XML elements with one tag that the schema does not know.
+
+    `unmapped` has their XML, and the tag is the id.
+    """
 
     __slots__ = ()
 
@@ -28,7 +31,7 @@ class UnmappedNode(ConfigNode):
 
 
 def list_unmapped(parent: ConfigNode) -> Iterator[UnmappedNode]:
-    """Yield the children of an observed node that no table names."""
+    """Yield one node for each tag among the children of a device's node that the schema does not know."""
     for tag, elements in (parent.unmapped or {}).items():
         if tag not in parent.schema.names_by_tag:
             namespace, _, name = tag[1:].partition("}")
@@ -36,7 +39,7 @@ def list_unmapped(parent: ConfigNode) -> Iterator[UnmappedNode]:
 
 
 def build_path(trail: Sequence[ConfigNode], mask: SecretMask) -> NodePath:
-    """Return the path of the last of these nodes. A secret key is replaced by its fingerprint."""
+    """Return the storable path of the last node of `trail`: the ids of its nodes, with secret keys fingerprinted."""
     return tuple(
         _hide_keys(node, mask) if node.keys and _has_secret_key(node, mask) else node.node_id for node in trail
     )
@@ -68,13 +71,13 @@ def find_trail(root: ConfigNode, path: NodePath, mask: SecretMask) -> Trail:
 
 
 def find_node(root: ConfigNode, path: NodePath, mask: SecretMask) -> ConfigNode | None:
-    """Return the node at a path."""
+    """Return the node of the tree `root` at a stored path, or None. `mask` matches keys that are fingerprints."""
     trail = (root, *find_trail(root, path, mask))
     return trail[-1] if len(trail) > len(path) else None
 
 
 def find_trail_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership | None:
-    """Return the ownership record of the last node of a trail."""
+    """Return the ownership record of the last node of a trail, or None. `owned` is the record of the root."""
     record: Ownership | None = owned
     for node in trail:
         record = find_record(node, record, mask)[0] if record else None
@@ -88,16 +91,17 @@ def find_entry(trail: Trail) -> tuple[NodeId, ...]:
 
 
 class TreeOverlay(Generic[Root]):
-    """A changed view of a tree. Only the nodes on the way to a change are copied."""
+    """Edits a configuration tree copy-on-write. `root` is the result; only nodes on the way to a change are copied."""
 
     def __init__(self, root: Root) -> None:
         self.root = root
         self._copies: set[ConfigNode] = set()
 
     def open(self, trail: Trail, *, pointer: str = "", restored: bool = False) -> ConfigNode:
-        """Return this view's changeable copy of the last node of a trail. Missing nodes are added empty.
+        """Return this view's changeable copy of the last node of a trail, which may come from any tree.
 
-        The trail may come from any tree.
+        Missing nodes are added empty. Only with a `pointer` do nodes on the way count as existing; those that did not
+        get `pointer` and `restored`.
         """
         self.root = self._copy(self.root)
         parent: ConfigNode = self.root
@@ -112,7 +116,10 @@ class TreeOverlay(Generic[Root]):
         return parent
 
     def put(self, trail: Trail, *, pointer: str, restored: bool = False) -> None:
-        """Declare the last node of a trail with all that is below it, except what the view says must be absent."""
+        """Add a copy of the last node of `trail` and its subtree to this view, as if Git declared it at `pointer`.
+
+        Nodes that the view marks as absent stay so. `restored` marks the copy as a device's original value.
+        """
         parent = self.open(trail[:-1], pointer=pointer, restored=restored)
         node = trail[-1]
         parent.children[node.node_id] = _declare(node, parent.children.get(node.node_id), pointer, restored=restored)

@@ -27,10 +27,10 @@ NodePath: TypeAlias = tuple[NodeId, ...]
 
 
 class Original(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
-    """What the device had at a path before the data changed it.
+    """The value that a device had at a path before Git changed it, saved to be restored later.
 
     Attributes:
-        key: the top-level key of that data.
+        key: the top-level key of the configuration data that changed it.
         content: the encoded node, encrypted if `is_sealed`; empty if the device had none.
         is_entry: the content is a list entry with only the children that the data declared.
         causes: other paths whose write replaced the node. It is restored once none of them is declared.
@@ -99,7 +99,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
 
 
 def encode_ownership(ownership: Ownership) -> str:
-    """Return the compact form that is stored in status; empty if nothing is owned."""
+    """Pack an ownership record into the compact text of `status.ownership`, or "" if the record is empty."""
     return pack_record(ownership) if ownership.children or ownership.originals or ownership.forms else ""
 
 
@@ -119,7 +119,10 @@ def decode_ownership(text: str) -> Ownership:
 
 
 def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:
-    """Return the key of a node in the `children` of its parent's record."""
+    """Return the key of a node in the `children` of its parent's ownership record.
+
+    It is the node's name and list keys joined by tabs, with a fingerprint in place of secret keys.
+    """
     plain = "\t".join(node.node_id)
     # A device's entry is secret by its leaf, also where the data has a plain value: the user of an SNMP host.
     if not node.keys or (plain in parent.children and not (node.secret and node.pointer)):
@@ -130,7 +133,7 @@ def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:
 
 
 def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[Ownership | None, bool]:
-    """Return the record of a node, and whether its keys are secret."""
+    """Return a node's ownership record within `parent`, or None, and whether the node's list keys are secret."""
     if not parent.children:
         return None, False
     owned_id = find_owned_id(node, parent, mask)
@@ -138,7 +141,7 @@ def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[
 
 
 def hash_content(node: ConfigNode) -> str:
-    """Return a short hash of a leaf's value, or of the settings below a node. Secrets below it are left out."""
+    """Return a short hash of a leaf's value, or of the settings below a node, without secrets and defaults below it."""
     content = (
         normalize_value(node.schema, node.value) if node.schema.kind == "leaf" else repr(sorted(_list_settings(node)))
     )
@@ -155,12 +158,16 @@ def _list_settings(node: ConfigNode, path: tuple[str, ...] = ()) -> Iterator[tup
 
 
 def is_written(observed: ConfigNode, record: Ownership) -> bool:
-    """Return True if the record is confirmed, or the device has the content that the record expects."""
+    """Return True if a node's ownership record is unconditional, or the device has the content that it expects."""
     return not record.expected or (record.expected != UNKNOWN and record.expected == hash_content(observed))
 
 
 def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Ownership | None:
-    """Decide an unconfirmed record by what the device has: return it confirmed, or None if the node is not ours."""
+    """Check an ownership record that depends on a node's content, such as after an interrupted write.
+
+    Return None if the device lacks the expected content. Otherwise return the record, without its condition unless it
+    is implicit. A record with nothing to check is returned as is.
+    """
     if record is None or not record.expected or (record.expected == UNKNOWN and not record.atomic):
         return record
     if observed is None or not is_written(observed, record):
@@ -169,7 +176,7 @@ def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Own
 
 
 def release_keys(ownership: Ownership, keys: Collection[str]) -> Ownership:
-    """Forget what these top-level keys declared, without removing it from the device."""
+    """Return the ownership record without what these top-level keys declared, so that it stays on the device."""
     if not keys:
         return ownership
     children = {}

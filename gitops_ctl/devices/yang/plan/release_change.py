@@ -25,15 +25,18 @@ _ENTRY: Final = parse_template("{.}", Vocabulary())
 
 
 def move_ownership(ownership: Ownership, old: DeviceProfile, desired: DesiredConfig) -> Ownership:
-    """Return the record in the forms of the release for which `desired` was rendered."""
+    """Return an ownership record from the software release `old`, with its paths moved to those of a new release.
+
+    The new release is the one for which `desired` was rendered.
+    """
     originals = tuple(moved for original in ownership.originals for moved in _move_original(original, old, desired))
     return replace(_move_records(ownership, old, desired), originals=originals)
 
 
 def _move_original(original: Original, old: DeviceProfile, desired: DesiredConfig) -> Iterator[Original]:
-    """Yield an original at its paths in the new release.
+    """Yield a saved original value once for each YANG path that its setting has in the new software release.
 
-    The data no longer declares the old path, so an original that stayed there would be restored at once.
+    Git no longer declares the old path, so an original that stayed there would be restored at once.
     """
     mask = desired.mask
     if not (text := mask.unseal(original.content) if original.is_sealed else original.content):
@@ -52,9 +55,10 @@ def _move_original(original: Original, old: DeviceProfile, desired: DesiredConfi
 def _move_saved(
     path: NodePath, top: SavedNode, key: str, old: DeviceProfile, desired: DesiredConfig
 ) -> Iterator[tuple[NodePath, SavedNode]]:
-    """Yield the paths and content that a saved original has in the new release.
+    """Yield each (path, content) that the node `top`, saved at `path`, has in the new software release.
 
-    It is moved like an ownership record, with the number of each saved node as the record's fingerprint.
+    It is moved like an ownership record, with the number of each saved node as the record's fingerprint. `key` is the
+    top-level key whose mapping table applies.
     """
     nodes: _SavedNodes = {}
     root = _build_record(path[-1], top, nodes)
@@ -81,7 +85,10 @@ def _find_tops(parent: Ownership, above: NodePath, nodes: _SavedNodes) -> Iterat
 
 
 def _build_saved(node_id: NodeId, record: Ownership, nodes: _SavedNodes) -> SavedNode | None:
-    """Turn moved records back into a saved node. Return None for the old form, which the move has made implicit."""
+    """Convert a temporary ownership record, which has been moved to a new release's path, back to a saved node.
+
+    `nodes` has the saved nodes by the record's fingerprint. Return None for what the move left at the old path.
+    """
     below = (_build_saved(_split(owned_id), child, nodes) for owned_id, child in record.children.items())
     children = tuple(filter(None, below))
     if record.implicit or (record.keep and not children):
@@ -93,13 +100,16 @@ def _build_saved(node_id: NodeId, record: Ownership, nodes: _SavedNodes) -> Save
 
 
 def _split(owned_id: str) -> NodeId:
-    """Split an id of an ownership record into a node id. A secret key is a tab and its fingerprint."""
+    """Split a tab-joined key of an ownership record into a node id. Secret keys become a tab and their fingerprint."""
     name, is_hidden, fingerprint = owned_id.partition("\t\t\t")
     return (name, "\t", fingerprint) if is_hidden else tuple(owned_id.split("\t"))
 
 
 class _RecordStep(NamedTuple):
-    """A record under its id, its node in the old and in the new release, and what the data declares there now."""
+    """One step of a path through an ownership record, while it is moved to a new software release.
+
+    It has the record and its key, the node in the old and in the new release, and what Git now declares there.
+    """
 
     owned_id: str
     record: Ownership
@@ -114,13 +124,15 @@ _Texts: TypeAlias = dict[str, str]
 
 
 def _move_records(ownership: Ownership, old: DeviceProfile, desired: ConfigNode, *, key: str = "") -> Ownership:
-    """Return the record with each node where the release for which `desired` was rendered has it.
+    """Return a copy of an ownership record, with each node at the YANG path that the new software release uses.
 
-    A device often still shows the old form. Were that still ours, the next plan would remove it, and with it the
-    setting that both forms stand for. It becomes implicit, like anything else that a device adds.
+    The new release is the one for which `desired` was rendered. A device often still shows the old node. Were that
+    still owned, the next plan would remove it, and with it the setting that both nodes stand for. It becomes implicit,
+    like anything else that a device adds.
 
     Args:
-        key: the records stand for values that this table wrote, so they move only to a form with the same values.
+        key: use only this mapping table. The records then stand for values, so they move only to a node with the same
+            values.
     """
     moved = _copy(ownership)
     root = _RecordStep("", moved, ConfigNode(old.schema), desired, desired)
@@ -196,7 +208,10 @@ def _match(steps: tuple[StepTemplate, ...], trail: _Trail, texts: _Texts) -> Ite
 
 
 def _fill_path(path: PathTemplate, start: _Trail, texts: _Texts) -> tuple[list[str], ConfigNode]:
-    """Return the ids from the root to the end of a path, and its node. No ids if the old form does not tell its keys."""
+    """Fill a mapping table's path template from `texts`. Return the record keys from the root, and the last node.
+
+    The list is empty if a placeholder has no value, or the new release lacks a node of the path.
+    """
     ids, node = [step.owned_id for step in start[1:]], start[-1].new
     for step in path.steps:
         name = _fill(step.name, texts)
@@ -216,9 +231,9 @@ def _fill(template: TableTemplate, texts: _Texts) -> str | None:
 
 
 def _move(trail: _Trail, ids: list[str]) -> None:
-    """Copy the last record of a trail to the path `ids`, and mark the old record as implicit.
+    """Copy the last ownership record of a trail to the path `ids`, and mark the old record as implicit, in place.
 
-    Without ids nothing is copied, and the next check adopts the node.
+    If `ids` is empty, nothing is copied, and the next comparison with the device adopts the node.
     """
     pairs = list(zip(trail[1:], ids, strict=False))
     shared = next((index for index, (step, owned_id) in enumerate(pairs) if step.owned_id != owned_id), len(pairs))

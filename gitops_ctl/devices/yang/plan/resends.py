@@ -10,7 +10,10 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 class ResendLister:
-    """Finds what the edits of a plan hold besides its changes. A driver that sends more overrides `_visit_child`."""
+    """Lists the unchanged values that a plan's edit sends anyway, such as the rest of an entry that is sent whole.
+
+    A driver that sends more overrides `_visit_child`.
+    """
 
     def __init__(self, plan: ConfigPlan) -> None:
         self.plan = plan
@@ -37,7 +40,7 @@ class ResendLister:
             self._add("WholeEntry", trail)
 
     def _add_entry(self, trail: Trail) -> None:
-        """List an entry that is sent as one command, if it has unchanged values. Its secrets are listed by name."""
+        """Add an entry that is sent whole to `found`, if it has unchanged values. Unchanged secrets are added too."""
         unchanged = list(self._list_unchanged(trail))
         for sent in [trail, *(leaf for leaf in unchanged if leaf[-1].secret)] if unchanged else ():
             self._add("WholeEntry", sent)
@@ -56,7 +59,7 @@ class ResendLister:
         self.found.append((cause, Change("update", (self._format(trail)[1:],), pointer, node.key, node.format_value())))
 
     def _format(self, trail: Trail) -> str:
-        """Return the path as the changes have it, with the device's spelling of the keys that it has."""
+        """Return a trail's YANG path as the plan's changes spell it: with the device's keys, and secret ones hidden."""
         nodes, observed = [], self.plan.observed
         for node in trail:
             observed = observed.children.get(node.node_id) or ConfigNode(node.schema)

@@ -26,7 +26,11 @@ _MAX_RESENDS: Final = 3
 
 
 class WriteReview:
-    """Judges the reads that follow a write. `is_accepted` tells the differences that Git accepts as unverified."""
+    """Compares a device with the plan after a write, decides what to send again, and builds the ownership record.
+
+    `is_accepted` returns True for a difference that Git allows to stay unverified. `is_repair` says that the write
+    sends values that were sent before.
+    """
 
     def __init__(
         self, plan: ConfigPlan, profile: DeviceProfile, is_accepted: Callable[[Change], bool], *, is_repair: bool
@@ -53,7 +57,7 @@ class WriteReview:
         """Those of them that the device had before the write."""
 
     def is_applied(self, observed: ConfigNode) -> bool:
-        """Return True if a datastore shows the whole change as it was sent."""
+        """Return True if the configuration read from the device has the whole planned change. Secrets are ignored."""
         return not self._plan_remainder(observed)[1].children
 
     def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
@@ -89,7 +93,10 @@ class WriteReview:
         return self._plan_remainder(after)[1]
 
     def _give_up(self, result: WriteResult, place: DifferingNode, *, is_final: bool) -> None:
-        """Stop waiting for a difference, if it is the device's default, Git accepts it, or no resend is left."""
+        """Stop resending a difference if it is only the device's default, Git accepts it, or `is_final` is set.
+
+        In the last case it is added to `unverified`, and to `destroyed` if the device had the value before.
+        """
         if result.is_gone(place):
             self._pending = _drop_record(self._pending, place.trail, self._plan)
             return
@@ -114,10 +121,10 @@ class WriteReview:
         return plan, plan_remainder(plan, seen)
 
     def settle(self, parse_filtered_read: Callable[[], ConfigNode]) -> Ownership:
-        """Return the ownership record, in which the device's forms have the place of what was sent.
+        """Return the ownership record to store after the write, including the values that the device has rewritten.
 
-        The write's last filtered read is used if the forms are still those of the plan. Otherwise the last read of
-        `review` is used, because a form can lie outside of the filter.
+        If no new rewrite was found, it is based on `parse_filtered_read`, the write's last filtered read. Otherwise the
+        last read given to `review` is used, because a rewritten value can lie outside of the filter.
         """
         plan, mask, after = self._plan, self._plan.declared.mask, self._after
         if tuple(self._forms) == plan.ownership.forms:

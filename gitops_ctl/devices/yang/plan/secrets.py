@@ -50,9 +50,10 @@ def list_ignored_types(old: DesiredConfig, new: DesiredConfig) -> Iterator[Mappi
 
 
 def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[DesiredConfig, tuple[str, ...]]:
-    """Return the tree with the device's values in its kept leaves, and the pointers of those that the device lacks.
+    """Copy the device's values into the secrets that Git marks to be left as they are, and their encryption types.
 
-    A leaf that the device lacks is planned like a new secret. It has no value, so that plan must not be written.
+    Return the new tree, and the JSON pointers of such secrets that the device lacks. Those are planned like new
+    secrets. They have no value, so that plan must not be written.
     """
     overlay, missing = TreeOverlay(desired), []
     for _, *trail in (cursor for cursor in desired.secret_leaves if cursor[-1].kept):
@@ -76,7 +77,11 @@ def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[Des
 
 
 def is_changed_by_hand(desired: ConfigNode, observed: ConfigNode, record: Ownership, mask: SecretMask) -> bool:
-    """Return True if the device has another secret than the one that was last written, which is `desired`."""
+    """Return True if the device's secret provably differs from `desired`, the one that was last written.
+
+    `record` notes how the device showed it then. The result is False if the device may just have encrypted or hashed
+    it.
+    """
     if not desired.secret or isinstance(observed, AssumedNode) or _is_as_sent(desired, observed):
         return False
     shown = observed.value.strip()
@@ -88,7 +93,10 @@ def is_changed_by_hand(desired: ConfigNode, observed: ConfigNode, record: Owners
 
 
 def note_shown_secrets(owned: Ownership, desired: ConfigNode, observed: ConfigNode, mask: SecretMask) -> Ownership:
-    """Return the record with a note of how the device shows each declared secret below a node."""
+    """Return the ownership record with a note of how the device shows each declared secret below a node.
+
+    A later plan uses the note to detect a change by hand.
+    """
     changed = {}
     for node_id, child in desired.children.items():
         if not (child.children or child.secret) or (present := observed.children.get(node_id)) is None:
@@ -122,7 +130,10 @@ def _is_as_sent(desired: ConfigNode, observed: ConfigNode) -> bool:
 
 
 def _list_readings(leaf: ConfigNode) -> set[bytes]:
-    """Return the value, and its clear text if it can be of type 7. A device may choose a new offset for that type."""
+    """Return a secret leaf's value as bytes, and also its decoded text if it looks like a Cisco type 7 password.
+
+    A device may encode the same password with a new offset.
+    """
     text = normalize_value(leaf.schema, leaf.value)
     if (parts := _TYPE_7.fullmatch(text)) is None:
         return {text.encode()}

@@ -35,7 +35,10 @@ _get_later_fields: Final = attrgetter(*_FIELDS[_FIELDS.index("children") + 1 :])
 
 
 def select_overlapping(keys: Iterable[str], changed: Collection[str], profile: DeviceProfile) -> set[str]:
-    """Return `changed`, and those of `keys` that can write to one of its branches. Each key must have a table."""
+    """Return the top-level keys `changed`, and those of `keys` that can write to the same children of the YANG root.
+
+    These must be rendered together. Each key must have a mapping table.
+    """
     load, root = profile.dialect.tables.load, profile.schema
     branches = {branch for key in changed for branch in _list_branches(load(key), root)}
     return {*changed, *(key for key in keys if not branches.isdisjoint(_list_branches(load(key), root)))}
@@ -43,7 +46,10 @@ def select_overlapping(keys: Iterable[str], changed: Collection[str], profile: D
 
 @cache
 def _list_branches(table: MappingTable, root: YangNode) -> frozenset[str]:
-    """Name each child of the root that a table can reach. The cases of a choice exclude each other, so they are one."""
+    """Return the names of the YANG root's children that a mapping table can write to.
+
+    The cases of a choice exclude each other, so they share the name of the choice.
+    """
     templates = set(_list_first_steps(table.variants, 0))
     return frozenset(
         child.cases[0][0] if child.cases else child.rules.resolve_id((name,))[0]
@@ -53,7 +59,10 @@ def _list_branches(table: MappingTable, root: YangNode) -> frozenset[str]:
 
 
 def _list_first_steps(variants: Iterable[TableRow | TableGroup], depth: int) -> Iterator[TableTemplate]:
-    """Yield the first step of each path that starts at the root. The variants are `depth` levels below it."""
+    """Yield the name template of the first step of each table path that starts at the YANG root.
+
+    `variants` are rows and groups of a mapping table, `depth` levels below the root. Nested ones are included.
+    """
     for variant in variants:
         path = variant.path
         start = 0 if path.absolute else depth - path.up
@@ -66,21 +75,24 @@ def _list_first_steps(variants: Iterable[TableRow | TableGroup], depth: int) -> 
 
 @dataclass(frozen=True, slots=True, repr=False)
 class _PackedBranches:
-    """Children of the root. Each node in `nodes` has its schema as a position in `schemas`."""
+    """Subtrees of a configuration in serialized, compressed form. Each node refers to `schemas` by position."""
 
     schemas: tuple[YangNode, ...]
     nodes: bytes
 
 
 class BranchCache:
-    """The branches that were rendered last, up to about `limit_bytes`. Threads may share it."""
+    """An LRU cache of rendered configuration subtrees by a digest of their inputs, up to about `limit_bytes`.
+
+    Threads may share it.
+    """
 
     def __init__(self, limit_bytes: int) -> None:
         self._lock = Lock()
         self._packed = LruCache[str, _PackedBranches](limit_bytes)
 
     def restore(self, inputs: str) -> dict[NodeId, ConfigNode] | None:
-        """Return new nodes that equal those that were made from these inputs, if they are kept."""
+        """Return fresh copies of the subtrees cached under the digest `inputs`, by node id, or else None."""
         with self._lock:
             packed = self._packed.get(inputs)
         if packed is None:
@@ -97,7 +109,11 @@ class BranchCache:
 def digest_independent_keys(
     configuration: JsonObject, profile: DeviceProfile, secret_pointers: Collection[str]
 ) -> dict[str, str]:
-    """Return the digest of the inputs of each key that shares no branch with another, and reads no Secret."""
+    """Return a cache key for each top-level key of `configuration` that can be rendered on its own.
+
+    Such a key uses no Secret, and shares no child of the YANG root with another. The digest covers its data, and the
+    device's driver, release and platform.
+    """
     with_secrets = {pointer[1:].partition("/")[0] for pointer in secret_pointers}
     device = (profile.dialect.data_key, profile.release, profile.platform)
     return {

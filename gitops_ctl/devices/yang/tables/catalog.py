@@ -1,4 +1,4 @@
-"""Lists the coverage of the tables: leaf paths, and a JSON Schema for editors."""
+"""Lists which configuration keys the mapping tables support, as dotted paths and as a JSON Schema for editors."""
 
 from collections.abc import Iterator
 
@@ -24,17 +24,17 @@ def list_leaves(tables: TableSet, key: str) -> list[str]:
 
 
 def list_secret_leaves(tables: TableSet, key: str) -> list[str]:
-    """Return the dotted paths whose values are secrets."""
+    """Return the sorted dotted paths of the secret values under one top-level configuration key."""
     return sorted(path for path, shape in _walk(tables.load(key).shape, key) if shape.secret)
 
 
 def list_unsupported(tables: TableSet, key: str) -> dict[str, str]:
-    """Return the reason for each dotted path that is known but unsupported."""
+    """Return the reason for each dotted path under one top-level key that its table marks as unsupported."""
     return {path: shape.unsupported for path, shape in _walk(tables.load(key).shape, key) if shape.unsupported}
 
 
 def build_json_schema(tables: TableSet) -> JsonObject:
-    """Return the schema of a `configuration` mapping. It checks keys and structure; `check` also checks values."""
+    """Return the JSON Schema of a device's `configuration` mapping. It checks keys and structure, but not values."""
     properties = {key: _build_schema(tables.load(key).shape) for key in tables.keys}
     return {"type": "object", "additionalProperties": False, "properties": properties}
 

@@ -32,7 +32,7 @@ _KIND_NAMES: Final[Mapping[DataKind, str]] = {
 
 @dataclass(slots=True, eq=False, repr=False)
 class DataValue:
-    """One value, as text.
+    """One value of the configuration data, as text, with what rendering learned about it for diagnostics.
 
     Attributes:
         unknown: it comes from a Secret that was not read, or is `kept` as the device has it.
@@ -64,7 +64,10 @@ class DataValue:
 
 @dataclass(slots=True, eq=False, repr=False)
 class DataMapping:
-    """A mapping. `used` is set when a group applied to it, `reported` when it needs no further diagnostics."""
+    """A mapping of the configuration data, with what rendering learned about it for diagnostics.
+
+    `used` is set when a group of a mapping table applied to it, and `reported` when it needs no further diagnostics.
+    """
 
     pointer: str
     shape: Shape
@@ -79,7 +82,7 @@ Data: TypeAlias = DataValue | DataMapping | list[DataValue] | list[DataMapping]
 
 
 class DataReader:
-    """Converts JSON to `Data`, leaving out and reporting what does not fit the shape."""
+    """Converts JSON configuration to `Data` for rendering. It reports and drops what does not fit a table."""
 
     def __init__(
         self, dialect: Dialect, secrets: Mapping[str, str | None], diagnostics: list[MappingDiagnostic]
@@ -91,7 +94,10 @@ class DataReader:
         self.used_secrets: set[str] = set()
 
     def read(self, source: JsonValue, shape: Shape, pointer: str) -> Data | None:
-        """Return the data at a pointer, or None if it is absent, ignored or reported as wrong."""
+        """Check the JSON value `source` against `shape` and convert it. `pointer` is its place, for diagnostics.
+
+        Return None if it is null, an empty list, ignored by the table, or reported as wrong.
+        """
         if source is None or shape.ignored:
             return None
         if shape.unsupported:
@@ -173,7 +179,7 @@ class DataReader:
 
 
 def read_plain_text(source: str | float | bool) -> str | None:
-    """Return the text of a value that is no secret, if it is a single line that `DataReader` accepts."""
+    """Return a non-secret scalar as text, or None if it is too long, not printable, or the secret placeholder."""
     text = _format_scalar(source)
     return text if len(text) <= MAX_VALUE_LENGTH and text.isprintable() and text != SECRET_PLACEHOLDER else None
 
@@ -187,7 +193,11 @@ def _format_scalar(value: str | float | bool) -> str:
 
 
 def find_unused(data: Data) -> Iterator[MappingDiagnostic]:
-    """Report what had no effect: an error if no variant accepts the value, otherwise a warning."""
+    """Yield a diagnostic for each part of the rendered configuration data that had no effect.
+
+    It is an error for an invalid or unavailable value, or a mapping that lacks a needed key. Otherwise it is a warning.
+    An unused `false` is normally not reported.
+    """
     if isinstance(data, list):
         for item in data:
             yield from find_unused(item)

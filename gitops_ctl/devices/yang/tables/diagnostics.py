@@ -1,4 +1,4 @@
-"""Errors and warnings about the data, with hints for values that were typed as on the command line of a device."""
+"""Errors and warnings about configuration data, with hints for values that were typed as in a device's CLI."""
 
 import difflib
 import ipaddress
@@ -38,7 +38,10 @@ def join_pointer(pointer: str, key: str) -> str:
 
 
 def report_unknown_key(pointer: str, key: str, known: Iterable[str]) -> MappingDiagnostic:
-    """Return the error for a key that no table has, with the most similar known key."""
+    """Return the error for an unknown key in the mapping at `pointer`.
+
+    Its hint names the most similar of the `known` keys, or lists them if none is similar.
+    """
     names = tuple(known)
     similar = difflib.get_close_matches(key[:100], names, n=1)
     hint = f"did you mean {similar[0]}?" if similar else f"use {format_choices(tuple(sorted(names)))}"
@@ -47,9 +50,10 @@ def report_unknown_key(pointer: str, key: str, known: Iterable[str]) -> MappingD
 
 
 def suggest_value(path: str, text: str, leaf: YangNode, dialect_hint: str) -> str:
-    """Return a hint for a text that a leaf does not accept, or nothing. Do not call it with a secret.
+    """Return a hint for a value `text` that a leaf does not accept, or "". Do not call it with a secret.
 
-    `dialect_hint` is the driver's own hint, which comes before the general ones.
+    `path` is the dotted key. `dialect_hint` is the driver's own hint. It wins unless the text has a non-ASCII
+    character.
     """
     if odd := next((character for character in text if not character.isascii()), None):
         return f"it has the character U+{ord(odd):04X}, which a word processor may have put there; type it again"
@@ -63,7 +67,7 @@ def suggest_value(path: str, text: str, leaf: YangNode, dialect_hint: str) -> st
 
 
 def suggest_choice(text: str, choices: Iterable[str]) -> str:
-    """Return a hint if the text is one of the choices in another case, or abbreviates one."""
+    """Return "did you mean X?" with the shortest choice that starts with `text`, ignoring case, or else ""."""
     matching = list(dict.fromkeys(choice for choice in choices if text and choice.lower().startswith(text.lower())))
     return f"did you mean {min(matching, key=len)}?" if matching else ""
 

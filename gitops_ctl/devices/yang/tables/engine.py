@@ -41,10 +41,12 @@ def validate_configuration(
     mistyped: Literal["error", "warning"] | None = None,
     copies: dict[str, list[YangNode]] | None = None,
 ) -> list[MappingDiagnostic]:
-    """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked.
+    """Check a device's configuration against the mapping tables and YANG schema, and return errors and warnings.
 
-    `mistyped` is the severity of a secret that cannot be of its type; without it, none is reported. `copies`
-    receives, by pointer, the leaves of each value that is only copied.
+    Args:
+        secret_pointers: JSON pointers of values from Secrets, which are not checked.
+        mistyped: the severity of a secret that does not fit its encryption type. If None, that is not reported.
+        copies: filled with the YANG leaves, by pointer, of each value that is copied there without other effects.
     """
     mask = SecretMask(_get_process_key())
     root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, profile, copies)
@@ -86,7 +88,10 @@ def render_configuration(
 def validate_and_render(
     configuration: JsonObject, profile: DeviceProfile, *, secret_pointers: Iterable[str] = ()
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
-    """Validate and render in one pass, without the values of Secrets. After an error, the tree is incomplete."""
+    """Return a configuration's YANG tree and its errors and warnings. After an error, the tree is incomplete.
+
+    The values at `secret_pointers` come from Secrets, and are rendered as placeholders.
+    """
     return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), profile)
 
 
@@ -157,9 +162,10 @@ class _KeyRenderer:
             self.diagnostics.extend(find_unused(data))
 
     def render_or_restore(self, key: str, value: JsonValue, branches: BranchCache, inputs: str) -> None:
-        """Add a top-level key to the tree from the cache, or render it. It must share no branch with another.
+        """Add a top-level key's subtrees to the tree from the cache, under the digest `inputs`, or else render them.
 
-        The rendered branches are cached if they were the only effect of the rendering.
+        The key must share no child of the root with another. The result is cached unless it caused diagnostics or has
+        secrets.
         """
         if (restored := branches.restore(inputs)) is not None:
             self.root.children |= restored
@@ -174,7 +180,11 @@ class _KeyRenderer:
 
 
 def _finish_tree(node: ConfigNode, profile: DeviceProfile) -> Iterator[MappingDiagnostic]:
-    """Drop the branches that no row wrote to; report nodes that the device lacks, and two cases of one choice."""
+    """Prune a rendered tree in place, and yield its errors.
+
+    Branches that nothing was written to are dropped. Nodes that the device's YANG model lacks are dropped and reported,
+    and two cases of one choice are reported.
+    """
     in_choices: dict[tuple[tuple[str, str], ...], ConfigNode] = {}
     for node_id, child in list(node.children.items()):
         if node_id[0] in node.schema.missing:
@@ -197,7 +207,7 @@ def _finish_tree(node: ConfigNode, profile: DeviceProfile) -> Iterator[MappingDi
 
 
 def _list_sources(node: ConfigNode) -> Iterator[str]:
-    """Yield the pointers of the uppermost keys that create something in a branch."""
+    """Yield the JSON pointer into the configuration data of each uppermost declared node in a subtree."""
     if node.declared:
         yield node.pointer
     else:

@@ -17,7 +17,10 @@ from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 
 @dataclass(frozen=True, slots=True)
 class ImportResult:
-    """The data, the pointers of its secret placeholders, and the YANG paths that it does not cover."""
+    """Configuration data that was imported from a device.
+
+    It comes with the JSON pointers of its secret placeholders, and the device's YANG paths that it does not cover.
+    """
 
     configuration: JsonObject
     secret_pointers: tuple[str, ...]
@@ -27,7 +30,10 @@ class ImportResult:
 
 
 def import_configuration(observed: ConfigNode, profile: DeviceProfile, *, keep_secrets: bool = False) -> ImportResult:
-    """Return data that is valid and would change nothing on the device. What cannot be expressed so is unmapped."""
+    """Convert a device's configuration tree to Network as Code data that is valid and would change nothing on it.
+
+    What cannot be expressed so is listed as unmapped. Secrets become placeholders, unless `keep_secrets` is set.
+    """
     dialect, reader = profile.dialect, TableReader()
     configuration: dict[str, Any] = {}
     for key in dialect.tables.keys:

@@ -1,4 +1,4 @@
-"""The types of the values at each key of the data, from the YANG leaves that the tables write them to."""
+"""Derives the value types of each configuration key from the YANG leaves that the mapping tables write it to."""
 
 import re
 from collections import defaultdict
@@ -23,7 +23,10 @@ _WHOLE_NUMBER: Final = re.compile(r"[^.]*(?:\.00?)?")
 
 
 class TableModel(DataModel):
-    """The data model that the mapping tables of a driver define."""
+    """Tells the YAML loader which configuration keys exist, which are secret, and how to read their scalars.
+
+    The answers come from a driver's mapping tables.
+    """
 
     def __init__(self, dialect: Dialect) -> None:
         self._dialect = dialect
@@ -65,7 +68,7 @@ class TableModel(DataModel):
 
 @cache
 def find_types(dialect: Dialect, path: tuple[str, ...]) -> frozenset[YangType]:
-    """Return what any release takes at these keys below `configuration`; nothing for an unknown key."""
+    """Return the YANG types that any release accepts at a path of configuration keys. Empty for an unknown key."""
     return frozenset(
         member for shape in _find_shapes(dialect, path) for member in _collect_types(dialect, path[0]).get(shape, ())
     )
@@ -90,7 +93,7 @@ def _collect_types(dialect: Dialect, key: str) -> dict[Shape, set[YangType]]:
 
 
 class _TypeCollector:
-    """Follows the paths of a table through the YANG facts. A cursor holds the nodes from the root on."""
+    """Collects in `types` the YANG types of each key of a mapping table, by following its paths through the schema."""
 
     def __init__(self) -> None:
         self.types: dict[Shape, set[YangType]] = defaultdict(set)

@@ -1,4 +1,4 @@
-"""Applies the rows of a table to data and builds the desired YANG tree."""
+"""Applies the rules of a mapping table to configuration data, and builds the desired YANG tree."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -32,19 +32,19 @@ Cursor: TypeAlias = tuple[ConfigNode, ...]
 
 
 class _NotApplicable(Exception):
-    """A variant does not apply. `needs` is the key that it lacks, if that is why."""
+    """A row or group of a mapping table does not apply to the data. `needs` is the missing key, if that is why."""
 
     def __init__(self, needs: str = "") -> None:
         self.needs = needs
 
 
 class _InvalidValue(Exception):
-    """A value is wrong and was reported."""
+    """Aborts the rendering of a configuration value that is wrong. Its diagnostic has already been recorded."""
 
 
 @dataclass(slots=True)
 class _VariantContext:
-    """The variables of one variant, and the values that it has read so far."""
+    """Resolves the variables of one row or group of a mapping table, and tracks the data values that it has read."""
 
     scopes: tuple[DataMapping, ...]
     own: DataValue | None
@@ -84,7 +84,10 @@ class _VariantContext:
         return None
 
     def fill(self, template: TableTemplate) -> tuple[str, list[DataValue]]:
-        """Return the text of a template and the values in it."""
+        """Fill a template's placeholders from the data. Return the text, and the data values that went into it.
+
+        Raises _NotApplicable if a value is missing or not among a placeholder's options.
+        """
         if not template.placeholders:
             return template.text, []
         pieces, values = [], []
@@ -111,7 +114,7 @@ class _VariantContext:
 
 
 class TableRenderer:
-    """Writes data into one desired tree and collects the diagnostics.
+    """Writes configuration data into one desired YANG tree by the mapping tables, and collects the diagnostics.
 
     Attributes:
         writers: the value whose row first set each leaf.
@@ -129,7 +132,11 @@ class TableRenderer:
     def render(
         self, variants: Iterable[TableRow | TableGroup], data: Data, scopes: tuple[DataMapping, ...], base: Cursor
     ) -> None:
-        """Apply every variant that fits the kind of the data."""
+        """Write the data of one key into the tree, with each table row or group in `variants` that fits its kind.
+
+        `scopes` are the mappings that enclose the data, and `base` the nodes from the root to where relative paths
+        start.
+        """
         items: Iterable[DataValue | DataMapping] = data if isinstance(data, list) else (data,)
         entries: dict[tuple[TableGroup, ConfigNode], DataMapping] = {}
         for position, item in enumerate(items, start=1):
@@ -203,7 +210,10 @@ class TableRenderer:
             self._apply_row(row, _VariantContext(scopes, value, context.position, []), cursor)
 
     def _apply_row(self, row: TableRow, context: _VariantContext, base: Cursor) -> None:
-        """Write a value, if the row's conditions hold. A converter may turn it into several values, or none."""
+        """Write one data value into the tree by a table row, if the row's conditions hold.
+
+        The row's converter may turn it into several values, or none.
+        """
         own = context.own
         assert own is not None
         if not is_chosen(row, base):
@@ -277,7 +287,11 @@ class TableRenderer:
     def _resolve_path(
         self, path: PathTemplate, context: _VariantContext, base: Cursor, entry: tuple[str, list[DataValue]] = ("", [])
     ) -> Cursor:
-        """Return the nodes to the end of a path. `entry` is the value if the path ends in a leaf-list."""
+        """Fill a table's path from the data, and return the tree's nodes from the root to its end, adding missing ones.
+
+        Added nodes do not count as existing yet. `entry` is the text and its source values if the path ends in a
+        leaf-list.
+        """
         cursor = base[:1] if path.absolute else base[: len(base) - path.up]
         for step in path.steps:
             parent = cursor[-1]
@@ -321,7 +335,11 @@ class TableRenderer:
         raise _NotApplicable
 
     def _check_value(self, leaf: YangNode, text: str, sources: list[DataValue], *, multiline: bool = False) -> str:
-        """Return the text to write into a leaf. Report a text that the leaf's type does not accept, and raise."""
+        """Validate a text against a leaf's type, and return it, or the enumeration name for a number.
+
+        An invalid text is reported at one of its `sources`, and raises _InvalidValue. A text with an unread secret is
+        not checked.
+        """
         if any(value.unknown for value in sources):
             return text
         culprit = next((value for value in reversed(sources) if value.pointer), sources[-1])
@@ -353,7 +371,10 @@ class TableRenderer:
         return bool(secrets)
 
     def _create(self, cursor: Cursor, pointer: str) -> None:
-        """Mark the last node of a cursor as declared, and it and its parents as existing."""
+        """Mark the last node of `cursor` as declared by the data at `pointer`, and it and its parents as existing.
+
+        Warn if that overrides a `false` that marked one of them as absent.
+        """
         cursor[-1].declared = True
         for node in reversed(cursor):
             if node.exists:
@@ -371,7 +392,10 @@ class TableRenderer:
 
 @lru_cache(maxsize=4096)
 def _select_children(group: TableGroup, given: frozenset[str]) -> list[tuple[str, tuple[TableRow | TableGroup, ...]]]:
-    """Return the keys that are given or have a default, in the table's order. An interface has over a hundred others."""
+    """Return the keys of a table group that are in `given` or have a default, each with its rows and groups.
+
+    They are in the table's order. This saves time: an interface has over a hundred other keys.
+    """
     return [
         (key, variants)
         for key, variants in group.children.items()
@@ -381,7 +405,7 @@ def _select_children(group: TableGroup, given: frozenset[str]) -> list[tuple[str
 
 @lru_cache(maxsize=4096)
 def _find_plain_child(parent: YangNode, step: StepTemplate) -> tuple[YangNode, NodeId] | None:
-    """Return the schema and the id for a step that depends on no value, as most do."""
+    """Return the child's schema and id for a path step without placeholders or keys, as most are. Otherwise None."""
     child = parent.children.get(step.name.text)
     if child is None or step.name.placeholders or step.keys or child.key_nodes:
         return None

@@ -27,7 +27,11 @@ _Accepted: TypeAlias = dict[tuple[Any, ...], tuple[list[Any], list[MappingDiagno
 
 
 class RepeatedValidator:
-    """Remembers the configurations that it has accepted, up to about `limit` values. Threads may share it."""
+    """Validates device configurations, skipping the rendering of those that resemble one that it has accepted.
+
+    Such a configuration differs only in values that are just copied into YANG leaves. The cache holds up to about
+    `limit` values. Threads may share it.
+    """
 
     def __init__(self, limit: int = sys.maxsize) -> None:
         self._limit, self._size = limit, 0
@@ -41,7 +45,7 @@ class RepeatedValidator:
         secret_pointers: Iterable[str] = (),
         mistyped: Literal["error", "warning"] | None = None,
     ) -> list[MappingDiagnostic]:
-        """Return what `validate_configuration` returns."""
+        """Return a configuration's errors and warnings as `validate_configuration` does, from the cache if possible."""
         pointers, values = tuple(secret_pointers), list[Any]()
         structure: list[object] = [profile, pointers, mistyped]
         _flatten(configuration, structure, values)

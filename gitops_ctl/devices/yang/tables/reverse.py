@@ -32,7 +32,10 @@ _INTEGER: Final = re.compile(r"0|-?[1-9][0-9]{0,14}")
 
 
 class TableReader:
-    """Reads data from one observed tree. A node goes to the first row that matches it."""
+    """Converts one device's YANG tree to configuration data, by matching the mapping tables against it.
+
+    A leaf is read by the first row that matches it, and by no other.
+    """
 
     def __init__(self) -> None:
         self._claimed: set[ConfigNode] = set()
@@ -44,7 +47,11 @@ class TableReader:
     def read(
         self, variants: Iterable[TableRow | TableGroup], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
     ) -> Any:
-        """Return the value of one key, or None. `known` is what placeholders have put there already."""
+        """Read the data of one configuration key from the tree by its table rows and groups, or return None.
+
+        `scopes` are the enclosing mappings, which may get further keys. `base` has the nodes from the root to where
+        relative paths start. `known` is the value that earlier matches have found for the key.
+        """
         variants = [variant for variant in variants if is_chosen(variant, base)]
         rows = [variant for variant in variants if isinstance(variant, TableRow)]
         value = self._read_items([row for row in rows if row.each], scopes, base) if known is None else None
@@ -157,7 +164,10 @@ class TableReader:
                     items[identity] = item
 
     def _find_item_keys(self, group: TableGroup, scopes: Scopes, cursor: Cursor) -> list[Bindings]:
-        """Return the keys of the items that have no node of their own, such as prefix lists, from the paths below."""
+        """Return the identifying keys of each item of a list whose items have no YANG node, such as prefix lists.
+
+        They are found by matching the paths of the group's children against the tree.
+        """
         items: dict[frozenset[tuple[TableVariable, Any]], Bindings] = {}
         for variants in group.children.values():
             for child in variants:
@@ -173,7 +183,11 @@ class TableReader:
         return list(items.values())
 
     def _read_group(self, group: TableGroup, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
-        """Read a group's keys into the last scope. Return True if it matched a node that no other group has."""
+        """Read the keys of a table group from the tree into the last mapping of `scopes`.
+
+        Return True if its conditions hold and it matched a node that was not read before, or is an item of a shared
+        list.
+        """
         checked = self._check(group.when, scopes, bindings)
         if checked is None:
             return False
@@ -199,7 +213,10 @@ class TableReader:
         return True
 
     def _select_keys(self, group: TableGroup, node: ConfigNode) -> list[tuple[str, tuple[TableRow | TableGroup, ...]]]:
-        """Return the keys that can match below a node. Most ports have the same children."""
+        """Return the keys of a table group that can match the children of `node`, each with its rows and groups.
+
+        The result is cached, because most ports have the same children.
+        """
         present = frozenset([node_id[0] for node_id in node.children])
         if (selected := self._selected.get((group, present))) is None:
             selected = self._selected[group, present] = [
@@ -212,7 +229,10 @@ class TableReader:
     def _check(
         self, conditions: Iterable[TableCondition], scopes: Scopes, bindings: Bindings, *, assume: bool = True
     ) -> Bindings | None:
-        """Return the bindings with the values that the conditions imply, or None if one cannot hold."""
+        """Test a table's conditions against the known values. Return the variable bindings, or None if one fails.
+
+        With `assume`, a condition on an unknown variable passes, and an `=` binds the variable to its first operand.
+        """
         for condition in conditions:
             value = _lookup(condition.variable, scopes, bindings)
             if value is not None or not assume:
@@ -232,9 +252,10 @@ class TableReader:
         virtual: bool = False,
         prefix: str = "",
     ) -> list[tuple[Cursor, Bindings]]:
-        """Return the nodes that the path can name. With `virtual`, a missing node counts, as the base of other paths.
+        """Match a table's path against the tree. Return each match's nodes from the root, and its variable bindings.
 
-        The first key of the last node must start with `prefix`.
+        With `virtual`, a missing node matches too, so that it can be the base of other paths. The first key of the last
+        node must start with `prefix`.
         """
         matches = [(base[:1] if path.absolute else base[: len(base) - path.up], bindings)]
         for step in path.steps:
@@ -323,7 +344,10 @@ def _fill(template: TableTemplate, scopes: Scopes, bindings: Bindings) -> str | 
 def _unify(
     template: TableTemplate, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings
 ) -> Bindings | None:
-    """Return the bindings with which a template gives this text, or None if the known values rule that out."""
+    """Return `bindings` extended with the variable values that make a template produce `text`.
+
+    Return None if there are none, or the known values rule them out.
+    """
     if (filled := _fill(template, scopes, bindings)) is not None:
         is_equal = filled == text or (leaf is not None and normalize_value(leaf, filled) == normalize_value(leaf, text))
         return bindings if is_equal else None
@@ -342,7 +366,7 @@ def _unify(
 def _bind(
     variable: TableVariable, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings
 ) -> Bindings | None:
-    """Return the bindings with a value for one variable, or None if it already has another."""
+    """Return `bindings` with `variable` set to the parsed `text`, or None if it already has another value."""
     known = _lookup(variable, scopes, bindings)
     if known is None:
         return {**bindings, variable: _parse(text, leaf)}
@@ -376,9 +400,10 @@ def _copy(item: Mutable) -> Mutable:
 
 @cache
 def index_keys(group: TableGroup) -> tuple[tuple[str, tuple[TableRow | TableGroup, ...], frozenset[str] | None], ...]:
-    """Return each key with its variants, and the children of which it needs one. None means that it is always read.
+    """Return (key, its rows and groups, needed children) for each key of a table group.
 
-    An import skips the others: a port has a handful of settings, and its table has a hundred keys.
+    A key can only match a node that has one of the needed YANG children; None means that it is always read. An import
+    skips the others: a port has a handful of settings, and its table has a hundred keys.
     """
     return tuple(
         # A leaf that is true by default reads as false where it is absent.
@@ -409,7 +434,10 @@ def _list_needed_children(variants: Iterable[TableRow | TableGroup]) -> frozense
 
 
 def _leaves_subtree(variant: TableRow | TableGroup, depth: int) -> bool:
-    """Return True if a member of `variant`, whose base is `depth` levels down, can match outside of the first level."""
+    """Return True if a path nested in a table group can lead out of the YANG child at which the group's path starts.
+
+    `depth` is how many levels the base of `variant` is below that child's parent. A row returns False.
+    """
     if isinstance(variant, TableRow):
         return False
     depth += len(variant.path.steps) - variant.path.up

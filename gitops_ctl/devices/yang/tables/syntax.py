@@ -27,7 +27,10 @@ class Vocabulary:
 
 
 class TableVariable(NamedTuple):
-    """A reference to a value: `.`, `#`, or keys below the mapping `up` levels above."""
+    """A variable in a mapping table: `.` (the row's own value), `#` (the position in a list), or a path of keys.
+
+    The keys start at the mapping `up` levels above the current one.
+    """
 
     up: int
     keys: tuple[str, ...]
@@ -56,7 +59,7 @@ class Placeholder:
     half: str = ""
 
     def spell(self, text: str) -> str:
-        """Return what stands in YANG for a value."""
+        """Return the text that a data value becomes in YANG: its selected half, its mapped option, or itself."""
         if self.half:
             return text.rpartition(":")[0 if self.half == "<" else 2]
         return text if self.options is None else self.options.get(text, text)
@@ -64,7 +67,7 @@ class Placeholder:
 
 @dataclass(frozen=True, eq=False)
 class TableTemplate:
-    """Text with placeholders."""
+    """A parsed text of a mapping table: literal parts and `{...}` placeholders for data values."""
 
     text: str
     parts: tuple[str | Placeholder, ...]
@@ -109,7 +112,10 @@ class StepTemplate:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class PathTemplate:
-    """A YANG path, from the root or from the node `up` levels above the base."""
+    """A parsed YANG path of a mapping table, which may have placeholders.
+
+    It starts at the root if `absolute`, or else `up` levels above the node of the enclosing group.
+    """
 
     text: str
     absolute: bool
@@ -136,7 +142,7 @@ class TableCondition:
 
 
 def parse_variable(text: str) -> TableVariable:
-    """Parse `id`, `^source.port` or `.`."""
+    """Parse a mapping table's variable, such as `id`, `^source.port` or `.`. Each `^` goes up one mapping."""
     name = text.lstrip("^")
     if not name:
         raise TableError(f"{text!r} names no key")

@@ -73,7 +73,11 @@ class TableRow:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class TableGroup:
-    """Maps a mapping, or each mapping of a list if `each` is set. `permanent` is None or the conditions for it."""
+    """A mapping table's rule for a mapping of the data, or for each mapping of a list if `each` is set.
+
+    `path` names its YANG node, and `children` has the rules for its keys. `permanent` has the conditions under which a
+    node that existed before is never deleted, or is None.
+    """
 
     path: PathTemplate
     when: tuple[TableCondition, ...]
@@ -90,7 +94,7 @@ class TableGroup:
 
 @dataclass(slots=True, eq=False)
 class Shape:
-    """The data that is valid at one key, over all variants.
+    """The structure and values that are valid at one configuration key, over all table rules for that key.
 
     Attributes:
         choices: the values that placeholders and conditions name.
@@ -108,7 +112,7 @@ class Shape:
     unsupported: str = ""
 
     def allows(self, text: str) -> bool:
-        """Return False for a value that no placeholder or condition accepts."""
+        """Return False if the key has a closed set of choices and `text` is not among them, else True."""
         return self.is_open or not self.choices or text in self.choices
 
     def declare(self, key: str) -> "Shape":
@@ -117,7 +121,7 @@ class Shape:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class MappingTable:
-    """The mapping of one top-level key."""
+    """The rules that map one top-level configuration key to YANG nodes, and the shape of the data they accept."""
 
     key: str
     variants: tuple[TableRow | TableGroup, ...]
@@ -141,7 +145,7 @@ class TableSet:
         return self.parse(key, source)
 
     def parse(self, key: str, source: object) -> MappingTable:
-        """Build a table from the content of its file."""
+        """Build the mapping table of a top-level key from the parsed YAML of its file. Raises TableError."""
         shape = Shape()
         return MappingTable(key, tuple(self._parse_variants(source, shape, (), key)), shape)
 
@@ -276,21 +280,28 @@ def _format_constant(value: object) -> str | None:
 
 
 def is_chosen(variant: TableRow | TableGroup, base: Sequence[ConfigNode]) -> bool:
-    """Return False for a form that does not apply below `base`, the nodes from the root on."""
+    """Return True unless a table rule is an alternative of a `$first` that this release does not use.
+
+    `base` has the nodes from the root to where the rule's path starts.
+    """
     return not variant.forms or choose_form(variant.forms, base) is variant.path
 
 
 def choose_form(forms: Sequence[PathTemplate], base: Sequence[ConfigNode]) -> PathTemplate:
-    """Return the first path that exists; an obsolete one, which a device need not implement, only if no other does.
+    """Choose among the YANG paths that one setting has in different releases: the first that the schema has.
 
-    If none exists, the first one is rendered, and then refused by its key.
+    An obsolete one, which a device need not implement, is chosen only if no other exists. If none exists, the first is
+    returned, so that rendering reports its key. `base` has the nodes from the root to where the paths start.
     """
     current = (path for path in forms if has_path(path, base, allow_obsolete=False))
     return next(current, None) or next((path for path in forms if has_path(path, base)), forms[0])
 
 
 def has_path(path: PathTemplate, base: Sequence[ConfigNode], *, allow_obsolete: bool = True) -> bool:
-    """Return True if the release and platform have a node that the path can name."""
+    """Return True if the YANG schema has a node that a table's path can name.
+
+    `base` has the nodes from the root to where a relative path starts.
+    """
     return _has_steps(base[0 if path.absolute else -1 - path.up].schema, path.steps, allow_obsolete)
 
 
