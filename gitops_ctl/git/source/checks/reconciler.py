@@ -76,7 +76,7 @@ class ChecksReconciler:
         if state is None or state.inputs != inputs:
             state = self._states[key] = _ChecksState(inputs)
         verdict = build_commit_status(obj, self._syncs(key))
-        idle_s = self._compute_idle_s(state, verdict)
+        idle_s = self._compute_idle_s(state, verdict, poll_in_s=state.published.due_s - self._deps.clock.boot_s())
         if idle_s > 0:
             return idle_s
         token = await credentials.read_forge_token(self._deps.client, source=source, apps=self._deps.apps)
@@ -92,10 +92,10 @@ class ChecksReconciler:
                 project = await get_active_project(adapter)
             state.published.denied.discard(_PROJECT)
             await self._post_verdict(writer, adapter, verdict, state=state)
-            await self._publish_checks(writer, adapter, source, project=project)
+            poll_in_s = await self._publish_checks(writer, adapter, source, project=project)
         except (TokenRejected, RepositoryUnavailable) as error:
             return self._handle_access_error(obj, error, token=token, state=state)
-        return self._compute_idle_s(state, verdict)
+        return self._compute_idle_s(state, verdict, poll_in_s=poll_in_s)
 
     def forget(self, key: NamespacedName) -> None:
         """Forget what was posted for a source, so that the next reconcile asks the forge."""
@@ -117,12 +117,12 @@ class ChecksReconciler:
         state.published.denied.add(_PROJECT)
         return self._deps.intervals.poll_s
 
-    def _compute_idle_s(self, state: _ChecksState, verdict: CommitStatus | None) -> float:
+    def _compute_idle_s(self, state: _ChecksState, verdict: CommitStatus | None, *, poll_in_s: float) -> float:
         """Return the seconds until pull requests are to be polled, or until a changed `verdict` may be posted."""
-        due_s = state.published.due_s
+        idle_s = poll_in_s
         if verdict is not None and verdict != state.verdict:
-            due_s = min(due_s, state.verdict_due_s)
-        return max(0.0, due_s - self._deps.clock.boot_s())
+            idle_s = min(idle_s, state.verdict_due_s - self._deps.clock.boot_s())
+        return max(0.0, idle_s)
 
     async def _post_verdict(
         self, writer: ForgeWriter, adapter: ForgeAdapter, verdict: CommitStatus | None, *, state: _ChecksState

@@ -64,6 +64,18 @@ async def test_the_accepted_tip_gets_one_status_and_an_unchanged_one_is_not_sent
     assert harness.forge.calls["set_status"] == 1
 
 
+@pytest.mark.parametrize("cause", ["tag", "halted", "withdrawn"])
+async def test_a_source_without_pull_requests_to_check_waits_for_the_next_poll(harness: ChecksHarness, cause) -> None:
+    if cause == "tag":
+        harness.spec["ref"] = {"tag": "v1"}
+    elif cause == "halted":
+        harness.revisions.halt(KEY)
+    else:
+        harness.revisions.withdraw(KEY)
+    assert await harness.teller.reconcile(KEY) == harness.pace.poll_s
+    assert harness.forge.calls["list_open"] == 0
+
+
 async def test_a_restarted_process_sends_nothing_that_stands_there(harness: ChecksHarness) -> None:
     harness.pull(1, GOOD, signer=harness.team["ann"])
     await harness.tell()
