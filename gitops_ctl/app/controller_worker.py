@@ -22,7 +22,7 @@ log = get_logger(__name__)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ControllerWorkerSettings:
-    """Settings of the process. `root` is the directory below which the volumes have their fixed paths."""
+    """Settings of a NetworkController's worker process. The Pod's volume mount paths are resolved under `root`."""
 
     binding: WorkerBinding
     kubeconfig: Path | None
@@ -36,7 +36,7 @@ class ControllerWorkerSettings:
 
 
 async def run_controller_worker(settings: ControllerWorkerSettings) -> int:
-    """Run until SIGTERM or SIGINT and return 0, or return the exit code of a failed start-up check.
+    """Run a NetworkController's worker until SIGTERM or SIGINT and return 0, or a failed start-up check's exit code.
 
     Raises:
         GitopsError: the cluster is not configured, or an address is in use.

@@ -77,7 +77,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     render: RenderOptions | None = None,
     held: HeldShards | None = None,
 ) -> Controllers:
-    """Build the controllers, connected through the accepted revisions that the GitSource controller publishes.
+    """Build the manager's controllers, connected through the accepted revisions of the GitSource controller.
 
     Args:
         client: a client with the manager's identity.
@@ -157,12 +157,15 @@ def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering) -> Syn
 
 
 def build_pull_sandbox(options: SchedulingOptions) -> CheckSandbox:
-    """Return a sandbox that uses this manager's options, so that its verdict matches the Sync's after the merge."""
+    """Return the sandbox that checks pull requests in a child process.
+
+    It gets this manager's scheduling options, so that its verdict matches the Sync's after the merge.
+    """
     return CheckSandbox(PULL_CHECK_MODULE, settings=msgspec.json.encode(options).decode())
 
 
 async def run_controllers(controllers: Controllers, *, until: Iterable["asyncio.Task[Any]"]) -> None:
-    """Run all controllers until one of `until` ends, then let running reconciles finish.
+    """Run all controllers until one of them or of the `until` tasks ends, then let running reconciles finish.
 
     Cancelling this coroutine cancels the reconciles.
     """

@@ -28,7 +28,7 @@ REQUIRED_CRDS: Final = {
 
 
 async def require_crds(client: KubeClient) -> None:
-    """Check the CRDs that the manager cannot start without.
+    """Require that the CRDs which the manager cannot start without are installed with all fields of this release.
 
     The controller of an optional kind checks its CRD on first use.
 
@@ -42,7 +42,7 @@ async def require_crds(client: KubeClient) -> None:
 
 
 async def require_crd(client: KubeClient, kind: type[Model]) -> None:
-    """Check the CRD of one kind.
+    """Require that the CRD of one kind is installed with all fields of this release.
 
     Raises:
         BlockedError: it is missing.

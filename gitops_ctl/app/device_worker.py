@@ -1,4 +1,7 @@
-"""Build the network plane or the node plane of a device worker from its settings."""
+"""Build a device worker from its settings, for one of two planes.
+
+The network plane runs upgrades, configuration and diagnostics. The node plane runs devices as Kubernetes Nodes.
+"""
 
 import asyncio
 import secrets
@@ -55,7 +58,9 @@ _LOCK_POLL_S = 0.5
 async def build_worker_context(
     client: KubeClient, settings: DeviceWorkerSettings, *, counted: Callable[[str, bool], None]
 ) -> DeviceWorkerDependencies:
-    """Build the dependencies that both planes share.
+    """Build the dependencies that network and node workers share, including the worker's Pod identity.
+
+    `counted` is called after each task with its name and whether it succeeded.
 
     Raises:
         GitopsError: the token is not bound to a Pod, or the server does not report the identity.
@@ -85,7 +90,7 @@ def build_intervals(settings: DeviceWorkerSettings) -> DeviceWorkerIntervals:
 
 
 def open_journal(settings: DeviceWorkerSettings) -> AbstractContextManager[ClaimJournal | None]:
-    """Open the claim journal of the network plane. The node plane has none.
+    """Open the journal in which a network worker records the device operations it claims. A node worker gets None.
 
     With a damaged journal the worker claims nothing, but still observes devices.
 
@@ -100,9 +105,9 @@ def open_journal(settings: DeviceWorkerSettings) -> AbstractContextManager[Claim
 async def wait_for_journal(
     settings: DeviceWorkerSettings, *, clock: Clock
 ) -> AbstractContextManager[ClaimJournal | None]:
-    """Open the claim journal, waiting up to two grace periods while another worker has locked it.
+    """Open the worker's claim journal, retrying for two Pod grace periods while another worker has locked it.
 
-    A deleted Pod is replaced while it still runs.
+    The lock may be held because a deleted Pod is replaced while it still runs. A node worker gets None.
     """
     deadline_s = clock.boot_s() + 2 * GRACE_PERIOD_S
     while clock.boot_s() < deadline_s:
@@ -115,7 +120,7 @@ async def wait_for_journal(
 def build_plane_worker(
     context: DeviceWorkerDependencies, settings: DeviceWorkerSettings, journal: ClaimJournal | None
 ) -> NetworkWorker | NodeWorker:
-    """Build the worker of the selected plane."""
+    """Build a `NetworkWorker` if there is a claim journal, or a `NodeWorker` if `journal` is None."""
     create_spool = partial(ImageSpool, settings.spool_dir, limit_bytes=settings.spool_limit)
     sources = ImageSources(AddressRules.from_cidrs(settings.image_source_allow), ca_file=settings.image_source_ca_file)
     if journal is None:
@@ -171,7 +176,7 @@ def _build_history(settings: DeviceWorkerSettings, reader: SecretReader) -> Hist
 
 
 class NetworkPlane:
-    """Runs upgrades, device configuration and diagnostics, which share devices and their credentials."""
+    """Runs the parts of a network worker, which share devices and credentials: upgrades, configuration, diagnostics."""
 
     def __init__(
         self,
@@ -229,9 +234,10 @@ class NetworkPlane:
             await cancel_tasks(*tasks, sharing)
 
     async def _share_key(self) -> None:
-        """In the first of several network workers, keep the key that masks secrets stored in the namespace's Secret.
+        """In the first of several network workers, periodically copy the key that masks secrets to a Secret.
 
-        The others wait for it, and the first may have no device of its own that needs it.
+        The other workers wait for that Secret, and the first may have no device of its own that makes it write the key.
+        In any other worker, this returns at once.
         """
         deps = self.worker.deps
 

@@ -16,7 +16,7 @@ _MANAGER_DEFAULTS: Final = ManagedTopologyOptions()
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeviceWorkerSettings:
-    """The settings of a device worker process. Each field comes from the command-line option of the same name."""
+    """The settings of a device worker process, from the command-line options of `gitops-ctl worker device`."""
 
     plane: Literal["network", "node"]
     namespace: str

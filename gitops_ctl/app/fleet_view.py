@@ -1,4 +1,4 @@
-"""Gives the rollout controller the managed topology's caches, so that neither domain imports the other."""
+"""Gives the rollout controller access to the topology controller's caches, so that neither imports the other."""
 
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
@@ -53,7 +53,7 @@ def _version_key(device: CacheEntry[CachedDevice], node: CacheEntry[CachedDevice
 
 
 class ManagedFleet:
-    """A FleetSource backed by the managed topology's caches."""
+    """The rollout controller's view of the devices, their Nodes and the fleet policy, from the topology caches."""
 
     def __init__(self, caches: TopologyCaches, options: ManagedTopologyOptions) -> None:
         self._caches = caches
@@ -82,12 +82,12 @@ class ManagedFleet:
             return None
 
     def has_default_policy(self) -> bool:
-        """Return True if the policy is the one that the installation came with."""
+        """Return True if the fleet policy exists and is the one that the installation came with."""
         obj = self._caches.policies.cache.get(self._policy)
         return obj is not None and is_default_policy(obj)
 
     def list_versions(self) -> Iterable[DeviceVersions]:
-        """Yield the versions of each device and its Node."""
+        """Yield for each cached device the keys by which a rollout detects changes of the device or its Node."""
         nodes, before, self._entries = self._caches.nodes.cache.entries(), self._entries, {}
         for key, device in self._caches.devices.cache.entries().items():
             known = before.get(key)
@@ -106,9 +106,10 @@ class ManagedFleet:
         return device, None if node is None else decode_node(node)
 
     def subscribe(self, *, device: Enqueue, evidence: Enqueue, secret: Enqueue, policy: Callable[[], None]) -> None:
-        """Register the callbacks for changes of devices, of only their health evidence, of Secrets and of the policy.
+        """Register callbacks for changes in the caches. All but `policy` get the key of the changed object.
 
-        A change of a Node counts as one of its device, unless it is only a heartbeat.
+        `evidence` is called instead of `device` if only a device's health evidence changed. A change of a Node counts
+        as one of its device, unless it is only a heartbeat. `secret` is for Secrets, and `policy` for the fleet policy.
         """
 
         def device_changed(change: CacheChange[CachedDevice]) -> None:

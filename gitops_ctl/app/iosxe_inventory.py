@@ -29,7 +29,10 @@ def _get_form(device: CachedDevice) -> tuple[int, int]:
 
 
 class TopologyInventory:
-    """A `DeviceInventory` over the topology caches. A cached device is unpacked only when it is needed and has changed."""
+    """Lists the devices and the fleet policy for the configuration controller, from the topology caches.
+
+    A cached device is decoded only when it is listed and has changed.
+    """
 
     def __init__(self, caches: TopologyCaches, options: ManagedTopologyOptions) -> None:
         self._caches = caches

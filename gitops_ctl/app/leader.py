@@ -43,9 +43,10 @@ class LeaderWork(Protocol):
 
 
 async def run_as_leader(leader: Leadership, *, work: LeaderWork, events: EventRecorder, shutdown: asyncio.Event) -> int:
-    """Run `work` while holding the Lease, and return 0 after a shutdown or 1 if the Lease was lost.
+    """Wait for the Lease and run `work` while holding it. Return 1 if the Lease was lost, and otherwise 0.
 
-    Exceptions from `work` propagate.
+    Once `shutdown` is set, `work` finishes, the Events are flushed and the Lease is released. Exceptions from `work`
+    propagate.
     """
 
     async def serve() -> None:

@@ -25,7 +25,7 @@ class Runnable(Protocol):
 
 
 class DeferredRunnable:
-    """Runs a controller from the moment that `start` is set."""
+    """Wraps a controller so that it runs only once the event `start` is set, and not at all if stopped before."""
 
     def __init__(self, inner: Runnable, *, start: asyncio.Event) -> None:
         self._inner, self._start = inner, start
@@ -42,7 +42,7 @@ class DeferredRunnable:
 
 
 async def wait_for_first(waits: Iterable[Callable[[], Awaitable[object]]]) -> None:
-    """Return or raise as the first of `waits` does, after cancelling the others."""
+    """Run `waits` concurrently until the first one ends, and cancel the others. Its exception propagates."""
     tasks = [asyncio.ensure_future(wait()) for wait in waits]
     try:
         done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
@@ -72,7 +72,10 @@ async def run_unless_shutdown(shutdown: asyncio.Event, *, step: Awaitable[T]) ->
 async def run_until_shutdown(
     shutdown: asyncio.Event, runnable: Runnable, *, clock: Clock, observe_lag: Callable[[float], None]
 ) -> None:
-    """Run `runnable` and stop it gracefully on shutdown. Its exceptions propagate."""
+    """Run `runnable` until it ends, and stop it gracefully once `shutdown` is set. Its exceptions propagate.
+
+    Meanwhile, `observe_lag` periodically gets the event loop's lag in seconds.
+    """
     run_task = asyncio.create_task(runnable.run(), name="run")
     lag = asyncio.create_task(watch_lag(clock, observe=observe_lag), name="lag")
     shutdown_task = asyncio.create_task(shutdown.wait(), name="signal")

@@ -44,7 +44,7 @@ from gitops_ctl.sync.dependencies import SyncDependencies
 
 @dataclass(frozen=True, slots=True)
 class ManagerSettings:
-    """Settings of the manager process. An empty address disables its endpoint."""
+    """Settings of the manager process. An empty `metrics` or `webhook` address disables that endpoint."""
 
     kubeconfig: Path | None
     context: str | None
@@ -113,7 +113,7 @@ async def run_manager(settings: ManagerSettings) -> int:
 
 
 async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list["asyncio.Task[Any]"]) -> None:
-    """Run `work`, or raise LeadershipLost if the cluster's ID has changed since this process started.
+    """Run `work` as the elected manager, unless the cluster's ID has changed since startup: then raise LeadershipLost.
 
     A restore changes the ID while it holds the Lease, so a standby may have read the old one.
     """

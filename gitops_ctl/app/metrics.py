@@ -33,7 +33,7 @@ _STATES = tuple(SyncCounts.model_fields)
 
 @dataclass(frozen=True, slots=True)
 class MeasuredGit:
-    """Wraps a Git transport and times its calls. The label `result` is `done` or the error's slug."""
+    """Wraps a Git transport and times its calls. The label `result` is `done`, `cancelled` or the error's slug."""
 
     inner: ProposalGit
     metrics: Metrics
@@ -76,7 +76,11 @@ def build_refresher(
     drains: Callable[[], Mapping[str, float | None]] = dict,
     holds: HoldsSource = lambda _source: True,
 ) -> Callable[[], None]:
-    """Return a callback that sets the gauges from the caches. `drains` returns drain ages in seconds."""
+    """Return a callback that updates the gauges of Syncs, their objects and queue drains from the caches.
+
+    `drains` returns the age in seconds of each queue's drain. `holds` tells whether this replica reconciles a
+    GitSource; only the Syncs of those sources are counted.
+    """
 
     def refresh() -> None:
         _count_syncs(metrics, syncs, holds)
@@ -113,7 +117,7 @@ def measure_scheduling(metrics: Metrics, controller: "SchedulingController") -> 
 
 
 def measure_rollouts(metrics: Metrics, controller: "RolloutReconciler") -> None:
-    """Export the counters of the rollout reconciler and the size of the ledger."""
+    """Export the rollout reconciler's counters, and the size of the ledger of upgrade reservations, as metrics."""
     counts = controller.counts
     metrics.rollout_reconciles.read = lambda: counts.reconciles
     metrics.target_transitions.read = lambda: counts.transitions
@@ -123,7 +127,7 @@ def measure_rollouts(metrics: Metrics, controller: "RolloutReconciler") -> None:
 
 
 def measure_configs(metrics: Metrics, controller: "ConfigController") -> None:
-    """Export the numbers of IOSXEConfigs by phase and by the reason of their grant."""
+    """Export the numbers of device configurations by phase, and by the reason of the manager's write grant."""
     metrics.config_phases.read = controller.count_phases
     metrics.config_grants.read = controller.count_grants
 

@@ -1,7 +1,7 @@
 """Feed the per-object metrics and the notifier from the informers that the controllers already run.
 
 A replica exports the metrics of only what it reconciles. The one that runs the fleet-wide controllers notifies for all,
-because it watches every object, and the record of notifications then has one writer.
+because it watches every object, and the record of sent notifications then has one writer.
 """
 
 import asyncio
@@ -40,7 +40,13 @@ SWEEP_S: Final = 30.0
 
 @dataclass(frozen=True, slots=True)
 class NotifyOptions:
-    """The file of endpoints, the namespace of the record, and an event that is set once this replica is to notify."""
+    """The manager's settings for sending notifications.
+
+    Attributes:
+        path: the file that lists the notification endpoints.
+        namespace: where the record of sent notifications is stored.
+        is_elected: set once this replica is the one that notifies.
+    """
 
     path: Path
     namespace: str
@@ -85,7 +91,10 @@ class _WatchedKind(Generic[T]):
 
 
 class ResourceMonitor:
-    """Watches every kind that has a readiness, each from the moment that its domain starts."""
+    """Feeds the per-object metrics and the notifier from the controllers' informers.
+
+    It watches GitSources, Syncs and Proposals, and also configurations and rollouts once their controllers are loaded.
+    """
 
     def __init__(self, controllers: Controllers, *, holds: HoldsSource) -> None:
         self._has_new_kind = asyncio.Event()
@@ -144,7 +153,10 @@ async def run_monitoring(
     notify: NotifyOptions | None,
     holds: HoldsSource,
 ) -> AsyncIterator[None]:
-    """Export the per-object metrics and, with `notify`, send notifications for the duration of the context."""
+    """Export the per-object metrics and, with `notify`, send notifications for the duration of the context.
+
+    `holds` tells whether this replica reconciles a GitSource, and so exports it and its Syncs.
+    """
     monitor, clock, tasks = ResourceMonitor(controllers, holds=holds), client.clock, []
     metrics.resources.read, metrics.resources.clock = monitor.list_states, clock
     if notify is not None:

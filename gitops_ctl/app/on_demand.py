@@ -1,7 +1,7 @@
-"""Import and start the controllers of a domain when its kinds come into use.
+"""Import and start the controllers of a domain (an optional feature area) when its kinds come into use.
 
-Only controllers wait. The document rules and the trust verbs of every domain are always in force. A domain that has
-started runs until the process ends.
+Only the controllers are deferred. The document rules and the trust verbs of every domain are always in force. A domain
+that has started runs until the process ends.
 """
 
 import asyncio
@@ -29,7 +29,7 @@ log = structlog.get_logger(__name__)
 
 
 class DomainControllers(Runnable, Protocol):
-    """The controllers of one domain."""
+    """The controllers of one optional feature area, run and stopped together, with their work queues by name."""
 
     @property
     def queues(self) -> Mapping[str, AsyncQueue[NamespacedName]]: ...
@@ -39,7 +39,7 @@ ControllersT_co = TypeVar("ControllersT_co", bound=DomainControllers, covariant=
 
 
 class OnDemandDomain(Generic[ControllersT_co]):
-    """Runs a domain's controllers from the moment one of its triggers fires."""
+    """Imports, builds and runs the controllers of an optional feature area once one of its triggers returns."""
 
     def __init__(self, name: str, build: Callable[[], ControllersT_co], triggers: Sequence[Trigger]) -> None:
         """Prepare a domain without importing it. `name` is the module in `app.wiring` that `build` imports."""
@@ -70,7 +70,7 @@ class OnDemandDomain(Generic[ControllersT_co]):
         return self._loaded
 
     async def run(self) -> None:
-        """Wait until the domain is in use, then run its controllers. Return after `stop`."""
+        """Wait for a trigger unless the controllers are already built, then run them. Return after `stop`."""
         if self._loaded is None:
             await wait_for_first([self._stopped.wait, *self._triggers])
             if not self._stopped.is_set():
@@ -81,7 +81,7 @@ class OnDemandDomain(Generic[ControllersT_co]):
             await self.load().run()
 
     def stop(self) -> None:
-        """Stop waiting, or start no more reconciles."""
+        """Stop waiting for a trigger, and stop the controllers if they are built."""
         self._stopped.set()
         if self._loaded is not None:
             self._loaded.stop()

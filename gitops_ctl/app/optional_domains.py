@@ -1,4 +1,4 @@
-"""The domains that start on demand, and the kinds that start each of them.
+"""The optional groups of controllers (domains) that start on demand, and the kinds that start each of them.
 
 List every kind that a domain must act on even if no other of its kinds exists. Import a domain only inside its `build`.
 """
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class OptionalDomains:
-    """The optional domains of one manager; None for those that its options disable."""
+    """The groups of controllers that a manager starts on demand; None for those that its options disable."""
 
     cni: "OnDemandDomain[CniController]"
     scheduling: "OnDemandDomain[SchedulingController] | None"
@@ -46,12 +46,12 @@ class OptionalDomains:
         return tuple(domain for domain in domains if domain is not None)
 
     async def wait_for_quiet_fleet(self) -> None:
-        """Return once this process is not busy with a large change of devices."""
+        """Wait, up to a limit, while this process's device configuration controller is busy with a large change."""
         if self.fleet is not None and self.fleet.loaded is not None:
             await self.fleet.loaded.configs.wait_until_quiet()
 
     def get_drain_ages(self) -> Mapping[str, float | None]:
-        """Return the age of each queue's drain in seconds, or None where it is unknown."""
+        """Return the age in seconds of each queue's drain, None where unknown; empty until scheduling is loaded."""
         controller = None if self.scheduling is None else self.scheduling.loaded
         return {} if controller is None else controller.drains()
 
@@ -63,7 +63,7 @@ def prepare_domains(
     intervals: RolloutIntervals,
     network: NetworkOptions | None,
 ) -> OptionalDomains:
-    """Return the optional domains, without importing their controllers."""
+    """Return the groups of controllers that start on demand, without importing them. None options disable a group."""
     sharded = None if devices is None or shared.held is None else _prepare_devices(shared, devices, shared.held)
     fleet = None if sharded is None else _prepare_sharded_fleet(shared, sharded, intervals)
     return OptionalDomains(
@@ -137,10 +137,10 @@ def _prepare_devices(
 def _prepare_sharded_fleet(
     shared: SharedDependencies, devices: "OnDemandDomain[ShardedDevices]", intervals: RolloutIntervals
 ) -> "OnDemandDomain[FleetControllers]":
-    """Return the domain of the fleet-wide controllers of a sharded manager.
+    """Prepare the fleet-wide controllers of a sharded manager, which start on demand.
 
-    The caller runs it once this replica has the fleet Lease. It starts after the device controller has listed
-    everything again.
+    The caller runs the result once this replica has the fleet Lease. The controllers start after `devices` is loaded
+    and has listed all its objects again.
     """
     is_loaded = asyncio.Event()
     devices.when_loaded(lambda _devices: is_loaded.set())

@@ -17,7 +17,9 @@ DOMAINS: Final = ("trust", "kube_proxy", "iosxe", "nodes", "controllers", "upgra
 def register_domains(
     scheduling: SchedulingOptions | None = None, *, nodes: Mapping[str, Mapping[str, str]] | None = None
 ) -> None:
-    """Register every domain. A repeated call only replaces the scheduling options.
+    """Register the document validation rules and Sync hooks of every domain.
+
+    A repeated call only replaces `scheduling` and `nodes`.
 
     Args:
         scheduling: options that the scheduling rules depend on; None for the defaults.

@@ -65,14 +65,14 @@ class _Job:
 
 @dataclass
 class _SyncJobs:
-    """The latest jobs of one Sync. They run one at a time."""
+    """The latest render jobs of one Sync, and the lock that makes them run one at a time."""
 
     running: threading.Lock = field(default_factory=threading.Lock)
     jobs: dict[str, _Job] = field(default_factory=dict)
 
 
 class RenderJobs:
-    """Starts one job for each Sync and revision, and keeps its result. Thread-safe."""
+    """Renders Syncs in background threads, one job per Sync spec and revision, and caches results. Thread-safe."""
 
     def __init__(
         self, deps: RenderDependencies, options: RenderOptions, *, loop: asyncio.AbstractEventLoop, budget: MemoryBudget
@@ -89,11 +89,14 @@ class RenderJobs:
         self._accepted = AcceptedRenderer(self.renderer, documents=deps.documents, open_store=deps.reader.open_store)
 
     def __call__(self, revision: AcceptedRevision, sync: Sync) -> RenderedSet:
-        """Return the result of the Sync's job, starting it if necessary.
+        """Return a Sync's rendered documents at a revision, starting a background job if necessary.
+
+        It blocks until the job ends or has run for `PATIENCE_S`.
 
         Raises:
-            RenderPending: the job is slow.
-            GitopsError: it failed, or is a slow retry. Other Syncs thus wait only for the first attempt.
+            RenderPending: the first attempt is still running.
+            GitopsError: the job failed, or a retry is still running after this failure. Other Syncs thus wait only for
+                the first attempt.
         """
         job = self._get_or_start(revision, sync)
         future = job.future
@@ -128,7 +131,8 @@ class RenderJobs:
     def _find_parent(self, sync: Sync) -> AcceptedRevision | None:
         """Return the accepted revision of the source that applied this Sync object, or None.
 
-        That source must be trusted, be in the Sync's namespace, and differ from the Sync's own source.
+        That source must be in the Sync's namespace and differ from the Sync's own source. Its revision must be trusted
+        and allowed to take effect.
         """
         owner = parse_owner(sync.to_dict())
         if owner is None or owner.namespace != sync.metadata.namespace or owner.source == sync.spec.source_ref.name:

@@ -1,4 +1,4 @@
-"""The options and dependencies of renders in the manager. They do not import the renderer."""
+"""The options and dependencies for rendering Syncs in the manager. This module does not import the renderer."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -16,7 +16,7 @@ class RenderOptions:
     """Options for Syncs with `spec.render`.
 
     Attributes:
-        locate: returns the file of a program; None for those of the image.
+        locate: returns the executable of a rendering program by name; None uses the installed ones.
         allowed_networks: CIDRs of private servers that remote inputs may come from.
     """
 
@@ -27,7 +27,7 @@ class RenderOptions:
 
 @dataclass(frozen=True, slots=True)
 class RenderDependencies:
-    """What the jobs share with the controllers. `directory` gets the remote inputs of each namespace."""
+    """What the render jobs share with the controllers. `directory` stores fetched remote inputs, by namespace."""
 
     client: KubeClient
     revisions: AcceptedRevisions

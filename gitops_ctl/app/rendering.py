@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 
 
 class ManagerRendering:
-    """The manager's `RenderLoader`. Set `loop` to the event loop of the controllers before they run."""
+    """A callable that renders or decrypts a Sync's documents in the manager, importing the renderer on first use.
+
+    Set `loop` to the event loop of the controllers before they run.
+    """
 
     def __init__(self, deps: RenderDependencies, options: RenderOptions) -> None:
         self.deps, self._options = deps, options
@@ -48,10 +51,10 @@ class ManagerRendering:
         return self._get_budget().connect()
 
     def forget(self, key: NamespacedName) -> None:
-        """Drop the output of a deleted Sync."""
+        """Drop the cached render results of a deleted Sync."""
         if self.jobs is not None:
             self.jobs.forget(key)
 
     def list_programs(self) -> Mapping[str, str]:
-        """Return the files of the programs that have been used, by name."""
+        """Return the executable path of each rendering program that has been used so far, by name."""
         return dict(self.jobs.located) if self.jobs is not None else {}

@@ -1,4 +1,4 @@
-"""Read the documents of accepted revisions, keeping the clone on disk during each read."""
+"""Read the documents and files of accepted revisions, protecting the clone from removal during each read."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -22,7 +22,7 @@ _SHARED_TREE_ENTRIES: Final = 10_000
 
 
 class RevisionReader:
-    """A thread-safe loader that reads one revision at a time."""
+    """Reads the documents and files of accepted revisions from their clones. Thread-safe; loads run one at a time."""
 
     def __init__(self, cache: DocumentCache, *, clones: CloneCache) -> None:
         self._cache = cache
@@ -31,9 +31,9 @@ class RevisionReader:
         self._trees = TreeCache(_SHARED_TREE_ENTRIES)
 
     def __call__(self, revision: AcceptedRevision, path: str, *, decrypts: bool = False) -> DocumentSet:
-        """Return the documents under `path`.
+        """Load the documents under `path` in a revision. With `decrypts`, encrypted Secrets count as documents.
 
-        A document that would change the revision's own GitSource gets an error.
+        A document gets an error if its authors may not write it, or if it would change the revision's own GitSource.
 
         Raises:
             NotFound: the tree or the path does not exist.
@@ -59,12 +59,15 @@ class RevisionReader:
             return [change.path for change in diff_trees(store, earlier_tree, revision.tree)]
 
     def is_withdrawn(self, revision: AcceptedRevision, taken: RecordedApproval) -> bool:
-        """Return True if the revision's policy revokes a signer of the earlier approval `taken`. Thread-safe."""
+        """Return True if the revision's trust policy revokes the key that signed the approval `taken`. Thread-safe."""
         with self.open_store(revision) as store:
             return is_signer_revoked(store, taken, tip=revision.commit, policy_path=revision.policy_path)
 
     def list_unproposable(self, revision: AcceptedRevision, commit: str, proposer: str) -> list[str]:
-        """Return the files of a commit that the revision's policy does not let a proposer change. Thread-safe."""
+        """Return the files changed by a commit that the revision's trust policy does not let `proposer` change.
+
+        That is all of them if the policy does not list the proposer. Thread-safe.
+        """
         known = load_policy(self.read_file(revision, revision.policy_path)).proposers.get(proposer)
         with self.open_store(revision) as store:
             links = store.links(commit)

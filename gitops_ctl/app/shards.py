@@ -35,7 +35,11 @@ PARENT_RECHECK_S: Final = 1.0
 
 
 class ShardedControllers:
-    """Connects the controllers to a coordinator. `controllers.syncs` must have been entered."""
+    """Runs a manager's controllers so that they reconcile only the shards that the coordinator holds.
+
+    Fleet-wide controllers start once it has the fleet Lease. The context manager `controllers.syncs` must have been
+    entered.
+    """
 
     def __init__(self, controllers: Controllers, coordinator: ShardCoordinator) -> None:
         self._controllers, self._coordinator, self._held = controllers, coordinator, coordinator.held
@@ -58,7 +62,7 @@ class ShardedControllers:
         coordinator.listener = self
 
     async def run(self, *, until: Iterable["asyncio.Task[Any]"]) -> None:
-        """Run until one of `until` ends, then let running reconciles finish."""
+        """Run the controllers until one of them or of the `until` tasks ends, then let running reconciles finish."""
         controllers, is_elected = self._controllers, self._coordinator.fleet.leading
         devices = [] if controllers.domains.devices is None else [controllers.domains.devices]
         sharded: list[Runnable] = [controllers.sources, controllers.syncs, controllers.checks, *devices]
@@ -68,7 +72,7 @@ class ShardedControllers:
             await run_together([*sharded, self.follower, *fleet], until=until)
 
     def instrument(self, metrics: Metrics) -> None:
-        """Export which Leases this replica holds, and the follower's queue."""
+        """Export as metrics which Leases this replica holds, and the queue that follows other replicas' sources."""
         metrics.controllers.instrument("follower", self.follower.queue)
         metrics.leading.labels(FLEET_LEASE).set_function(self._coordinator.fleet.leading.is_set)
         for shard in range(self._held.count):

@@ -1,10 +1,10 @@
 """Arrange devices and their cables in a picture that reads from left to right. No I/O.
 
-CDP and LLDP do not say which device is above which. So the device that is closest to all others stands in the first
-column, with any twin that shares its neighbors. Each other device stands in the column of its distance from them.
+CDP and LLDP do not say which device is above which. So the device that is closest to all others is in the first column,
+with any device that shares most of its neighbors. Each other device is in the column of its distance from them.
 
-What hangs on the devices of a column falls into parts that have no cable between them, such as buildings. Each part
-gets rows of its own, so no cable crosses another part. Many devices with the same uplinks and no other cable share one
+The devices from a column onward are split into groups with no cable between them, such as buildings. Each group gets
+rows of its own, so no cable crosses another group. Many devices with the same uplinks and no other cable share one
 frame, and each uplink is drawn once for the frame. That keeps the picture readable with thousands of cables.
 """
 
@@ -41,11 +41,11 @@ class Box(NamedTuple):
 
 @dataclass
 class CablingPicture:
-    """The places of the devices, the frames around some of them, and the cables as SVG paths.
+    """The layout of the cabling picture: a box for each device, frames around some of them, and the cables.
 
     Attributes:
-        cables: each with 0 or 1, which tells the cables of the two devices of a pair apart.
-        too_far: the number of devices beyond the last column. They share a frame, without their own cables.
+        cables: (SVG path, 0 or 1). The number alternates between devices, to tell the cables of a pair apart.
+        too_far: the number of devices beyond the last column. They are drawn in frames, without their own cables.
     """
 
     devices: dict[Key, Box] = field(default_factory=dict)
@@ -61,7 +61,7 @@ class CablingPicture:
 
 
 def assign_columns(links: Links) -> dict[Key, int]:
-    """Return the column of each device, from 0."""
+    """Return each device's column in the cabling picture: its distance in cables from the central devices (0)."""
     columns: dict[Key, int] = {}
     for part in _split_into_parts(links, links.keys()):
         center = _find_center(links, part)
@@ -75,7 +75,7 @@ def assign_columns(links: Links) -> dict[Key, int]:
 
 
 def add_uplinks(links: Links, columns: Mapping[Key, int], devices: Iterable[Key]) -> set[Key]:
-    """Return the devices with all that stand between them and the first column."""
+    """Return the devices plus their uplinks, recursively. An uplink is a neighbor in an earlier column."""
     found = set(devices)
     queue = list(found)
     for key in queue:
@@ -88,10 +88,10 @@ def add_uplinks(links: Links, columns: Mapping[Key, int], devices: Iterable[Key]
 def draw_cabling(
     links: Links, columns: Mapping[Key, int], devices: Set[Key], *, size: tuple[int, int], small: Set[Key]
 ) -> CablingPicture:
-    """Arrange `devices`, which must include their uplinks.
+    """Lay out the cabling picture of `devices`, which must include their uplinks.
 
     Args:
-        links, columns: of the whole network.
+        links, columns: the neighbors and the column of each device of the whole network.
         devices: those to draw.
         size: the width and height of a device with its name.
         small: those that are drawn without a name if they are in a frame.
@@ -102,7 +102,7 @@ def draw_cabling(
 
 
 def _split_into_parts(links: Links, devices: Collection[Key]) -> list[set[Key]]:
-    """Return the sets of these devices that are connected without any other device."""
+    """Return the connected components of these devices, using only the cables between them."""
     remaining, parts = set(devices), []
     while remaining:
         queue = [remaining.pop()]
@@ -115,7 +115,7 @@ def _split_into_parts(links: Links, devices: Collection[Key]) -> list[set[Key]]:
 
 
 def _find_center(links: Links, part: Set[Key]) -> Key:
-    """Return the device with the least sum of distances to all others in its part of the network.
+    """Return the device of the connected component `part` with the least sum of distances to all its others.
 
     The devices that each one reaches are a bit mask, which grows by one cable in each round.
     """
@@ -134,20 +134,20 @@ def _find_center(links: Links, part: Set[Key]) -> Key:
 
 
 def _is_twin(links: Links, key: Key, center: Key) -> bool:
-    """Return True if the device shares several neighbors with the center, and most of those that the center has."""
+    """Return True if a device shares at least two neighbors with `center`, and more than half of the center's."""
     shared = len(links[key] & links[center])
     return shared > 1 and 2 * shared > len(links[center] - {key})
 
 
 class _Target(NamedTuple):
-    """A device or a frame, with the devices in the column before it to which it is cabled."""
+    """The box of a device or a frame, with the devices in the previous column to which it is cabled."""
 
     box: Box
     uplinks: frozenset[Key]
 
 
 class _Drawing:
-    """Fills a picture from top to bottom."""
+    """Places the devices, frames and cables of a `CablingPicture`, from top to bottom."""
 
     def __init__(self, links: Links, columns: Mapping[Key, int], size: tuple[int, int], small: Set[Key]) -> None:
         self._links, self._columns, self._small = links, columns, small
@@ -155,7 +155,10 @@ class _Drawing:
         self.picture = CablingPicture()
 
     def place(self, devices: Set[Key], *, column: int, top: int) -> tuple[list[_Target], int]:
-        """Place the devices of this and later columns. Return the boxes in this column, and the next free y."""
+        """Place devices in `column` and later ones, from the y position `top` down.
+
+        Return the boxes in `column` with their uplinks, and the next free y position.
+        """
         if column == _MAX_COLUMNS:
             self.picture.too_far += len(devices)
             frame = self._place_frame(sort_keys(devices), column, top)
@@ -188,7 +191,7 @@ class _Drawing:
         return _ROW_GAP + column * (self._width + _GUTTER)
 
     def _place_part(self, heads: Sequence[Key], rest: Set[Key], column: int, top: int) -> int:
-        """Place `heads` in this column and the `rest` of their part to the right, and draw their cables.
+        """Place a connected group of devices: `heads` in this column and the `rest` to the right, with their cables.
 
         Return the next free y position.
         """
@@ -234,7 +237,7 @@ class _Drawing:
 
 
 def _format_cross_link(upper: Box, lower: Box) -> str:
-    """Return the path between two devices of one column. It bends around any device between them."""
+    """Return the SVG path of a cable between two devices of one column. It bends around any device between them."""
     if lower.y - upper.y - upper.height <= _ROW_GAP:
         return f"M{upper.x + upper.width // 2} {upper.y + upper.height}V{lower.y}"
     start, end, bend = upper.y + upper.height - 3, lower.y + 3, upper.x - _ROW_GAP

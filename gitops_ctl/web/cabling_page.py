@@ -1,4 +1,4 @@
-"""The page of the cabling: each device with its state, and the waves of the change that is running."""
+"""The web page with the cabling picture: each device with its state, and the waves of the commit being applied."""
 
 import asyncio
 from collections import Counter
@@ -36,7 +36,7 @@ _MARKS: Final = {"True": "", "neutral": "", "False": "!"}
 
 @dataclass(frozen=True, slots=True)
 class DrawnWave:
-    """Devices that are at the same point of a change. `mark` is shown on each of them."""
+    """A group of devices at the same stage of applying a commit, such as done or next. Each is drawn with `mark`."""
 
     title: str
     mark: str
@@ -45,7 +45,7 @@ class DrawnWave:
 
 @dataclass(frozen=True, slots=True)
 class DrawnDevice:
-    """A device in the picture. `row` is None for a neighbor that is not managed, and `label` is empty if none fits."""
+    """A device in the cabling picture. `row` is None for an unmanaged neighbor; `label` is empty in a small box."""
 
     key: Key
     box: Box
@@ -112,7 +112,10 @@ def _shorten(name: str) -> str:
 
 
 async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> list[DrawnWave]:
-    """Group the devices of the running commit: done, stopped, being written, and the forecast waves of the others."""
+    """Group the enforced devices of the commit being applied: done, stopped, being written, and waiting.
+
+    The waiting ones are split into forecast waves if the viewer can see their Sync. Empty groups are left out.
+    """
     snapshot = request.state.snapshot
     enforced = [item for item in devices if get_bool(snapshot.config_summaries[item.key], "enforced")]
 
@@ -140,7 +143,10 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
 
 
 async def _build_fleet(request: PageRequest, config: Key) -> PacedFleet | None:
-    """Return the inputs for a forecast of a configuration's waves; None if the viewer may not see its Sync."""
+    """Return the inputs for forecasting the order of device writes in the Sync that owns a configuration.
+
+    Returns None if no Sync owns it, or if the viewer cannot see that Sync.
+    """
     snapshot = request.state.snapshot
     sync = get_owning_sync(snapshot.configs[config])
     if sync is None or (obj := snapshot.get_objects(resources.SYNC).get(sync)) is None:

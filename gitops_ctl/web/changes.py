@@ -1,4 +1,4 @@
-"""Changes and configurations in the words of `nac diff`. This is CPU work, so call it in a thread."""
+"""Format device changes and configurations for web pages, as `nac diff` does. CPU-bound, so call it in a thread."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -17,10 +17,10 @@ from gitops_ctl.web.devices import split_numbers
 
 @dataclass(frozen=True, slots=True)
 class ShownChange:
-    """One change in two forms.
+    """The change of one device's configuration, formatted as a diff of its data and as IOS commands.
 
     Attributes:
-        lines: in the keys of the data. Each starts with `+`, `-` or `~`, and a note with `!`.
+        lines: the diff in Network as Code keys. Each starts with `+`, `-` or `~`, and a note with `!`.
         commands: as IOS commands; none for a platform that has no such rendering.
     """
 
@@ -34,7 +34,7 @@ class ShownChange:
 
 @dataclass(frozen=True, slots=True)
 class ShownConfiguration:
-    """What a write would send to a device, and all that Git declares for it as IOS commands."""
+    """A device's pending change, and the whole configuration that Git declares for it, formatted for a web page."""
 
     pending: ShownChange
     intended: tuple[str, ...]
@@ -43,7 +43,7 @@ class ShownConfiguration:
 
 
 def show_diff(diff: DeviceDiff) -> ShownChange:
-    """Format a device's diff in the keys of the data and, if its platform has them, as IOS commands."""
+    """Format a device's diff in Network as Code keys and, if its platform has them, as IOS commands."""
     has_commands = diff.data.dialect is None or diff.data.dialect.shows_commands
     return ShownChange(tuple(format_diff(diff)), tuple(format_commands(diff.data)) if has_commands else ())
 
@@ -64,7 +64,7 @@ def show_configuration(obj: JsonObject, *, now: datetime) -> ShownConfiguration:
 
 
 def group_changes(changes: Sequence[tuple[str, ShownChange]]) -> list[tuple[list[str], ShownChange]]:
-    """Group the devices that have the same change, the largest group first."""
+    """Group (device name, change) pairs into (device names, change) by equal change, the largest group first."""
     groups: dict[ShownChange, list[str]] = {}
     for device, change in changes:
         groups.setdefault(change, []).append(device)

@@ -1,4 +1,4 @@
-"""What one commit changed, from a checkout on this machine."""
+"""Read which device configurations a commit changed, from a checkout on this machine."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -21,7 +21,7 @@ _CACHED_COMMITS: Final = 4
 
 @dataclass(frozen=True, slots=True)
 class CommitChanges:
-    """The differences of a commit from its first parent. A device is compared when a page first shows it."""
+    """The device configurations that a commit changed from its first parent. `show` diffs one, on first use."""
 
     specs: ChangedSpecs
     _shown: dict[ObjectId, ShownChange] = field(default_factory=dict)
@@ -39,7 +39,7 @@ class CommitChanges:
 
 @dataclass(frozen=True, slots=True)
 class CommitContent:
-    """The changes of a commit, and the accepted commits after it (`later`). If `changes` is None, `notice` says why."""
+    """The changes of a commit, and the later commits up to the accepted one. Without `changes`, `notice` says why."""
 
     changes: CommitChanges | None = None
     later: frozenset[str] = frozenset()

@@ -49,7 +49,10 @@ async def build_commit(request: PageRequest) -> Values:
 def _list_causes(
     request: PageRequest, source: Key, row: CommitRow, devices: Sequence[CommitDevice]
 ) -> list[JsonObject]:
-    """Return the summaries of the objects that may keep the commit from its devices."""
+    """Return the summaries of the objects that may explain why a commit has not reached its devices.
+
+    That is its GitSource if the commit is rejected, waiting or stale; else the source's Syncs if a device is waiting.
+    """
     item = request.get_summary(resources.GIT_SOURCE, source)
     if row.ready == "False" or row.verdict == "Waiting" or row.is_stale:
         return [item]
@@ -58,9 +61,9 @@ def _list_causes(
 
 
 async def _find_commit(request: PageRequest) -> tuple[Key, CommitRow]:
-    """Return the source and the row of the commit that the page's path names; raises NotFound or Forbidden.
+    """Return the GitSource's key and the row of the commit that the page's path names; raises NotFound or Forbidden.
 
-    Several sources may follow one repository. The one in the query comes first, and then that of the commit's devices.
+    Several sources may follow one repository. The one in the query is tried first, then those of the commit's devices.
     """
     snapshot, commit = request.state.snapshot, request.key[1].lower()
     if resources.GIT_SOURCE in snapshot.forbidden:

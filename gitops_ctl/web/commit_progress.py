@@ -1,4 +1,4 @@
-"""How far each commit got on the devices, and what happened last. No I/O."""
+"""Track how far each commit got on the devices, and list the recent commits and writes, for the web UI. No I/O."""
 
 import heapq
 from collections import Counter
@@ -27,7 +27,10 @@ _COLORS: Final = {
 
 @lru_cache(maxsize=256)
 def explain_reason(reason: str) -> str:
-    """Return the first sentence of the manual's explanation of a reason, for records that keep no message."""
+    """Return the first sentence of the manual's explanation of an IOSXEConfig's reason code; "" if it has none.
+
+    It is for records that keep no message.
+    """
     meanings = load_meanings().get(reason, ())
     meaning = next((item.meaning for item in meanings if "IOSXEConfig" in item.where), "")
     return meaning.partition(". ")[0].removesuffix(".").replace("`", "")
@@ -40,7 +43,7 @@ def get_stage_color(stage: CommitStage | None) -> str:
 
 @dataclass(frozen=True, slots=True)
 class CommitDevice:
-    """One IOSXEConfig of a commit.
+    """A device configuration that a commit affects, and how far the commit got on it.
 
     Attributes:
         spec: what the commit declares, or removes; None if only the status of the object names the commit.
@@ -58,7 +61,10 @@ class CommitDevice:
         return self.progress.stage if self.progress else None
 
     def describe(self) -> str:
-        """Say why the device is at its stage. The advice of a halt is left to the page of the device that failed."""
+        """Return why the device is at its stage, as `reason: message`, or else the note.
+
+        For a halted device, the advice after the first `; ` is cut: the page of the device that failed shows it.
+        """
         if self.progress is None:
             return self.note
         message = (
@@ -77,14 +83,17 @@ class TrackedCommit:
 
     @property
     def ready(self) -> str:
-        """The color of the commit's badge. It is not green while a device fails or waits, or files are stale."""
+        """The readiness that colors the commit's badge.
+
+        It is that of `row`, but `neutral` instead of `True` while a device fails or waits, or resolved files are stale.
+        """
         is_open = any(get_stage_color(stage) in ("False", "Unknown") for stage, _ in self.stages)
         return "neutral" if (is_open or self.row.is_stale) and self.row.ready == "True" else self.row.ready
 
 
 @dataclass(frozen=True, slots=True)
 class Activity:
-    """A commit, or a write that no commit explains: a repair of drift, or a changed secret."""
+    """An entry of the recent activity: a commit, or a device write without one (drift repair or changed secret)."""
 
     time: str
     commit: TrackedCommit | None = None
@@ -114,12 +123,12 @@ class CommitTracker:
         return result
 
     def find_sources(self, commit: str) -> set[Key]:
-        """Return the sources of the objects whose status names a commit."""
+        """Return the keys of the GitSources that own the device configurations whose status names a commit."""
         owners = (parse_owner(self._configs[key]) for key in self._keys_by_commit.get(commit, ()))
         return {(owner.namespace, owner.source) for owner in owners if owner is not None}
 
     def track(self, source: Key, row: CommitRow) -> TrackedCommit:
-        """Return the commit with the number of devices at each stage. It reads only their status, and no checkout."""
+        """Return the commit with the number of devices at each stage, from the configurations' status alone."""
         keys = self._find_recorded(source, row.commits)
         return TrackedCommit(
             source, row, count_stages(assess_progress(self._configs[key], commits=row.commits).stage for key in keys)
@@ -128,7 +137,10 @@ class CommitTracker:
     def list_devices(
         self, source: Key, row: CommitRow, changed: ChangedSpecs | None, later: Collection[str]
     ) -> list[CommitDevice]:
-        """Return the devices that the commit changed, or whose status names it, worst first."""
+        """Return the device configurations that a commit changed, or whose status names it, worst stage first.
+
+        `changed` is what the commit changed, or None without a checkout. `later` holds the accepted commits after it.
+        """
         devices = {item.key: item for item in self._list_changed(source, row, changed, later)} if changed else {}
         for key in self._find_recorded(source, row.commits) - devices.keys():
             progress = assess_progress(self._configs[key], commits=row.commits, later=later)
@@ -143,7 +155,10 @@ class CommitTracker:
         )
 
     def find_running(self) -> tuple[str, list[CommitDevice]]:
-        """Return the commit for which the most devices wait or are being written, with all its devices."""
+        """Return the commit for which the most enforced devices wait or are being written, with all its devices.
+
+        Returns `("", [])` if no commit is being applied.
+        """
         running: Counter[tuple[str, Key]] = Counter()
         for key in self._configs.keys() - self._undecided:
             config = self._configs[key]
@@ -157,7 +172,7 @@ class CommitTracker:
         return commit, self.list_devices(source, CommitRow(commit, "Accepted", "True"), None, ())
 
     def list_activity(self, commits: Iterable[TrackedCommit], *, limit: int) -> list[Activity]:
-        """Return the newest commits and repairs."""
+        """Return the newest `limit` entries among the commits and the device writes that no commit triggered."""
         writes = (
             Activity(get_str(write, "at"), config=config, write=write)
             for config in self._snapshot.config_summaries.values()

@@ -1,7 +1,7 @@
-"""The commits of a source with signer and verdict, from a checkout on this machine.
+"""List the commits of a GitSource with signer and verdict for the web UI, from a checkout on this machine.
 
-The cluster stores only the accepted and the rejected commit, so messages and signers come from verifying the checkout
-again. Whether a commit is accepted is always taken from the manager.
+The cluster stores only the observed, the accepted and the rejected commit, so messages and signers come from verifying
+the checkout again. Whether a commit is accepted is always taken from the manager.
 """
 
 from collections.abc import Collection, Iterable, Sequence, Set
@@ -36,7 +36,7 @@ _MAX_BODY: Final = 4000
 
 @dataclass(frozen=True, slots=True)
 class CommitRow:
-    """One commit.
+    """A commit as the web UI lists it, with its signer and the manager's verdict.
 
     Attributes:
         verdict: Accepted, Skipped, Root, Waiting, or the reason of the manager's rejection.
@@ -44,7 +44,7 @@ class CommitRow:
         signer: who the signature or the reviews prove; never the author line, which anyone can write.
         note: the rule that allows the commit, or why it is not accepted.
         merged: the commits that a merge brought in.
-        is_stale: it is in force, and its resolved files do not match its data.
+        is_stale: it is the accepted commit, and its resolved files do not match the data they were generated from.
     """
 
     commit: str
@@ -62,7 +62,7 @@ class CommitRow:
 
     @property
     def commits(self) -> tuple[str, ...]:
-        """The commits to which the manager may attribute the changes of this one."""
+        """This commit and those it merged: a device's status may name any of them for its changes."""
         return (self.commit, *self.merged)
 
     def describe(self) -> str:
@@ -72,17 +72,17 @@ class CommitRow:
 
 @dataclass(frozen=True, slots=True)
 class SourceHistory:
-    """The newest commits, newest first. `notice` says why some are missing, and how to get them."""
+    """The newest commits of a GitSource, newest first. `notice` says why some are missing, and how to get them."""
 
     rows: tuple[CommitRow, ...]
     notice: str = ""
 
 
 def find_checkout(directories: Sequence[Path], source: JsonObject) -> Path:
-    """Return the first checkout that has the accepted commit of a source, or its root if none is accepted.
+    """Return the first directory whose repository has a GitSource's accepted commit, or its root if there is none.
 
     Raises:
-        NotFound: there is none.
+        NotFound: no directory has that commit.
     """
     root = get_str(source, "spec", "trust", "root", "commit")
     commit = get_str(source, "status", "accepted", "revision") or root
@@ -122,7 +122,10 @@ class CommitReader:
         self._old: tuple[object, CommitRow | None] = None, None
 
     def read(self, obj: JsonObject, *, now: datetime) -> SourceHistory:
-        """Return the history of a GitSource; without a checkout, the commits that its status names."""
+        """Return the newest commits of a GitSource; without a checkout, only those that its status names.
+
+        A source without `spec.trust` has no rows, only a notice.
+        """
         source = parse_git_source(obj)
         if source.spec.trust is None:
             return SourceHistory((), "This source has no spec.trust, so its commits are not verified.")
@@ -140,7 +143,10 @@ class CommitReader:
             return SourceHistory(_list_status_rows(source), notice)
 
     def find(self, obj: JsonObject, prefix: str, *, now: datetime) -> CommitRow | None:
-        """Return the commit of a GitSource whose id starts with `prefix`. An old one needs its whole id."""
+        """Return the commit of a GitSource whose ID starts with `prefix`, or None.
+
+        A commit older than those that `read` lists is found only by its whole ID.
+        """
         source = parse_git_source(obj)
         row = next((row for row in self.read(obj, now=now).rows if row.commit.startswith(prefix)), None)
         if row is not None or source.spec.trust is None:
@@ -184,7 +190,7 @@ def _list_status_rows(source: GitSource) -> tuple[CommitRow, ...]:
 
 
 def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, now: datetime) -> list[CommitRow]:
-    """Return the rows of the commits after `base`, newest first."""
+    """Verify the commits of the GitSource `obj` after `base` up to `tip`, and return their rows, newest first."""
     source = parse_git_source(obj)
     trust, status, store = source.spec.trust, source.status, checkout.store
     assert trust is not None

@@ -1,4 +1,4 @@
-"""Find the groups of each device in the data of the accepted commits.
+"""Find the device groups of each device in the Network as Code data of the accepted commits.
 
 The resolved files do not name the groups, so the cluster does not know them. They come from a checkout.
 """
@@ -79,7 +79,10 @@ def _read_commit(store: ObjectStore, commit: str, configs: Sequence[JsonObject])
 
 
 def _find_projects(files: ListedFiles, paths: Sequence[str], configs: Sequence[JsonObject]) -> set[str]:
-    """Return the directories of the raw data. Each configuration names its own, relative to its resolved file."""
+    """Return the directories of the Network as Code data from which these configurations were resolved.
+
+    Each configuration names its directory in an annotation, relative to its resolved file among `paths`.
+    """
     by_name = {f"{get_key(config)[1]}.yaml": config for config in configs}
     roots: set[str] = set()
     for path in paths:
@@ -91,7 +94,10 @@ def _find_projects(files: ListedFiles, paths: Sequence[str], configs: Sequence[J
 
 
 def _list_memberships(files: ListedFiles, path: str, product: str) -> Iterator[tuple[str, str]]:
-    """Yield a device and a group for each membership in a data file. Either may name the other."""
+    """Yield (device, group) for each membership in a data file, under the top-level key `product`.
+
+    A device may list its groups, or a group its devices.
+    """
     text = read_text(files, path)
     for document in YamlLoader(path, []).load_documents(text) if "device_groups" in text else ():
         data = document.to_plain() if type(document.value) is dict else {}

@@ -20,7 +20,7 @@ _MAX_LINES: Final = 200
 
 @dataclass(frozen=True, slots=True)
 class ShownEntry:
-    """An entry with the first lines of its change, and the number of the others."""
+    """A recorded version of a device's configuration, with the first lines of its diff and the count of the rest."""
 
     entry: HistoryEntry
     at: str
@@ -30,7 +30,7 @@ class ShownEntry:
 
 @dataclass(frozen=True, slots=True)
 class DeviceTimeline:
-    """The newest entries and the number of all, or why there are none."""
+    """The newest recorded versions of a device's configuration and the count of all, or an `error` instead."""
 
     entries: tuple[ShownEntry, ...] = ()
     total: int = 0
@@ -38,7 +38,10 @@ class DeviceTimeline:
 
 
 def read_timeline(device: NamespacedName, *, location: str) -> DeviceTimeline:
-    """Return the newest entries, each with its difference from the one before."""
+    """Return the newest recorded versions of a device's running configuration, each with its diff from the previous.
+
+    `location` is the history repository. A failure to read it is returned in `error`, not raised.
+    """
     try:
         with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
             repository = open_location(location, device, Path(scratch), run_git_unattended)

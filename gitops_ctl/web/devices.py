@@ -20,7 +20,10 @@ _ENFORCING: Final = {"revert": "enforced", "pause": "paused"}
 
 @dataclass(frozen=True)
 class DeviceRow:
-    """A switch: the summaries of its CiscoDevice and of its configurations. `device` is empty if only they name it."""
+    """A row of the device table: the summaries of a CiscoDevice and of its configurations.
+
+    `device` is empty if configurations name the device but no CiscoDevice is visible.
+    """
 
     key: Key
     device: JsonObject
@@ -30,9 +33,10 @@ class DeviceRow:
 
     @cached_property
     def status(self) -> JsonObject:
-        """The summary of the device's worst configuration, or of its CiscoDevice if that has failed.
+        """The worst summary among the device's configurations and, if it has failed, its CiscoDevice.
 
-        The phase of a CiscoDevice tells whether it can be upgraded or run Pods, so only its errors count here.
+        The phase of a CiscoDevice tells whether it can be upgraded or run Pods, so only its errors count here. With
+        neither, the result is a neutral placeholder.
         """
         parts = [*self.configs]
         if get_str(self.device, "ready") == "False":
@@ -46,7 +50,7 @@ class DeviceRow:
 
     @cached_property
     def enforcing(self) -> str:
-        """`enforced`, `compared` or `paused`; `mixed` if its configurations differ, and empty without one."""
+        """The configurations' drift policy: `enforced`, `compared` or `paused`; `mixed` if they differ; "" if none."""
         words = {_ENFORCING.get(get_str(config, "driftPolicy"), "compared") for config in self.configs}
         return "mixed" if len(words) > 1 else "".join(words)
 
@@ -65,7 +69,7 @@ class DeviceRow:
 
     @property
     def model(self) -> str:
-        """The product ID that `onboard` read. Without it, the family that the worker sees, such as `C9000`."""
+        """The device's product ID as `onboard` read it, or else the family that the worker reports, such as `C9000`."""
         return get_str(self.device, "model") or get_str(self.last_read, "devicePlatform")
 
     @property
@@ -110,7 +114,7 @@ def split_numbers(text: str) -> tuple[str | int, ...]:
 
 
 def sort_keys(keys: Iterable[Key]) -> list[Key]:
-    """Sort devices by their names, as `split_numbers` does."""
+    """Sort (namespace, name) keys by name in natural order, so that sw2 comes before sw10."""
     return sorted(keys, key=lambda key: (split_numbers(key[1]), key))
 
 
@@ -136,7 +140,7 @@ _SORT_KEYS: Final[Mapping[str, Callable[[DeviceRow], Any]]] = {
 
 
 def build_device_rows(snapshot: Snapshot) -> dict[Key, DeviceRow]:
-    """Return a row for each device that an object names, in the order of their names."""
+    """Return a table row for each device that has a CiscoDevice or a configuration, sorted by name."""
     kinds = resources.DEVICE_CONFIGS.values()
     devices, can_list = snapshot.get_summaries(resources.DEVICE), set(snapshot.forbidden).isdisjoint(kinds)
     configs: dict[Key, list[JsonObject]] = {}
@@ -152,7 +156,7 @@ def parse_order(text: str) -> str:
 
 
 def sort_device_rows(rows: Sequence[DeviceRow], order: str = DEFAULT_ORDER) -> list[DeviceRow]:
-    """Sort by a result of `parse_order`. Equal rows keep their order."""
+    """Return the rows sorted by the column `order`, reversed if it starts with `-`. Equal rows keep their order."""
     return sorted(rows, key=_SORT_KEYS[order.removeprefix("-")], reverse=order.startswith("-"))
 
 

@@ -1,7 +1,7 @@
 """The pages that read the history of the running configurations: the search, and the comparison of two versions.
 
-Whoever may not list the configuration that Git declares for a device may not read its running one. The history knows
-nothing of the viewer, so both pages ask it only about the devices in the viewer's own snapshot.
+Whoever may not list the configuration that Git declares for a device may not read its running one. The history does not
+check the viewer's permissions, so both pages show only the devices in the viewer's own snapshot.
 """
 
 import asyncio
@@ -37,7 +37,11 @@ def _open_history(request: PageRequest, namespace: str) -> HistoryReader:
 
 
 async def build_search(request: PageRequest) -> Values:
-    """Search the latest configuration of each device. An error is shown below the form, which keeps its text."""
+    """Return the values of the search page: the lines that match the query in each device's latest configuration.
+
+    Only devices whose configuration the viewer may list are shown. Errors are returned as values, so that the form
+    keeps its text.
+    """
     text, readable = request.query.get("q", "").strip(), _list_readable(request)
     answers: list[HistoryAnswer] = []
     errors: list[GitopsError] = []
@@ -66,7 +70,11 @@ async def build_search(request: PageRequest) -> Values:
 
 
 async def _search_devices(history: HistoryReader, text: str, names: set[str]) -> list[HistoryAnswer]:
-    """Search these devices and no other. Even the count of matches on another device would tell something about it."""
+    """Search the configuration history for `text`, and return answers that cover only the devices in `names`.
+
+    If the history holds other devices, the search is repeated for `names` alone. Even the count of matches on another
+    device would tell something about it.
+    """
     answer = await history.search(text)
     stored = {device.name for device in answer.searched}
     if stored <= names:
@@ -89,7 +97,10 @@ class ComparedSide:
 
 
 async def build_comparison(request: PageRequest) -> Values:
-    """Compare two versions, also of two devices. With one device alone, that is its last change."""
+    """Return the values of the page that diffs two recorded running configurations, of one device or of two.
+
+    If the query names one device and no versions, the page shows that device's last change.
+    """
     readable, query = _list_readable(request), request.query
     is_qualified = len({namespace for namespace, _ in readable}) > 1
     devices = {"/".join(key) if is_qualified else key[1]: key for key in readable}
@@ -122,9 +133,10 @@ async def build_comparison(request: PageRequest) -> Values:
 async def _open_device(
     request: PageRequest, name: str, devices: Mapping[str, Key], scratch: Path
 ) -> tuple[HistoryRepository, ComparedSide]:
-    """Open the history of the named device, and return it with the device's side of the comparison.
+    """Open the configuration history of a device in `scratch`, and return it with the device's list of versions.
 
-    A link names a device with its namespace, and the form may name it without.
+    `name` is a key of `devices`, or `namespace/name` as in a link. Raises NotFound if the viewer may not see the
+    device, or if it has no version.
     """
     key = devices.get(name) or next((key for key in devices.values() if "/".join(key) == name), None)
     if key is None:
@@ -137,7 +149,10 @@ async def _open_device(
 
 
 def _choose(side: ComparedSide, version: str, *, default: int) -> HistoryEntry:
-    """Return the entry with this id, or without an id the one at the position `default`."""
+    """Return the version whose ID starts with `version`; if that is empty, the one at index `default` or the oldest.
+
+    Raises NotFound unless the prefix has at least seven characters and matches exactly one version.
+    """
     if not version:
         return side.entries[min(default, len(side.entries) - 1)]
     named = [entry for entry in side.entries if len(version) >= _MIN_ID_LENGTH and entry.id.startswith(version)]

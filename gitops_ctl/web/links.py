@@ -1,4 +1,4 @@
-"""Build the addresses of the view's pages, choose its tabs, and check external addresses before they become links."""
+"""Build the URLs of the web UI's pages, choose its tabs, and check external URLs before they become links."""
 
 from dataclasses import dataclass
 from typing import Final
@@ -24,7 +24,7 @@ _SECTIONS: Final = {
 
 
 def list_sections(snapshot: Snapshot | None, *, current: str) -> list[str]:
-    """Return the tabs that have content, and that of the current page."""
+    """Return the names of the web UI's tabs that have content, and the `current` one. "" is the overview."""
     if snapshot is None:
         return list(dict.fromkeys(("", current)))
 
@@ -50,7 +50,7 @@ def list_sections(snapshot: Snapshot | None, *, current: str) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class Links:
-    """Builds addresses below `prefix`, which may be secret. They are markup, so that redaction leaves them whole."""
+    """Builds page URLs under `prefix`, which may hold a secret. They are `Markup`, so redaction leaves them whole."""
 
     prefix: str
 
@@ -64,7 +64,7 @@ class Links:
         return escape(f"?{urlencode({name: value for name, value in query.items() if value})}")
 
     def format_item(self, item: JsonObject) -> Markup:
-        """Return the address of the page that shows a summary."""
+        """Return the URL of the page that shows the object which the summary `item` describes."""
         kind, namespace, name = (get_str(item, field) for field in ("kind", "namespace", "name"))
         if kind in _SECTIONS:
             return self.format_path(_SECTIONS[kind], namespace, name)
@@ -75,5 +75,5 @@ class Links:
 
     @staticmethod
     def is_web_address(url: str) -> bool:
-        """Return True if an address from a forge may become a link. `javascript:` and the like stay text."""
+        """Return True if a URL from a forge may become a link: it starts with `https://` and is printable."""
         return url.startswith("https://") and url.isprintable()

@@ -1,4 +1,4 @@
-"""The objects of a Sync: its Inventory, joined with the holds and the drift in its status and with live health."""
+"""List a Sync's objects for the web UI: its Inventory, joined with holds and drift from its status, and health."""
 
 import asyncio
 from collections.abc import Mapping, Sequence
@@ -39,7 +39,7 @@ class ObjectRow:
 
 
 async def fetch_declaring_files(client: KubeClient, namespace: str, sync: str) -> dict[ObjectId, str]:
-    """Return the file of each object in the Inventory of a Sync.
+    """Return, for each object in the Inventory of a Sync, the path of the Git file that declares it.
 
     Raises:
         Forbidden: the user may not get Inventories.
@@ -55,7 +55,10 @@ async def fetch_declaring_files(client: KubeClient, namespace: str, sync: str) -
 
 
 def list_object_rows(sync: JsonObject, files: Mapping[ObjectId, str]) -> list[ObjectRow]:
-    """Return the rows without their health: held objects first, then drifted and unhealthy ones."""
+    """Return a row for each object in `files`, and each that the Sync's status reports as held or drifted.
+
+    Held objects come first, then drifted and unhealthy ones. The rows' health is not filled in.
+    """
     status = get_object(sync, "status")
     rows = {str(identity): ObjectRow(str(identity), identity, file) for identity, file in files.items()}
     for entry in get_objects(status, "held"):
@@ -83,7 +86,10 @@ class HealthReader:
         self._sandbox.close()
 
     async def add_health(self, obj: JsonObject, rows: Sequence[ObjectRow]) -> list[ObjectRow]:
-        """Return the rows of the Sync `obj` with their health. That costs one read each."""
+        """Return the rows of the Sync `obj` with their live health, which costs one API read each.
+
+        If the Sync targets another cluster or has invalid health checks, the rows only get a message that says so.
+        """
         sync = parse_sync(obj)
         if sync.spec.kube_config_secret_ref is not None:
             return [replace(row, health_message="it is in another cluster") for row in rows]

@@ -1,4 +1,4 @@
-"""The inputs of a page, and the part of a list that its query selects."""
+"""The inputs of a web page, and the filtering and pagination of lists by its query."""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -35,7 +35,7 @@ class ListPage(Generic[T]):
 
 
 def select_matches(rows: Sequence[T], text: str, describe: Callable[[T], str]) -> Sequence[T]:
-    """Return the rows whose description has each word of `text`, in any case."""
+    """Return the rows whose description, from `describe`, contains each word of `text`, ignoring case."""
     if not (words := text.casefold().split()):
         return rows
     described = ((row, describe(row).casefold()) for row in rows)
@@ -43,7 +43,10 @@ def select_matches(rows: Sequence[T], text: str, describe: Callable[[T], str]) -
 
 
 def select_page(rows: Sequence[T], query: Mapping[str, str], describe: Callable[[T], str]) -> ListPage[T]:
-    """Return the page that `page` names, of the rows that match `q`. An invalid number means 1."""
+    """Filter the rows by the query's `q`, and return the page that its `page` names.
+
+    `describe` returns the text that is searched. An invalid page number means 1, and one past the end the last page.
+    """
     text, requested = query.get("q", "").strip(), query.get("page", "")
     matching = select_matches(rows, text, describe)
     last = max(1, -(-len(matching) // PAGE_SIZE))
@@ -76,7 +79,7 @@ class PageRequest:
         return summary
 
     def get_object(self, resource: Resource, key: Key | None = None) -> JsonObject:
-        """Like `get_summary`, for the object itself."""
+        """Return the page's object, or the one with `key`, from the snapshot. Raises Forbidden or NotFound."""
         return self.state.snapshot.get_objects(resource)[get_key(self.get_summary(resource, key))]
 
     def list_syncs(self, source: Key) -> list[JsonObject]:
@@ -91,5 +94,5 @@ class PageRequest:
 
 
 def describe_summary(item: JsonObject) -> str:
-    """Return the text that the filter searches."""
+    """Return the text that the list filter searches for an object's summary: its name, kind and reason."""
     return " ".join(("/".join(get_key(item)), get_str(item, "kind"), get_str(item, "reason")))

@@ -1,4 +1,4 @@
-"""The pages: each function collects the values of one template in `templates/ui/`."""
+"""The web UI's pages: the `PAGES` table, and the functions that collect the values of their templates."""
 
 from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
@@ -64,7 +64,10 @@ async def _build_overview(request: PageRequest) -> Values:
 
 
 def _group_waits(waits: Sequence[Wait]) -> list[Sequence[Wait]]:
-    """Return the rows of waits. More than a few devices with the same reason and commit share one row."""
+    """Group the overview's waits into table rows.
+
+    More than five device configurations with the same reason and commit share a row. Any other wait has its own.
+    """
     groups: dict[object, list[Wait]] = {}
     for number, wait in enumerate(waits):
         is_device = get_str(wait.item, "kind") in resources.DEVICE_CONFIGS
@@ -79,7 +82,7 @@ def _group_waits(waits: Sequence[Wait]) -> list[Sequence[Wait]]:
 async def _list_commits(request: PageRequest) -> tuple[list[tuple[Key, CommitRow]], list[str]]:
     """Return the newest commits with their sources, and the notices that say why some are missing.
 
-    Only the sources that moved last are read, because each costs a look into the checkouts.
+    Only the five sources that changed last are read, because each requires reading the local checkouts.
     """
     sources = request.state.snapshot.get_objects(resources.GIT_SOURCE)
     newest = sorted(sources, key=lambda key: get_str(sources[key], "status", "observed", "at"), reverse=True)
@@ -219,9 +222,9 @@ async def _build_rollout(request: PageRequest) -> Values:
 
 
 def _name_rollout_wait(target: TargetExplanation, waits: Sequence[Wait]) -> TargetExplanation:
-    """Return the target with the rollout's own wait as its cause, if nothing else blocks the device.
+    """Return a device's explanation with the rollout's first wait as its cause, if nothing else blocks the device.
 
-    A device is explained as if its rollout could run, so "nothing blocks it" would mislead while that waits.
+    A device is explained as if its rollout could run, so "nothing blocks it" would mislead while the rollout waits.
     """
     if not waits or target.unmet is None or target.unmet.reason != NEXT_RECONCILE:
         return target
@@ -240,11 +243,11 @@ async def _build_cards(title: str, kinds: Sequence[Resource], request: PageReque
 
 @dataclass(frozen=True, slots=True)
 class WebPage:
-    """One page of the view: its path, its template, and the function that collects the template's values.
+    """One page of the web UI: its path, its template, and the function that collects the template's values.
 
     Attributes:
-        kinds: those that it shows. It says so if the user may not list one.
-        is_live: it reloads itself.
+        kinds: the resource kinds that it shows. The page says so if the user may not list one.
+        is_live: the page reloads itself.
     """
 
     path: str

@@ -1,4 +1,4 @@
-"""Reads what the pages show. Nothing is read while no page is open."""
+"""Read and cache what the web pages show, from the cluster and the checkouts. Reads happen only on request."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
@@ -48,7 +48,7 @@ SyncComparer = Callable[[KubeClient, NamespacedName, Path, str], Awaitable[Check
 
 @dataclass(frozen=True, slots=True)
 class ViewOptions:
-    """What the command line gives to a view.
+    """The command-line settings of the web UI.
 
     Attributes:
         namespace: the only one that is shown; all if it is empty.
@@ -81,7 +81,7 @@ class ViewOptions:
 
 @dataclass(frozen=True)
 class ClusterState:
-    """A snapshot, what its objects wait for, and the warning about a manager that is not running."""
+    """A snapshot of the cluster, what its objects wait for, and a warning if the manager is not running."""
 
     snapshot: Snapshot
     waits: tuple[Wait, ...]
@@ -101,7 +101,10 @@ class ClusterState:
 
 
 class _GroupCache:
-    """Reads the groups of the devices in the background, once for each accepted commit."""
+    """Caches the groups of the devices, read from the checkouts in the background.
+
+    They are read again when an accepted commit or the set of configurations changes, or some time after a failure.
+    """
 
     def __init__(self, directories: Sequence[Path]) -> None:
         self._directories = directories
@@ -155,10 +158,10 @@ class ViewReader:
             self._reading.cancel()
 
     async def read_state(self) -> ClusterState:
-        """Return a state that is at most `FRESH_S` old. Requests that arrive during a reading share it.
+        """Return the cluster's state, from a cache if that is at most `FRESH_S` old. Concurrent requests share a read.
 
-        For a large fleet, the last reading answers for a few seconds more while the next one runs. A failed reading
-        ends that, so a page never goes on showing old states without its error.
+        For a large fleet, a cached state up to 15 seconds old is returned while the next read runs. A failed read
+        clears the cache, so a page does not go on showing old states without its error.
 
         Raises:
             GitopsError: the cluster is unreachable, or rejects the credentials.
@@ -186,7 +189,7 @@ class ViewReader:
         return rows, groups.notice
 
     async def read_subjects(self, state: ClusterState, commits: Iterable[str]) -> Mapping[str, str]:
-        """Return the subjects of commits. They come only from the sources that the viewer may list."""
+        """Return the subject line of each commit that is in a checkout of a source that the viewer may list."""
         sources = list(state.snapshot.get_objects(resources.GIT_SOURCE).values())
         return await asyncio.to_thread(read_subjects, self.options.directories, sources, set(commits) - {""})
 
@@ -215,10 +218,10 @@ class ViewReader:
             return await asyncio.to_thread(lambda: [changes.show(spec) for spec in specs])
 
     async def read_configuration(self, config: JsonObject) -> ShownConfiguration:
-        """Fetch a whole configuration, and format its data and its pending changes for a page.
+        """Fetch a whole device configuration, and format its data and its pending changes for a page.
 
-        A snapshot lacks the data. The object is listed by its name, which needs no permission beyond that of the
-        snapshot.
+        `config` comes from a snapshot, which omits the data. The object is listed by its name, which needs no
+        permission beyond that of the snapshot.
 
         Raises:
             GitopsError: it is gone, or cannot be read.
@@ -231,7 +234,9 @@ class ViewReader:
         return await asyncio.to_thread(show_configuration, listed.items[0], now=self.client.clock.wall())
 
     async def read_diff(self, sync: JsonObject, source: JsonObject) -> CheckoutComparison:
-        """Compare the accepted revision with the cluster, by dry runs. The work tree is never used.
+        """Compare a Sync's documents at its source's accepted commit with the cluster, by dry runs.
+
+        The documents come from a checkout's Git objects, not from its work tree.
 
         Raises:
             GitopsError: no revision is accepted, no checkout has it, or the Sync's documents cannot be read.

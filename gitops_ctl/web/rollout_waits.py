@@ -21,7 +21,10 @@ _CLEAR_UNATTENDED: Final = ("AdmissionBlocked", RolloutBlockReason.PREFLIGHT, Ro
 
 
 def list_rollout_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
-    """Yield the first unmet condition of a rollout, if it has one."""
+    """Yield at most one wait for the rollout with the summary `item`, with the next steps if a person is needed.
+
+    Nothing is yielded if the rollout has no unmet condition.
+    """
     namespace, name = get_key(item)
     obj = snapshot.get_objects(resources.ROLLOUT)[namespace, name]
     first, since = _find_first_unmet(obj, item, snapshot), get_str(item, "since")

@@ -6,7 +6,7 @@ A private view answers with the user's cluster credentials, so only that user's 
 - Every path starts with a random token, which keeps other local users out.
 - It answers only to a loopback name in `Host`, which defeats DNS rebinding.
 
-A team's view needs none of that: it has no credentials but those of each request.
+A view that a team shares needs none of that: it has no credentials but the cluster token of each request.
 """
 
 import hmac
@@ -56,7 +56,7 @@ _Authenticator = Callable[[web.Request], Awaitable[ViewReader]]
 
 @dataclass(frozen=True, slots=True)
 class ListenAddress:
-    """Where a view listens. Port 0 means any free one."""
+    """The host, port and TLS context on which the web UI listens. Port 0 means any free one."""
 
     host: str = LOOPBACK
     port: int = 0
@@ -68,7 +68,9 @@ class ListenAddress:
 
 @asynccontextmanager
 async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, token: str) -> AsyncIterator[str]:
-    """Serve a private view, and yield its address. Port 0 means any free one.
+    """Serve the web UI on loopback with this client's credentials, and yield its URL.
+
+    `token` is the secret that every path must start with. Port 0 means any free one.
 
     Raises:
         Refused: USAGE, the port cannot be used.
@@ -84,7 +86,7 @@ async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, tok
 
 @asynccontextmanager
 async def serve_team_view(sessions: TeamSessions, address: ListenAddress) -> AsyncIterator[str]:
-    """Serve a view to whoever has a token of the cluster, and yield its address.
+    """Serve the web UI to several users, who each authenticate with their own cluster token, and yield its URL.
 
     Raises:
         Refused: USAGE, the address cannot be used.
@@ -156,7 +158,10 @@ async def _serve_asset(name: str, _request: web.Request) -> web.Response:
 
 
 async def _serve_page(links: Links, page: WebPage, request: web.Request) -> web.Response:
-    """Render a page, or an error page if that fails. The error page reloads itself, so the view recovers."""
+    """Render a page, or an error page if reading its data raises GitopsError.
+
+    The error page of a live page reloads itself, so the view recovers.
+    """
     reader = request[_READER]
     key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))
     state: ClusterState | None = None

@@ -66,10 +66,10 @@ Key = tuple[str, str]
 
 @dataclass(frozen=True)
 class Snapshot:
-    """The objects of each listed kind.
+    """The cluster objects that the web UI shows, listed at one time with the user's permissions.
 
     Attributes:
-        objects: by kind name, then by key. A kind that is not installed or not readable has no entry.
+        objects: by kind name, then by (namespace, name). A kind that is not installed or not readable has no entry.
         forbidden: the kinds that the user may not list.
     """
 
@@ -116,7 +116,10 @@ class Snapshot:
 
     @cached_property
     def has_only_devices(self) -> bool:
-        """True if one repository manages devices and nothing else. The pages then need not speak of Syncs."""
+        """True if at most one GitSource manages devices and, judging by object counts, nothing else.
+
+        The pages then need not mention Syncs.
+        """
         if not self.configs or len(self.get_objects(resources.GIT_SOURCE)) > 1:
             return False
         applied = sum(get_int(sync, "counts", "objects") for sync in self.list_summaries(resources.SYNC))
@@ -164,13 +167,16 @@ class Snapshot:
 
 
 def get_key(obj: JsonObject) -> Key:
-    """Return the key of an object, or of its summary."""
+    """Return the (namespace, name) of an object, or of its summary."""
     named = get_object(obj, "metadata") or obj
     return get_str(named, "namespace"), get_str(named, "name")
 
 
 async def fetch_snapshot(client: KubeClient, *, namespace: str) -> Snapshot:
-    """List every kind. Cluster-scoped kinds are read only for all namespaces.
+    """List the kinds that the web UI shows, in `namespace` or, if that is empty, in the whole cluster.
+
+    Cluster-scoped kinds are read only in the second case. A kind that is not installed is left out, and one that the
+    user may not list is recorded in `forbidden`.
 
     Raises:
         GitopsError: the cluster is unreachable, or rejects the credentials.

@@ -1,4 +1,4 @@
-"""What an object waits for, and the steps that clear it."""
+"""The `Wait` record of the web UI: what an object waits for, and the steps that a person can take to clear it."""
 
 from dataclasses import dataclass, replace
 from typing import Self
@@ -9,7 +9,7 @@ from gitops_ctl.core.next_step import NextStep
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """One reason why an object is not settled.
+    """One reason why an object is not ready or needs attention, with the steps that a person can take.
 
     Attributes:
         item: the summary of the object.

@@ -1,4 +1,4 @@
-"""Summaries for the pages of `ui` and `report`. They extend those of `status` by what only a page has room for."""
+"""Summaries of objects for the HTML pages of `ui` and `report`, with more detail than `status` prints."""
 
 from typing import Final
 
@@ -43,7 +43,10 @@ def summarize_sync(obj: JsonObject) -> JsonObject:
 
 
 def summarize_device(obj: JsonObject) -> JsonObject:
-    """Summarize a CiscoDevice. It has no Ready condition, so its phase decides, and then its topology."""
+    """Summarize a CiscoDevice for a web page.
+
+    It has no Ready condition, so its phase gives `ready`. The message is that of a false `TopologyReady` condition.
+    """
     spec, status, labels = get_object(obj, "spec"), get_object(obj, "status"), get_object(obj, "metadata", "labels")
     phase, topology = get_str(status, "phase"), get_condition(status, "TopologyReady") or EMPTY
     cause = topology if get_str(topology, "status") == "False" else EMPTY
@@ -68,7 +71,10 @@ def summarize_device(obj: JsonObject) -> JsonObject:
 
 
 def mark_drift(summary: JsonObject) -> JsonObject:
-    """Return the summary with `ready` set to `Drifted` if it has differences that are only reported."""
+    """Return the summary with `ready` set to `Drifted` if it has differences that are reported but not corrected.
+
+    That is the case if it is ready nonetheless, or in report mode and phase `Drifted`. Otherwise it is unchanged.
+    """
     has_drift = get_int(summary, "differenceCount") or get_int(summary, "changeCount")
     is_reported = get_str(summary, "ready") == "True" or (
         get_str(summary, "mode") == "report" and get_str(summary, "phase") == "Drifted"
@@ -98,7 +104,11 @@ def is_open_proposal(summary: JsonObject) -> bool:
 
 
 def describe_rejection(rejected: JsonObject) -> str:
-    """Say why a commit was rejected, from `status.rejected` of its source. The condition's message is mostly advice."""
+    """Return why a commit was rejected, from `status.rejected` of its GitSource.
+
+    That is its `cause`, or else its verb, path, rule and hint. The condition's message is mostly advice, so it is not
+    used.
+    """
     change = f"{get_str(rejected, 'verb')} {get_str(rejected, 'path')}".strip()
     facts = (change, get_str(rejected, "rule"), get_str(rejected, "hint"))
     return get_str(rejected, "cause") or ": ".join(filter(None, facts))

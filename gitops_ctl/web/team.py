@@ -1,4 +1,4 @@
-"""The people who use a shared web view. Each request brings a cluster token, and is answered with what it may read."""
+"""Sessions of a shared web UI. Each request brings a cluster token, and is answered with what that token may read."""
 
 import asyncio
 import base64
@@ -31,15 +31,17 @@ class _Session:
 
 
 class TeamSessions:
-    """One reader for each token, so that nobody is shown what another person's permissions have read."""
+    """The sessions of a shared web UI, one per cluster token, so that users never see each other's cached data."""
 
     def __init__(self, cluster: ClusterConfig, options: ViewOptions, *, clock: Clock) -> None:
-        """`cluster` must have no client certificate, which the API server would prefer to a token."""
+        """Start with no sessions. `cluster` must have no client certificate, which would override the tokens."""
         self._cluster, self._options, self._clock = cluster, options, clock
         self._sessions: dict[str, _Session] = {}
 
     async def authenticate(self, request: web.Request) -> ViewReader:
-        """Return the reader of the request's token. The API server judges it each time, so a revocation is immediate.
+        """Return the cluster reader for the request's token, opening a session if needed and closing idle ones.
+
+        The API server checks the token on each request, so a revocation is immediate.
 
         Raises:
             HTTPUnauthorized: there is no token, or the API server rejects it.
@@ -87,7 +89,7 @@ class TeamSessions:
 
 
 def parse_token(authorization: str) -> str:
-    """Return the bearer token of a proxy, or the password of a browser's own sign-in dialog; else ""."""
+    """Return the token in an `Authorization` header: a Bearer token or a Basic password; "" if absent or malformed."""
     scheme, _, value = authorization.partition(" ")
     token = value if scheme.lower() == "bearer" else ""
     if scheme.lower() == "basic":

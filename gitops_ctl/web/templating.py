@@ -1,4 +1,4 @@
-"""Render the HTML templates in `templates/`. Every value is redacted and escaped automatically."""
+"""Render the HTML templates in `templates/`. Values are escaped, and strings redacted, unless they are markup."""
 
 import functools
 import json
@@ -47,7 +47,10 @@ def _build_environment() -> "jinja2.Environment":
 
 
 def _clean_text(value: object) -> object:
-    """Redact credentials, and spell out invisible characters: a right-to-left override could disguise a name."""
+    """Redact credentials in a string, and escape invisible characters, which could disguise a name.
+
+    Markup and values that are not strings are returned unchanged.
+    """
     if not isinstance(value, str) or hasattr(value, "__html__"):
         return value
     return _spell_out(redact_text(value))
@@ -56,8 +59,8 @@ def _clean_text(value: object) -> object:
 def _format_change_line(line: str) -> object:
     """Prepare a line of a device diff for a template.
 
-    A line in which the diff has already named or hidden a secret is only escaped, because redacting it again would
-    garble it.
+    A line in which the diff has already named or hidden a secret is escaped and returned as markup, because redacting
+    it again would garble it. Any other line is returned unchanged, for the template to redact.
     """
     from markupsafe import escape  # noqa: PLC0415 - only pages need it
 

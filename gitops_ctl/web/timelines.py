@@ -33,7 +33,7 @@ class _Bar:
 
 @dataclass(frozen=True, slots=True)
 class TimelineBlock:
-    """A bar placed on the timeline. `left` and `width` are percentages."""
+    """A bar on a rollout's timeline, for one stage of a device's upgrade. `left` and `width` are percentages."""
 
     title: str
     color: str
@@ -43,7 +43,7 @@ class TimelineBlock:
 
 @dataclass(frozen=True, slots=True)
 class TimelineRow:
-    """One device of a timeline."""
+    """One device on a rollout's timeline: its name, its status and the bars of its upgrade stages."""
 
     name: str
     status: str
@@ -52,7 +52,7 @@ class TimelineRow:
 
 @dataclass(frozen=True, slots=True)
 class RolloutTimeline:
-    """One rollout: its `status` summary, the title and devices of each wave, and the period that they span."""
+    """The timeline chart of a rollout: its summary, the title and device rows of each wave, and the time span."""
 
     summary: JsonObject
     waves: tuple[tuple[str, tuple[TimelineRow, ...]], ...]
@@ -101,7 +101,10 @@ def _place_bar(bar: _Bar, first: datetime, last: datetime) -> TimelineBlock:
 
 
 def _list_bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
-    """Yield one bar per part of the upgrade. A running part ends at `now`."""
+    """Yield a timeline bar for each started stage of a device's upgrade, then for the time after the upgrade.
+
+    A stage that is still running ends at `now`.
+    """
     times = {get_str(item, "what"): _parse_time(get_str(item, "at")) for item in get_objects(device, "times")}
     end = times.get(_END) or now
     begins = [(name, timestamp) for name in _PARTS if (timestamp := times.get(name)) is not None]
@@ -115,7 +118,10 @@ def _list_bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
 
 
 def _find_soak_bar(device: JsonObject, ended: datetime | None, now: datetime | None) -> _Bar | None:
-    """Return the bar from the upgrade's end to the target's end. It is green only if nothing failed."""
+    """Return the timeline bar for the time after a device's upgrade `ended`, or None if there is no such time.
+
+    It lasts until the device's final phase in the rollout, or `now`. It is labeled as soaking, failed or cancelled.
+    """
     phase = get_str(device, "phase")
     until = _parse_time(get_str(device, "since")) if phase in ROLLOUT_ENDED_PHASES else now
     if ended is None or until is None or until <= ended:

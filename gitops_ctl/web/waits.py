@@ -35,7 +35,7 @@ def list_waits(snapshot: Snapshot) -> list[Wait]:
 
 
 def _build_wait(item: JsonObject, *steps: NextStep, cause: JsonObject = EMPTY, is_failure: bool = False) -> Wait:
-    """Return a wait with the words of `cause`, a condition, or else with those of the object's readiness."""
+    """Return a wait for the summary `item`, with the reason and message of the condition `cause`, or else its own."""
     words, since = cause or item, get_str(cause, "lastTransitionTime") or get_str(item, "since")
     reason = get_str(words, "reason") or "NoStatus"
     return Wait(item, reason, get_str(words, "message"), steps, is_failure, since)
@@ -119,7 +119,10 @@ def _list_sync_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
 
 
 def _list_hold_waits(item: JsonObject) -> Iterator[Wait]:
-    """Yield the first holds. Those that only wait for another object are left out, unless there is no other."""
+    """Yield a wait for each of the first five objects that a Sync holds back.
+
+    Those that only wait for another object are left out, unless there are no others.
+    """
     held = get_objects(item, "held")
     causes = [entry for entry in held if get_str(entry, "reason") not in _WAITS_FOR_ANOTHER] or held
     shown = causes[:_SHOWN_HOLDS]
@@ -161,7 +164,8 @@ def _list_condition_waits(item: JsonObject) -> Iterator[Wait]:
 def _list_config_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
     """Yield the wait of a device configuration, unless it is ready or only partly compared.
 
-    Each task shows once. So the steps of a pause are left to its Sync, and those of a halt to the device that failed.
+    So that each task shows once, the wait has no steps if its Sync shows them, as for a pause, or if it is halted by
+    the failure of a device that shows them.
     """
     if get_str(item, "ready") in ("True", PARTIAL):
         return
@@ -224,7 +228,10 @@ def _list_other_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
 
 
 def _join_pull_requests(waits: list[Wait]) -> list[Wait]:
-    """Offer an open pull request as the first step of the rollout that waits for it, so that one task shows once."""
+    """Return the waits with each rollout's open pull request moved into that rollout's wait, as its first step.
+
+    The Proposal's own wait is dropped, so that the task shows once.
+    """
     rollouts = {
         get_key(wait.item): index
         for index, wait in enumerate(waits)

@@ -1,4 +1,4 @@
-"""The backup file: a JSON document, compressed with gzip and encrypted with age. No error holds a key or a value."""
+"""Read and write the backup file: JSON, compressed with gzip and encrypted with age. Errors quote no keys."""
 
 import gzip
 import io
@@ -38,10 +38,11 @@ class _Header(msgspec.Struct):
 
 
 def parse_recipients(lines: Iterable[str], *, subject: str) -> list[Any]:
-    """Return the age or SSH public keys, one for each line that is not empty or a comment.
+    """Parse the age or SSH public keys to encrypt a backup for, one for each line that is not empty or a comment.
 
     Raises:
-        Refused: USAGE, a line is something else. It is not quoted, because it may be a private key.
+        Refused: USAGE, a line is something else. The error names `subject` but does not quote the line, which may be a
+            private key.
     """
     recipients = []
     for number, line in enumerate(map(str.strip, lines), start=1):
@@ -67,10 +68,12 @@ def read_key_file(path: Path) -> bytes:
 
 
 def read_identities(path: Path, *, ask_passphrase: Callable[[], str]) -> list[Any]:
-    """Return the private keys of a file of `age-keygen` or `ssh-keygen`.
+    """Return the private keys that decrypt a backup, from a file written by `age-keygen` or `ssh-keygen`.
+
+    `ask_passphrase` is called if the file is an encrypted SSH key.
 
     Raises:
-        Refused: USAGE, it has none.
+        Refused: USAGE, the file has no usable key or is too large, or the passphrase is wrong.
     """
     data = read_key_file(path)
     if identities := parse_identities([data]):
@@ -115,7 +118,7 @@ def read_file(path: Path) -> bytes:
 
 
 def _read_within_limit(stream: io.BufferedIOBase, start: bytes = b"") -> bytes | None:
-    """Read to the end, or return None once there are more than MAX_BYTES."""
+    """Return `start` followed by the rest of the stream, or None once that exceeds `MAX_BYTES`."""
     data = io.BytesIO()
     data.write(start)
     while chunk := stream.read(2**20):
@@ -137,7 +140,9 @@ def needs_passphrase(data: bytes, *, subject: str) -> bool:
 
 
 def decrypt_backup(data: bytes, key: Sequence[Any] | str, *, subject: str) -> Backup:
-    """Decrypt a whole file and check every object in it.
+    """Decrypt and parse a backup file, and validate its objects and the device names in its history.
+
+    `key` is a list of private keys or a passphrase. `subject` names the file in errors.
 
     Raises:
         Refused: BACKUP_UNREADABLE.
@@ -193,7 +198,7 @@ def _refuse(message: str, subject: str, *, hint: str = "") -> Refused:
 
 
 def write_file(path: Path, data: bytes) -> None:
-    """Write a file that only its owner can read. After a crash or a power loss it is whole or absent."""
+    """Atomically and durably write a file that only its owner can read. A crash leaves no partial file at `path`."""
     descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with open(descriptor, "wb") as stream:

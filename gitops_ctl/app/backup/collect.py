@@ -1,4 +1,4 @@
-"""Reads a backup from the API server. Nothing else is needed, so it is the same for one server and for a cluster."""
+"""Collect the objects of a backup from the API server, in the same way for a single server and for a cluster."""
 
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final
@@ -24,10 +24,12 @@ _OF_THE_SITE: Final = (WORKER_KEY_SECRET, "gitops-ctl-tenant")
 
 
 async def collect_backup(client: KubeClient, *, server: str) -> Backup:
-    """Read everything that an installation holds outside Git.
+    """Read the Kubernetes objects that an installation holds outside Git into a `Backup`.
+
+    `server` is the API server's URL, for the record. The configuration history is not included.
 
     Raises:
-        Refused: BACKUP_INCOMPLETE, there is nothing to save, or a restore is unfinished.
+        Refused: BACKUP_INCOMPLETE, there is no GitSource, or a restore is unfinished.
         GitopsError: something cannot be read.
     """
     installation, created = await fetch_installation(client), to_rfc3339(client.clock.wall())
@@ -66,7 +68,10 @@ async def _list(client: KubeClient, resource: resources.Resource, namespace: str
 
 
 async def _collect_access(client: KubeClient, namespaces: Collection[str]) -> list[JsonObject]:
-    """Return the bindings in these namespaces, those of their ServiceAccounts anywhere, and the roles of both."""
+    """Return the RBAC bindings in these namespaces or with a subject in them, and the roles that they refer to.
+
+    Bindings that Kubernetes, the chart or the manager creates again are left out.
+    """
     everywhere = [*await _list(client, resources.ROLE_BINDING), *await _list(client, resources.CLUSTER_ROLE_BINDING)]
     bindings = [
         binding
@@ -84,7 +89,7 @@ async def _collect_access(client: KubeClient, namespaces: Collection[str]) -> li
 
 
 def _belongs_to_site(obj: JsonObject) -> bool:
-    """Return False for what Kubernetes, the chart or the manager creates again."""
+    """Return True if an object must be backed up; False if Kubernetes, the chart or the manager creates it again."""
     name = get_str(obj, "metadata", "name")
     if name in _OF_THE_SITE or get_label(obj, COMPONENT) in (COMPONENT_POLICY, COMPONENT_LEDGER):
         return True

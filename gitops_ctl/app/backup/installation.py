@@ -19,7 +19,10 @@ _ACCOUNT_LISTS: Final = ("syncAccounts", "tenantAccounts", "inheritedAccounts")
 
 @dataclass(frozen=True, slots=True)
 class Installation:
-    """The manager's namespace, its Lease, and the account lists of admission. An object that is missing is empty."""
+    """The manager's namespace, its Lease, and the ConfigMap of accounts that the admission policies read.
+
+    `lease` and `admission` are empty if the object is missing.
+    """
 
     namespace: str
     lease: JsonObject

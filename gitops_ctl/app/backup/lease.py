@@ -1,4 +1,4 @@
-"""Stops the manager by holding its Lease. That outlasts the command, and works for any number of replicas."""
+"""Stop and restart the manager through its Lease. A held Lease outlasts the command, and stops all replicas."""
 
 from typing import Final
 

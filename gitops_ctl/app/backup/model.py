@@ -56,10 +56,10 @@ class Backup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         server: the URL of the API server that it was read from.
         cluster_id: the cluster's part of the owner IDs.
         namespace: the manager's namespace.
-        is_moved: the installation was stopped for good before it was read.
+        is_moved: the installation was stopped permanently before it was read.
         sync_accounts: the ServiceAccounts that admission lets write what Git authorizes.
         workers: for each kind that has workers, the namespaces in which the installation ran them.
-        gaps: what it lacks.
+        gaps: descriptions of what could not be saved.
         objects: the objects as the API server returned them.
         history: the configuration history of each namespace. A file of an earlier release has none.
     """

@@ -1,4 +1,4 @@
-"""Stops an installation for good, so that its last backup stays the newest state."""
+"""Stop an installation permanently before it moves, so that its last backup stays the newest state."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -21,7 +21,7 @@ _POLL_S: Final = 0.5
 
 
 def require_movable(backup: Backup) -> None:
-    """Raise Refused if the backup has gaps, or if a rollout or a migration is unfinished."""
+    """Raise Refused unless the installation can move: its backup lacks nothing, and no rollout or migration is open."""
     if backup.gaps:
         message = f"a backup would lack {'; '.join(backup.gaps)}. Nothing was stopped"
         raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE)
@@ -31,10 +31,12 @@ def require_movable(backup: Backup) -> None:
 
 
 async def stop_installation(client: KubeClient, backup: Backup) -> None:
-    """Stop the manager, and then the workers, which finish the write that they are in.
+    """Stop the manager by holding its Lease, delete the workers' Deployments, and wait until their Pods are gone.
+
+    The workers finish the write that they are in. `backup` names their namespaces.
 
     Raises:
-        BlockedError: BACKUP_INCOMPLETE, a worker does not stop.
+        BlockedError: BACKUP_INCOMPLETE, a worker does not stop within five minutes.
     """
     await stop_manager(client, (await fetch_installation(client)).namespace, holder=MOVED_HOLDER)
     namespaces = sorted({name for names in backup.workers.values() for name in names})

@@ -56,7 +56,10 @@ class RestoreStep:
 
 
 def list_restored(backup: Backup) -> list[JsonObject]:
-    """Return the objects to restore, in order. Of two that compete, the older one is created first again."""
+    """Return the objects of a backup that are to be restored, ordered by kind and then by creation time.
+
+    Of two objects that conflict, the older one is thus created first again.
+    """
     order = list(RESOURCES)
     return sorted(
         filter(_is_restored, backup.objects),
@@ -73,13 +76,16 @@ def _is_restored(obj: JsonObject) -> bool:
 
 
 def list_unfinished(backup: Backup) -> list[JsonObject]:
-    """Return the rollouts and migrations that had not ended."""
+    """Return the software rollouts and Talos operations (migrations) in a backup that had not ended."""
     kinds = (kind for kind in _OPERATIONS if kind != "IOSXESoftwareUpgrade")
     return [obj for kind in kinds for obj in backup.list_kind(kind) if get_str(obj, "status", "phase") not in _ENDED]
 
 
 def plan_steps(backup: Backup, live: Mapping[str, JsonObject]) -> list[RestoreStep]:
-    """Return one step for each object to restore. `live` has those that exist, by path."""
+    """Decide for each object to restore whether to create it, replace the existing one, or keep that.
+
+    `live` has the objects that exist in the new installation, by API path.
+    """
     pairs = ((saved, live.get(get_path(saved))) for saved in list_restored(backup))
     return [RestoreStep(_choose_action(saved, existing), saved, existing) for saved, existing in pairs]
 
@@ -96,17 +102,21 @@ def _choose_action(saved: JsonObject, live: JsonObject | None) -> Action:
 
 
 def is_worker_key(obj: JsonObject) -> bool:
-    """Return True for the Secret with the copy of a network worker's key."""
+    """Return True for the Secret that holds the copy of the key with which network workers mask secrets."""
     return (get_str(obj, "kind"), get_str(obj, "metadata", "name")) == ("Secret", WORKER_KEY_SECRET)
 
 
 def has_other_content(saved: JsonObject, live: JsonObject) -> bool:
-    """Return True if a Secret, a ConfigMap or an RBAC object differs from the backup."""
+    """Return True if a live Secret, ConfigMap or RBAC object differs from the saved one, ignoring metadata."""
     return any(saved.get(name) != live.get(name) for name in ("data", "binaryData", "rules", "subjects", "roleRef"))
 
 
 def build_manifest(saved: JsonObject, backup: Backup, uids: Mapping[str, str]) -> dict[str, Any]:
-    """Return the object to create, without its status. `uids` has the new UID for the old one of each earlier object."""
+    """Return a saved object as a restore creates it: without status, server-set metadata and one-time annotations.
+
+    `uids` maps the old UIDs of the objects restored so far to their new ones. A NetworkControllerConfig is put into
+    report mode, and an Inventory loses the record of its hooks.
+    """
     obj: dict[str, Any] = replace_uids({name: value for name, value in saved.items() if name != "status"}, uids)
     metadata = obj["metadata"]
     annotations = {
@@ -135,13 +145,16 @@ def build_manifest(saved: JsonObject, backup: Backup, uids: Mapping[str, str]) -
 
 
 def replace_uids(value: Any, uids: Mapping[str, str]) -> Any:
-    """Return a copy of a JSON value with the new UIDs, also where one is part of a string."""
+    """Return a copy of a JSON value with each old UID in `uids` replaced by its new one, also inside strings."""
     text = _UID.sub(lambda match: uids.get(match[0].decode(), match[0].decode()).encode(), msgspec.json.encode(value))
     return msgspec.json.decode(text)
 
 
 def build_status(saved: JsonObject, backup: Backup, *, generation: int) -> JsonObject:
-    """Return the status to restore, for an object that now has this generation. It is empty if there is none."""
+    """Return the part of a saved object's status that is restored; empty for a kind that restores none.
+
+    `generation` is that of the new object, and replaces the saved generation in the status.
+    """
     build = _STATUS_BUILDERS.get(get_str(saved, "kind"))
     if build is None:
         return {}
@@ -151,7 +164,7 @@ def build_status(saved: JsonObject, backup: Backup, *, generation: int) -> JsonO
 
 
 def _renumber(value: Any, *, old: int, new: int) -> Any:
-    """Return a copy in which each `generation` that equals `old` becomes `new`, and any other becomes 0."""
+    """Return a copy of a JSON value in which each `generation` field is `new` if it was `old`, and otherwise 0."""
     if isinstance(value, list):
         return [_renumber(item, old=old, new=new) for item in value]
     if not isinstance(value, dict):
@@ -171,9 +184,10 @@ def _select(obj: JsonObject, *names: str) -> JsonObject:
 
 
 def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
-    """Return the status to restore for a device configuration, with a grant that holds its writes.
+    """Return the status to restore for a device configuration, with a waiting grant that blocks writes to the device.
 
-    Ownership, CLI blocks, failures and halts are kept. A success is dropped, so the device must be compared again.
+    Ownership, CLI blocks, failures and active halts are kept. A success is dropped, so the device must be compared
+    again.
     """
     kept = _omit(status, "phase", "plan", "drift", "families", "lastDeviceCheck", "attempt", "outcome", "undo")
     outcome, grant = get_object(status, "outcome"), get_object(status, "grant")
@@ -211,7 +225,7 @@ _STATUS_BUILDERS: Final[Mapping[str, Callable[[JsonObject, Backup], JsonObject]]
 
 
 def list_notes(backup: Backup) -> Iterator[str]:
-    """Yield what a person must know before the restore."""
+    """Yield the warnings that the user must read before restoring this backup."""
     if not backup.is_moved:
         yield f"The installation at {backup.server} must be stopped for good. Two would both write each new commit."
     yield "Before you create a GitSource that is newer than the backup, remove the CLI blocks that it has sent from Git."

@@ -1,4 +1,4 @@
-"""Follows a restored installation until it has compared everything with Git."""
+"""Wait until a restored installation has compared everything with Git, and report what is not Ready."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -19,7 +19,7 @@ _PASSING: Final = ("Progressing", "TaskRunning", "DependencyNotReady", "SourceNo
 
 @dataclass(frozen=True, slots=True)
 class OpenItem:
-    """An object that is not Ready. With `needs_person`, waiting longer would not help."""
+    """An object that is not Ready after a restore. With `needs_person`, waiting longer would not help."""
 
     name: str
     reason: str
@@ -28,7 +28,11 @@ class OpenItem:
 
 
 async def wait_until_compared(client: KubeClient, *, timeout_s: float) -> Sequence[OpenItem]:
-    """Return what is not Ready, once nothing more happens without a person, or after the timeout."""
+    """Poll a restored installation, and return the sources, Syncs and configurations that are not Ready.
+
+    It returns when there are none, or at the timeout. It also returns when two polls agree, and a GitSource or every
+    remaining object needs a person.
+    """
     deadline_s = client.clock.boot_s() + timeout_s
     before: list[OpenItem] | None = None
     while True:
@@ -44,7 +48,10 @@ async def wait_until_compared(client: KubeClient, *, timeout_s: float) -> Sequen
 
 
 def find_open_items(objects: Sequence[JsonObject]) -> Iterator[OpenItem]:
-    """Yield the objects that are not Ready for their current spec."""
+    """Yield an item for each object that is not Ready for its current spec.
+
+    A device configuration is yielded instead if its progress is a failure or is not final.
+    """
     for obj in objects:
         status = get_object(obj, "status")
         is_current = get_int(status, "observedGeneration") == get_int(obj, "metadata", "generation")

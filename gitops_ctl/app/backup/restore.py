@@ -52,7 +52,7 @@ class RestorePlan:
     """What a restore will write.
 
     Attributes:
-        accounts: the Sync accounts to add to the lists of admission.
+        accounts: the Sync ServiceAccounts to add to the list that the admission policies accept.
         is_resumed: an earlier run with this file was interrupted.
     """
 
@@ -62,10 +62,13 @@ class RestorePlan:
 
 
 async def plan_restore(client: KubeClient, backup: Backup, *, digest: str) -> RestorePlan | None:
-    """Check the installation, and return the plan; None if this file has been restored into it. Nothing is written.
+    """Check that a backup can be restored into this installation, and return the plan, without changing anything.
+
+    Returns None if this file, identified by `digest`, has already been restored into it.
 
     Raises:
-        Refused: RESTORE_REFUSED, it has state of its own or cannot run the site.
+        Refused: RESTORE_REFUSED, the installation is in use or does not fit the backup, or the user is no
+            administrator.
         GitopsError: its CRDs are outdated, or it cannot be read.
     """
     installation = await fetch_installation(client)
@@ -130,7 +133,7 @@ async def _require_installation(
 
 
 async def apply_restore(client: KubeClient, backup: Backup, plan: RestorePlan, *, digest: str) -> None:
-    """Write the plan, and then let the manager start.
+    """Stop the manager, write the planned objects, record the backup's `digest`, and let the manager start again.
 
     Raises:
         GitopsError: a write failed. The manager stays stopped.
@@ -173,9 +176,9 @@ def _is_left_by_restore(live: JsonObject) -> bool:
 
 
 async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonObject]]) -> JsonObject:
-    """Run a write, and repeat it for a while if it is denied.
+    """Run a write, and repeat it for up to 20 seconds while it is forbidden or an admission policy denies it.
 
-    Each API server caches the account lists of admission, so it may not know the restorer yet.
+    Each API server caches the accounts that the policies accept, so it may not know the restoring user yet.
     """
     deadline_s = client.clock.boot_s() + _ADMISSION_LAG_S
     while True:
@@ -191,7 +194,10 @@ async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonOb
 
 @asynccontextmanager
 async def _admit_restorer(client: KubeClient, namespace: str, *, accounts: Sequence[str]) -> AsyncIterator[None]:
-    """Let the user write status while the block runs, and add the Sync accounts to admission permanently."""
+    """Make the admission policies let the current user write status during the block, and accept `accounts` for good.
+
+    `accounts` are the Syncs' ServiceAccounts. Nothing is changed if the policies are not installed.
+    """
     path = CONFIG_MAP.path(namespace, ADMISSION)
     if await client.find(path) is None:
         yield  # the chart was installed without admission policies

@@ -1,1 +1,1 @@
-"""Install the manager and pin its first source."""
+"""Install the manager, and create a GitSource with a pinned trust root and its Sync, for `gitops-ctl bootstrap`."""

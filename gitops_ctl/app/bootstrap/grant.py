@@ -1,4 +1,4 @@
-"""The objects of `bootstrap --grant`, which let a new Sync apply the root commit at its first attempt."""
+"""The RBAC objects of `bootstrap --grant`, which let a new Sync apply the root commit at its first attempt."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -13,7 +13,7 @@ from gitops_ctl.kube.resources import NAMESPACE
 
 @dataclass(frozen=True, slots=True)
 class RbacGrant:
-    """The objects to apply, and the namespaces that get no Role because they neither exist nor are declared."""
+    """The objects that grant a Sync its permissions, and the namespaces skipped as neither existing nor in Git."""
 
     objects: tuple[JsonObject, ...]
     missing_namespaces: tuple[str, ...]

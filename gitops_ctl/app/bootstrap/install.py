@@ -1,7 +1,7 @@
-"""The objects that `gitops-ctl bootstrap` creates for one tenant.
+"""Build, compare and apply the objects that `gitops-ctl bootstrap` creates for one tenant: a GitSource and its Sync.
 
 They are built as plain values, so that the user can review them before anything is sent. None of them grants the Sync's
-ServiceAccount a permission: the required RBAC objects are printed for an administrator to apply.
+ServiceAccount a permission: those RBAC objects are built separately.
 """
 
 from base64 import b64encode
@@ -42,7 +42,7 @@ _RETRY = ConflictRetry.immediately(attempts=10)
 
 @dataclass(frozen=True, slots=True)
 class Tenant:
-    """One GitSource and its Sync.
+    """The settings from which `bootstrap` builds one GitSource, its Sync and their supporting objects.
 
     Attributes:
         root, policy_digest: the confirmed trust root, on which all later trust rests.
@@ -78,7 +78,10 @@ class Tenant:
 
 
 def build_tenant_objects(tenant: Tenant) -> Iterator[JsonObject]:
-    """Yield a tenant's objects in apply order. `plan_change` merges its account with those of other tenants."""
+    """Yield a tenant's Namespace, ServiceAccount, Git credentials, RBAC, GitSource and Sync, in apply order.
+
+    The admission ConfigMap among them lists only this tenant's account; `plan_change` adds those of other tenants.
+    """
     yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": tenant.namespace}}
     yield _build_object("v1", "ServiceAccount", tenant.namespace, tenant.service_account)
     if tenant.credentials:
@@ -146,7 +149,7 @@ def build_git_source(tenant: Tenant) -> JsonObject:
 
 
 def build_sync(tenant: Tenant) -> JsonObject:
-    """Build the Sync. It should also be committed, so that its consents and settings come from Git."""
+    """Build a tenant's Sync. The user should also commit it, so that its consents and settings come from Git."""
     spec: dict[str, JsonValue] = {
         "sourceRef": {"name": tenant.source},
         "path": tenant.path,
@@ -193,7 +196,10 @@ class PlannedChange:
 
 
 def with_image(obj: JsonObject, image: str, *, more_arguments: Sequence[str] = ()) -> JsonObject:
-    """Set the image, and add arguments, if `obj` is the manager's Deployment. Return other objects unchanged."""
+    """Return a Deployment with `image` set, and `more_arguments` appended, in every container.
+
+    Objects of other kinds are returned unchanged.
+    """
     if get_str(obj, "kind") != "Deployment":
         return obj
     spec = get_object(obj, "spec")
@@ -226,7 +232,10 @@ async def is_installed_by_helm(client: KubeClient) -> bool:
 
 
 async def plan_change(client: KubeClient, mapper: RestMapper, *, desired: JsonObject, manager: str) -> PlannedChange:
-    """Compare the live object with a server-side dry run, so that defaults do not count as changes.
+    """Return what applying `desired` would create or change, without changing anything.
+
+    An existing object is compared with a server-side dry run by the field manager `manager`, so that defaults do not
+    count as changes.
 
     Raises:
         GitopsError: the server rejects the object or does not serve its kind.
@@ -247,9 +256,10 @@ async def plan_change(client: KubeClient, mapper: RestMapper, *, desired: JsonOb
 
 
 async def apply_change(client: KubeClient, mapper: RestMapper, *, item: PlannedChange, manager: str) -> None:
-    """Apply a planned change.
+    """Write a planned object to the cluster as the field manager `manager`, normally by a forced server-side apply.
 
-    An existing GitSource or Sync is patched, because an apply would remove settings that only the first run passed.
+    An existing GitSource or Sync is patched, because an apply would remove settings that only the first run passed. A
+    tenant's account is added to the current list in the admission ConfigMap.
 
     Raises:
         GitopsError: the server rejects the object.
@@ -264,7 +274,7 @@ async def apply_change(client: KubeClient, mapper: RestMapper, *, item: PlannedC
 
 
 async def _add_sync_accounts(client: KubeClient, accounts: set[str]) -> None:
-    """Add accounts to the current list, which other tenants may have changed during the prompt."""
+    """Add Sync accounts to the admission ConfigMap, re-reading it because other tenants may have changed it."""
 
     async def attempt() -> None:
         live = await client.find(_ADMISSION_PATH)
@@ -285,6 +295,6 @@ async def _add_sync_accounts(client: KubeClient, accounts: set[str]) -> None:
 
 
 def get_sync_accounts(admission: JsonObject | None) -> tuple[str, ...]:
-    """Return the accounts that bootstrap has listed. The chart uses other keys for its own."""
+    """Return the Sync accounts that bootstrap has listed in the admission ConfigMap. The chart uses other keys."""
     text = get_str(admission or {}, "data", _SYNC_ACCOUNTS)
     return tuple(line for line in text.splitlines() if line)

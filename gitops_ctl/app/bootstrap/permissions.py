@@ -14,7 +14,10 @@ from gitops_ctl.kube.resources import Resource
 
 
 def list_resources(store: ObjectStore, tree: str, *, path: str, target_namespace: str) -> Resources:
-    """Return the objects that the tree of a commit declares, each with its resource."""
+    """Return the objects that the documents under `path` in a Git tree declare, each with its API resource.
+
+    `target_namespace` is used for namespaced documents that name none.
+    """
     return index_resources([(load_set(store, tree=tree, path=path, cache=DocumentCache()), target_namespace)])
 
 
@@ -35,5 +38,5 @@ def index_resources(sets: Sequence[tuple[DocumentSet, str]]) -> Resources:
 
 
 def build_permissions(tenant: Tenant, resources: Resources) -> list[JsonObject]:
-    """Return the roles and bindings for the Sync's account."""
+    """Return the roles and bindings that let a tenant's Sync account apply `resources`, and the manager watch them."""
     return build_rbac(ServiceAccountRef(tenant.namespace, tenant.service_account), resources, RbacOptions())

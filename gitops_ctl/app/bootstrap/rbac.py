@@ -1,7 +1,7 @@
 """Build the RBAC objects that let the ServiceAccount of a Sync apply a set of objects.
 
-Namespaced kinds get a Role in each namespace that uses them. Cluster-scoped objects, and those in the manager's
-namespace, are granted by name, which works because an apply has the name in its URL.
+By default, namespaced kinds get a Role in each namespace that uses them. Cluster-scoped objects, and those in the
+manager's namespace, are granted by name, which works because an apply has the name in its URL.
 """
 
 from collections import defaultdict
@@ -37,7 +37,7 @@ Resources = Mapping[ObjectId, Resource]
 
 @dataclass(frozen=True, slots=True)
 class ServiceAccountRef:
-    """A ServiceAccount, and the names of the roles that are printed for it."""
+    """A ServiceAccount, and the names of the RBAC roles that are generated for it."""
 
     namespace: str
     name: str
@@ -71,9 +71,11 @@ class RbacOptions:
 
 
 def build_rbac(account: ServiceAccountRef, resources: Resources, options: RbacOptions) -> list[JsonObject]:
-    """Return the roles and bindings for these objects, and for the Syncs of the account's own namespace.
+    """Return the roles and bindings that let `account` apply these objects and the Syncs of its own namespace.
 
-    Syncs of other namespaces are never included: writing one means acting as an account of that namespace.
+    With `options.watch`, they also let the manager watch those kinds. Nothing is granted for gitops-ctl's admission
+    policies, or for its other kinds except ModelDeployment. That excludes Syncs of other namespaces: writing one means
+    acting as an account of that namespace.
     """
     scopes: dict[str, dict[ObjectId, Resource]] = defaultdict(dict)
     for item, resource in resources.items():
@@ -140,7 +142,11 @@ def _is_policy(item: ObjectId) -> bool:
 
 
 def _build_rules(resources: Resources, options: RbacOptions) -> Iterator[JsonObject]:
-    """Yield the rules of one role."""
+    """Yield the RBAC rules of one role that may apply these objects.
+
+    Admission policies are granted by name. So are cluster-scoped objects and those in the manager's namespace, unless
+    `options.cluster_wide` is set. Others are granted by resource.
+    """
     whole: dict[str, set[str]] = defaultdict(set)
     named: dict[tuple[str, str], set[str]] = defaultdict(set)
     for item, resource in resources.items():
@@ -163,7 +169,7 @@ def _build_rules(resources: Resources, options: RbacOptions) -> Iterator[JsonObj
 
 
 def _build_recreate_rules(resources: Resources) -> Iterator[JsonObject]:
-    """Yield rules that allow `create` for the cluster-scoped kinds, without a limit to names.
+    """Yield RBAC rules that allow `create` for the cluster-scoped kinds, except admission policies, for any name.
 
     A recreate starts with a dry-run POST, in which RBAC sees no name.
     """
@@ -182,7 +188,10 @@ def _build_escalate_rules(resources: Resources) -> Iterator[JsonObject]:
 
 
 def _build_watch_rules(resources: Iterable[Resource]) -> list[JsonObject]:
-    """Return the rules that let the manager watch for drift, except kinds in the chart value `informers`."""
+    """Return the RBAC rules that let the manager list and watch these resources for drift.
+
+    Kinds that are never watched, and those that the shipped role `gitops-ctl-informers` covers, are left out.
+    """
     informers = next(obj for obj in load_product_objects() if ObjectId.from_object(obj).name == "gitops-ctl-informers")
     of_chart = {
         (group, plural)

@@ -42,7 +42,10 @@ class RemoteBranch:
 
 @dataclass(frozen=True, slots=True)
 class RootSummary:
-    """The fetched root. `signer` describes who signed it, or why the signature is not accepted."""
+    """A commit that is to be pinned as the trust root, with its policy, for the user to confirm.
+
+    `signer` describes who signed it, or why the signature is not accepted. `store` is the temporary clone.
+    """
 
     commit: RawCommit
     signer: str
@@ -54,7 +57,10 @@ class RootSummary:
         return self.policy.digest
 
     def format_lines(self) -> list[str]:
-        """Format the summary. A second person compares the commit id and digest with their own clone."""
+        """Return lines that show the root commit, its signer, the policy digest, and the people with roles and keys.
+
+        A second person compares the commit ID and digest with their own clone.
+        """
         lines = [
             f"root commit    {self.commit.id}",
             f"  subject      {self.commit.subject}",
@@ -80,7 +86,7 @@ class RootSummary:
 async def fetch_root_summary(
     remote: RemoteBranch, *, transport: GitTransport, now: datetime
 ) -> AsyncIterator[RootSummary]:
-    """Fetch the branch tip into a temporary directory and yield its summary.
+    """Fetch a branch's tip into a temporary directory, and yield its summary as a proposed trust root.
 
     Raises:
         NotFound: the branch or the trust policy does not exist.

@@ -19,7 +19,7 @@ _SYNC_OPTIONS = {"path": "path", "service_account": "serviceAccountName"}
 
 @dataclass(frozen=True, slots=True)
 class ExistingObjects:
-    """The live objects of a tenant. Missing ones are empty."""
+    """The GitSource, Sync and manager's Role that an earlier bootstrap created. Missing ones are empty."""
 
     source: JsonObject
     sync: JsonObject
@@ -41,9 +41,9 @@ async def fetch_existing(client: KubeClient, tenant: Tenant) -> ExistingObjects:
 
 
 def has_sync(existing: ExistingObjects, *, given: Set[str]) -> bool:
-    """Return True if the tenant has a Sync after this run.
+    """Return True if there will be a Sync after this run of `bootstrap`. `given` names the options that were set.
 
-    An existing GitSource that has none gets one only if `--path` is given.
+    An existing GitSource that has no Sync gets one only if `--path` is given.
     """
     return bool(existing.sync) or not existing.source or "path" in given
 
@@ -62,9 +62,10 @@ def merge_existing_settings(tenant: Tenant, existing: ExistingObjects, *, given:
 
 
 def build_desired_objects(tenant: Tenant, existing: ExistingObjects, *, given: Set[str]) -> Iterator[JsonObject]:
-    """Yield a tenant's objects; for an existing GitSource or Sync, a merge patch.
+    """Yield the objects that `bootstrap` applies for a tenant; for an existing GitSource or Sync, a merge patch.
 
-    `given` names the options that were set on the command line.
+    `given` names the options that were set on the command line. The Role keeps its existing rules. The ServiceAccount
+    and its grants are left out if no Sync will use that account.
 
     Raises:
         Refused: USAGE, the root was read from a default branch or policy path that differs from the source's.

@@ -1,4 +1,4 @@
-"""Read what the cluster knows about a draft: the GitSources of its repository, and the state of its devices."""
+"""Read what the cluster knows about a commit in preparation: its repository's GitSources and its devices' state."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
@@ -29,13 +29,13 @@ _CONCURRENT_READS: Final = 8
 
 @dataclass(frozen=True, slots=True)
 class ClusterView:
-    """What the cluster has about a draft: the GitSources of the repository, and the objects of the changed devices.
+    """The cluster's state for a commit in preparation: the repository's GitSources and the changed devices' objects.
 
     Attributes:
         configs, devices: the live configuration and its CiscoDevice, both by the key of the configuration.
         holds: by CiscoDevice, the pause or suspension that keeps it from being written.
         secret_keys: the stored keys of each Secret that was asked for, and that the user may read.
-        fleet: what decides about the waves, if several devices were asked for.
+        fleet: the inputs for forecasting the waves of writes, if several devices were asked for.
         error: why nothing is known; empty if the cluster was read.
     """
 
@@ -57,12 +57,14 @@ async def fetch_cluster_view(
     namespace: str,
     warn: Callable[[str], None],
 ) -> ClusterView:
-    """Read the GitSources of a checkout and, if there are any, the wanted devices and the keys of `secrets`.
+    """Read the GitSources that follow a checkout's repository, the wanted devices and the keys of `secrets`.
+
+    If there is no such GitSource, the result has only an `error`.
 
     Args:
         wanted: the key of each configuration, with the name of its CiscoDevice.
         namespace: where to look for the GitSources; empty for everywhere.
-        warn: is told why the waves cannot be forecast, or not exactly.
+        warn: is told why the waves of writes cannot be forecast, or not exactly.
     """
     view = ClusterView(tuple(await list_checkout_sources(client, checkout, namespace=namespace)))
     if not view.sources:
@@ -85,7 +87,10 @@ async def fetch_cluster_view(
 async def _read_devices(
     client: "KubeClient", view: ClusterView, wanted: Sequence[tuple[NamespacedName, str]], warn: Callable[[str], None]
 ) -> ClusterView:
-    """Add the configurations, their devices and the fleet. A device that the fleet's list has is not read again."""
+    """Return the view with the wanted configurations and their CiscoDevices.
+
+    For several devices it also gets the inputs for forecasting waves. A device listed for those is not read again.
+    """
     devices = {key: NamespacedName(validate_namespace(key.namespace), validate_name(name)) for key, name in wanted}
     needed, listed = set(devices.values()), dict[NamespacedName, JsonObject]()
 

@@ -33,7 +33,7 @@ _OPT_IN_POINTER: Final = "/spec/allowUnconfirmedWrites"
 
 @dataclass(frozen=True, slots=True)
 class DeclaredDevice:
-    """What the repository has of one device. Any part may be missing if it was removed by hand.
+    """The documents and the Network as Code data that a repository has for one device. Any part may be missing.
 
     Attributes:
         inventory: its CiscoDevice.
@@ -62,7 +62,7 @@ class DeclaredDevice:
 
 
 class DeviceFiles:
-    """The files of a working tree, and the edits that one command plans for them.
+    """Finds the documents and data of devices in a working tree, and collects edits of them without writing files.
 
     Attributes:
         tree, resolved: the working tree and its resolved files, before the edits.
@@ -78,11 +78,14 @@ class DeviceFiles:
         self._projects = [ProjectEditor(self.tree.files, root, self.edits) for root in roots]
 
     def list_errors(self) -> list[Diagnostic]:
-        """Return the errors that the shared data had before the edits."""
+        """Return the errors that the Network as Code projects had before the edits."""
         return [problem for editor in self._projects for problem in editor.project.problems if problem.is_error]
 
     def find_device(self, given: str) -> DeclaredDevice | None:
-        """Return what the repository has of a device, or None. The name may be spelt as in the data."""
+        """Return a device's documents and data, or None. `given` is its object name or its name in the data.
+
+        Raises Refused if several CiscoDevices have that name.
+        """
         if not (name := build_object_name(given)):
             return None
         wanted = self._namespace
@@ -105,7 +108,7 @@ class DeviceFiles:
         return DeclaredDevice(key, next(iter(found), None), configs, data, entry)
 
     def list_documents(self, text: str) -> Iterator[DocumentLocation]:
-        """Yield all documents of the files that contain `text` as a whole word, as they were before the edits."""
+        """Yield all documents of the manifest files that contain `text` as a whole word, before any edits."""
         word = re.compile(rb"(?<![\w-])%b(?![\w-])" % re.escape(text.encode()))
         for path in self.tree.manifests:
             data = self.tree.files.read_file(path)
@@ -117,7 +120,7 @@ class DeviceFiles:
         return self.edits.get(document.file.as_posix()) or document.text
 
     def set_field(self, document: DocumentLocation, path: tuple[str, ...], value: JsonValue) -> None:
-        """Set a field of a document, with the mappings above it. None removes it."""
+        """Plan an edit that sets the field at `path` in a document, creating missing parents. None removes it."""
         text = self.read(document)
 
         def read(steps: tuple[str, ...]) -> object:
@@ -141,11 +144,11 @@ class DeviceFiles:
         self.edits[document.file.as_posix()] = text
 
     def annotate(self, document: DocumentLocation, name: str, value: str | None) -> None:
-        """Set an annotation of a document. None removes it."""
+        """Plan an edit that sets an annotation of a document. None removes it."""
         self.set_field(document, ("metadata", "annotations", name), value)
 
     def remove_document(self, document: DocumentLocation) -> None:
-        """Remove a document, and its file if it has no other."""
+        """Plan an edit that removes a document, and its file if that has no other."""
         parts = _DOCUMENT_START.split(self.read(document))
         kept = b"".join(
             part for part in parts if all(item.id != document.id for item in list_documents(document.file, part))
@@ -153,7 +156,10 @@ class DeviceFiles:
         self.edits[document.file.as_posix()] = kept if list_documents(document.file, kept) else None
 
     def list_mentions(self, name: str, own: Collection[str]) -> list[str]:
-        """Return the files that still contain the name of a device after the edits, except `own` and resolved files."""
+        """Return the tracked files that still have a device's name as a word after the edits, ignoring case.
+
+        The paths in `own` and the generated (resolved) files are left out.
+        """
         try:
             found = run_git("grep", "-lzIiF", "--", name, directory=self.checkout.path).split("\0")
         except Refused:  # Git fails if nothing matches

@@ -1,6 +1,7 @@
-"""Build a draft: the commit that the working tree and its resolved files would make.
+"""Build a draft: the unsigned commit that the working tree and its regenerated resolved files would make.
 
-A draft is built with a copy of the index, so no file changes. Only `move_head` changes the checkout, once it is signed.
+A draft is built with a copy of the index, so the working tree and the index stay as they are. Only `move_head` changes
+them, once the commit is signed.
 """
 
 import os
@@ -50,7 +51,7 @@ class CommitDraft:
 
 @dataclass(frozen=True, slots=True)
 class DraftIndex:
-    """A temporary Git index, in which a draft is staged without touching the user's own."""
+    """A temporary Git index, in which a commit is staged without touching the user's own index."""
 
     checkout: Path
     file: Path
@@ -77,7 +78,9 @@ def require_plain_head(checkout: Checkout) -> str:
 def plan_resolved_files(
     checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles, *, enforced: Collection[str] | None
 ) -> list[DirectoryUpdate]:
-    """Resolve the data of a tree, and return how each directory of resolved files changes, with its problems.
+    """Resolve a tree's Network as Code data, and return the planned update of each directory of resolved files.
+
+    No resolved file is written. Each update includes the problems that were found.
 
     Args:
         resolved: the resolved files that the tree has now.
@@ -102,13 +105,17 @@ def build_draft(
     resolved: Collection[str],
     rewritten: Mapping[str, bytes | None],
 ) -> Iterator[CommitDraft]:
-    """Yield a draft of what `git commit -a` takes, with the new data files and the planned resolved files.
+    """Yield an unsigned commit of what `git commit -a` takes, plus new data files and the planned resolved files.
 
-    Other untracked files stay out, because a checkout often holds device lists and passwords.
+    Other untracked files stay out, because a checkout often holds device lists and passwords. HEAD, the index and the
+    working tree are not changed.
 
     Args:
         resolved: the resolved files that exist now.
-        rewritten: see `CommitDraft`.
+        rewritten: the new content of the files that the command itself edits. None deletes the file.
+
+    Raises:
+        Refused: a file has a conflict, or Git ignores a file that the configuration needs.
     """
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-commit-") as directory:
         index = DraftIndex(checkout.path, Path(directory, "index"))
@@ -145,7 +152,7 @@ def _stage(checkout: Checkout, index: DraftIndex, contents: Mapping[str, bytes],
 
 
 def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate], draft: CommitDraft) -> None:
-    """Refuse to overwrite configuration that was typed into a resolved file and is in no commit."""
+    """Raise Refused if `updates` would overwrite an uncommitted hand edit of the configuration in a resolved file."""
     for path in (path for update in updates for path in update.plan.changed if path in draft.edited):
         if any(is_edited_by_hand(document.tree) for document in load(files.read_file(path), file=path).documents):
             raise Refused(
@@ -157,7 +164,7 @@ def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate
 
 
 def _require_tracked(missing: Collection[str]) -> None:
-    """Refuse if data or resolved files are missing from the draft, which happens when Git ignores them."""
+    """Raise Refused if `missing` is not empty. It holds the needed data or resolved files that Git ignores."""
     if missing:
         raise Refused(
             "the configuration depends on files that Git ignores, so the commit would be stale",

@@ -1,6 +1,7 @@
-"""Forecast what a draft does: its change on each device, what each write will wait for, and the waves of the writes.
+"""Forecast what a commit will do: its change on each device, what each write will wait for, and the waves of writes.
 
-The forecast combines the draft with a `ClusterView`. If the cluster could not be read, it has only what Git shows.
+The forecast combines the unsigned commit (the draft) with a `ClusterView`. If the cluster could not be read, it has
+only what Git shows.
 """
 
 import json
@@ -49,7 +50,10 @@ class WaveForecast:
 
 
 def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeviceSpec]:
-    """Return the changed IOSXEConfigs that will be written. `namespace` is for those that name none."""
+    """Return the changed device configurations with `driftPolicy: revert`, which are written to their devices.
+
+    `namespace` is used in the key of those that name none.
+    """
     return {
         NamespacedName(spec.namespace or namespace, spec.name): spec
         for spec in changed.after
@@ -58,7 +62,10 @@ def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName,
 
 
 def list_replaced(changed: ChangedSpecs, namespace: str) -> set[NamespacedName]:
-    """Return the configurations that the commit gives to another chassis."""
+    """Return the keys of existing configurations whose `replacement` setting changes, as when hardware is swapped.
+
+    `namespace` is used in the key of those that name none.
+    """
     before = {spec.id: spec.settings.get("replacement") for spec in changed.before}
     return {
         NamespacedName(spec.namespace or namespace, spec.name)
@@ -70,10 +77,10 @@ def list_replaced(changed: ChangedSpecs, namespace: str) -> set[NamespacedName]:
 def build_diffs(
     store: ObjectStore, changed: ChangedSpecs, view: ClusterView, namespace: str, updates: Sequence[DirectoryUpdate]
 ) -> list[DeviceDiff]:
-    """Return the diff of each changed device.
+    """Return the diff of each device configuration that a commit changes.
 
     That of an enforced device also has the drift that the write will repair, and notes on what will keep it from being
-    written.
+    written. `namespace` is for documents that name none. The files in `updates` count as already validated.
     """
     validated = {path for update in updates for path in update.plan.changed}
     enforced, before = list_enforced(changed, namespace), {spec.id: spec for spec in changed.before}
@@ -101,13 +108,13 @@ def build_diffs(
 
 
 def list_secret_keys(namespace: str, spec: DeviceSpec) -> list[tuple[NamespacedName, str]]:
-    """Return each Secret that a configuration reads, with the key."""
+    """Return (Secret, key) for each secret value that a device configuration in `namespace` reads."""
     pairs = (reference.partition("/") for reference in sorted(set(spec.secrets.values())))
     return [(NamespacedName(namespace, name), key) for name, _, key in pairs]
 
 
 def _describe_waits(key: NamespacedName, spec: DeviceSpec, view: ClusterView) -> Iterator[str]:
-    """Yield the causes outside Git for which the device will not be written."""
+    """Yield a note for each cause outside Git that blocks a device's write: a hold, or a missing secret value."""
     if hold := view.holds.get(NamespacedName(key.namespace, spec.device)):
         yield f"nothing will be written ({hold.reason}): {hold.message}"
     for secret, name in list_secret_keys(key.namespace, spec):
@@ -117,9 +124,10 @@ def _describe_waits(key: NamespacedName, spec: DeviceSpec, view: ClusterView) ->
 
 
 def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
-    """Yield the notes of a write, adding that it will be saved, and the option for a missing opt-in.
+    """Yield the notes of a planned write, plus one if it will be saved to the startup configuration.
 
-    The note on a missing opt-in comes from the last status, so it is dropped if this commit adds the opt-in.
+    A note that `allowUnconfirmedWrites` is missing gets the option that sets it. That note comes from the last status,
+    so it is dropped if the device now has the setting.
     """
     for note in notes:
         if REASON_OPT_IN_MISSING not in note:
@@ -157,10 +165,10 @@ def _is_opted_in(device: JsonObject | None) -> bool:
 def add_released_writes(
     diffs: Sequence[DeviceDiff], changed: ChangedSpecs, opt_ins: Sequence[NamespacedName], view: ClusterView
 ) -> list[DeviceDiff]:
-    """Return the diffs together with the earlier writes that are still waiting, and that this commit may set off.
+    """Return the diffs together with the earlier writes that are still waiting, and that this commit may trigger.
 
-    Such a write is sent along with a new change of its device, or was waiting for an opt-in or a consent of this
-    commit.
+    Such a write is sent along with a new change of its device, or was waiting for a consent of this commit or for
+    `allowUnconfirmedWrites`. `opt_ins` are the devices in which the commit turns that on; each gets a warning note.
     """
     by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
     consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
@@ -189,7 +197,10 @@ def forecast_waves(
     diffs: Sequence[DeviceDiff],
     view: ClusterView,
 ) -> WaveForecast | None:
-    """Return the waves of the draft; None if at most one device will be written, or the fleet is not known."""
+    """Forecast the waves in which a commit's enforced devices will be written, and the total time.
+
+    Returns None if at most one device will be written, or if `view` lacks the fleet's data.
+    """
     if view.fleet is None:
         return None
     by_name = {(diff.namespace, diff.name): diff for diff in diffs}
@@ -218,10 +229,10 @@ def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli
 
 
 def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject) -> int:
-    """Return about how many seconds a write takes, with its network check if it has one.
+    """Return about how many seconds a write to a device takes, with the network check after it if there is one.
 
-    The check waits for the timers of the device's protocols. Unless the data sets that time, the last check has shown
-    it.
+    The check waits for the timers of the device's protocols. That time comes from `spec`, or else from the last check
+    in the status of `live`, or else is a default.
     """
     if change.is_harmless or spec.settings.get("checks.mode") not in ("undo", "undo-fleet"):
         return _WRITE_S
@@ -231,7 +242,7 @@ def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject)
 
 
 def _apply_draft(fleet: PacedFleet, store: ObjectStore, changed: ChangedSpecs) -> PacedFleet:
-    """Return the fleet with the `devicesAtOnce` of the draft, if the draft changes the file of its Sync."""
+    """Return the fleet with the new `devicesAtOnce` of its Sync, if the commit changes the file of that Sync."""
     for document in (document for file in changed.files for document in load_syncs(store, file.path, file.new)):
         if document.id.name == fleet.sync.name:
             return replace(fleet, setting=read_devices_at_once(document.tree))

@@ -1,4 +1,4 @@
-"""What the controller has of the devices that a command changes: their objects, logins and pauses."""
+"""Read and update the cluster's state of the devices that a command changes: objects, login Secrets and pauses."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -31,7 +31,7 @@ _POLL_S: Final = 0.5
 
 @dataclass(frozen=True, slots=True)
 class LiveDevice:
-    """The objects of one device. Each is empty if the controller does not have it.
+    """The objects of one device in the cluster. Each is empty if the cluster does not have it.
 
     Attributes:
         configs: by name.
@@ -78,7 +78,7 @@ class LiveDevice:
 
 
 async def fetch_live_devices(client: KubeClient, devices: Sequence[DeclaredDevice]) -> list[LiveDevice]:
-    """Read what the controller has of each device."""
+    """Read each declared device's CiscoDevice, configurations, Sync and Secrets from the cluster."""
     users: dict[str, dict[str, frozenset[str]]] = {}
     found = []
     for device in devices:
@@ -120,7 +120,7 @@ def _list_waits(client: KubeClient, device: JsonObject, sync: JsonObject) -> Ite
 
 
 def list_unused_logins(leaving: Sequence[LiveDevice]) -> dict[str, list[LiveDevice]]:
-    """Return the logins that `onboard` stored and that only these devices use, each with its devices."""
+    """Return the login Secrets that `onboard` stored and that only the `leaving` devices use, each with its devices."""
     names = {device.key.name for device in leaving}
     unused: dict[str, list[LiveDevice]] = {}
     for device in (device for device in leaving if device.uid):
@@ -131,10 +131,10 @@ def list_unused_logins(leaving: Sequence[LiveDevice]) -> dict[str, list[LiveDevi
 
 
 async def tie_logins(client: KubeClient, logins: Mapping[str, Sequence[LiveDevice]], *, is_tied: bool) -> None:
-    """Make the devices own each login Secret, so that it is deleted with them. `is_tied=False` undoes that.
+    """Make the CiscoDevices own their login Secret, so that it is deleted with them. `is_tied=False` clears its owners.
 
-    The garbage collector deletes it. So it stays while the commit waits for a review, and an interruption loses
-    nothing.
+    The garbage collector does the deletion. So the Secret stays while the commit waits for a review, and an
+    interruption loses nothing.
     """
     for name, devices in logins.items():
         kind = {"apiVersion": DEVICE.gvk.api_version, "kind": DEVICE.gvk.kind}
@@ -144,7 +144,7 @@ async def tie_logins(client: KubeClient, logins: Mapping[str, Sequence[LiveDevic
 
 
 def copy_in_pauses(pauses: Iterable[Pause], *, old: NamespacedName, new: str) -> Iterator[Pause]:
-    """Yield the pauses so that each treats the new name as it treats the old one."""
+    """Yield the pauses for a device's rename: each that lists `old` as paused or resumed also lists `new` there."""
     for pause in pauses:
         is_here = pause.namespace in ("", old.namespace)
         names, resumed = (
@@ -165,7 +165,7 @@ def drop_from_pauses(pauses: Iterable[Pause], *, device: NamespacedName) -> Iter
 
 
 async def wait_for_removal(client: KubeClient, device: LiveDevice) -> bool:
-    """Wait until the controller no longer has a device. Return False if it still has it after 30 seconds."""
+    """Wait until a device's CiscoDevice is deleted from the cluster. Return False if it remains after 30 seconds."""
     deadline_s = client.clock.boot_s() + _REMOVAL_WAIT_S
     while await client.find(DEVICE.path(*device.key)) is not None:
         if client.clock.boot_s() > deadline_s:

@@ -1,4 +1,4 @@
-"""The values that the data refers to as `!env KEY`: find the devices that use one, and store one in its Secret."""
+"""Secret values that Network as Code data refers to as `!env KEY`: list the devices that use them, and store one."""
 
 from base64 import b64encode
 from dataclasses import dataclass
@@ -26,8 +26,8 @@ class SecretUse:
     """A device whose configuration reads one key of a Secret.
 
     Attributes:
-        path: that of the configuration.
-        users: the local users whose password the key is.
+        path: the API path of the configuration object.
+        users: the device's local users whose password is that key's value.
     """
 
     secret: str
@@ -60,7 +60,7 @@ async def store_value(client: "KubeClient", secret: NamespacedName, key: str, va
     """Store a value under one key of a Secret, which is created if it is missing. The other keys stay.
 
     Raises:
-        Refused: USAGE, the Secret has another type, as the login of a device does.
+        Refused: USAGE, the Secret is not of the type for configuration secrets, such as the login of a device.
     """
     path = f"/api/v1/namespaces/{secret.namespace}/secrets"
     body: JsonObject = {"type": CONFIG_SECRET_TYPE, "data": {key: b64encode(value).decode()}}

@@ -1,7 +1,7 @@
-"""Keep a commit from carrying someone else's change of the data to a device that they may not change (ADR 47).
+"""Keep a commit from carrying someone else's change of shared data to a device they may not change (ADR 47).
 
-Devices get only resolved files. Data that was committed without them would otherwise reach a device under the
-signature of whoever resolves next.
+Devices get only the resolved files, which are generated from Network as Code data. Data that was committed without them
+would otherwise reach a device under the signature of whoever resolves next.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -23,7 +23,11 @@ from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
 
 
 def require_authorized_data(store: ObjectStore, request: RangeRequest, updates: Sequence[DirectoryUpdate]) -> None:
-    """Refuse if an enforced file changes because of an earlier commit by someone who may not edit it."""
+    """Raise Refused if an enforced device's resolved file would change through another's unauthorized data edit.
+
+    That is an earlier commit of the data by someone who may not edit the resolved file. `updates` are the planned
+    changes of resolved files, and `request` is the history to search.
+    """
     policy = PolicyReader(store, path=request.policy_path, cache=LruCache(1)).get(request.tip)
     for update in updates:
         by_rule: dict[PolicyRule | None, list[str]] = {}
@@ -44,9 +48,10 @@ def _list_rules(file: str, kind: str, policy: TrustPolicy) -> list[PolicyRule | 
 def _find_foreign_changes(
     store: ObjectStore, request: RangeRequest, update: DirectoryUpdate, files: Collection[str]
 ) -> Iterator[tuple[str, str]]:
-    """Yield a message and the data file for each earlier change that altered one of `files` without authority.
+    """Yield (message, data file) for each earlier data change that altered one of the resolved `files` unauthorized.
 
-    The files have the same rule. The search goes back for as long as one of them was out of date.
+    A change is unauthorized if its authors may not edit that resolved file. All `files` fall under one policy rule. The
+    search goes back for as long as one of them was out of date.
     """
     resolve = cache(partial(_resolve, store, update.target, ResolveCache()))
     stale = resolve(request.tip).keys() & files
@@ -72,7 +77,7 @@ def _find_foreign_changes(
 
 
 def _list_input_changes(history: InputHistoryReader, update: DirectoryUpdate) -> list[tuple[int, str]]:
-    """Return the step and the path of each change in the directories of the data, newest first.
+    """Return (history step number, path) for each change in the directories of a project's data, newest first.
 
     Whole directories count, because a deleted file there may have been an input.
     """

@@ -1,6 +1,6 @@
 """The immutable model of a trust policy: who may do what, and where.
 
-A commit's policy authorizes its children, never the commit itself. The `parser` module builds it.
+The policy in a commit authorizes that commit's children, not the commit itself. The `parser` module builds the model.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -25,7 +25,7 @@ DISTINCT_BY_DEFAULT = frozenset({"approve", "activate", "recover"})
 
 @dataclass(frozen=True, slots=True)
 class TrustedPerson:
-    """A person in the policy. `emails` are lower case; `accounts` are `login` or `login#id`."""
+    """A person in the trust policy. `emails` are lower case; `accounts` are forge accounts, `login` or `login#id`."""
 
     name: str
     kubernetes_user: str
@@ -35,7 +35,11 @@ class TrustedPerson:
 
 @dataclass(frozen=True, slots=True)
 class PolicyRule:
-    """One entry of `rules[]`. `number` starts at 1."""
+    """One entry of a trust policy's `rules[]`: which roles may use which verbs on which paths and kinds.
+
+    `number` is its position, starting at 1. None for `paths` or `kinds` matches all. `threshold` is the number of
+    people needed. `distinct` excludes the author from that count; None selects the verb's default.
+    """
 
     number: int
     paths: tuple[Glob, ...] | None
@@ -52,7 +56,10 @@ class PolicyRule:
         object.__setattr__(self, "text", text)
 
     def matches(self, *, path: str, verb: str, kind: GroupKind | None) -> bool:
-        """Return True if the rule applies to the verb, path and kind. A rule for rollouts covers single upgrades."""
+        """Return True if the rule applies to the verb, path and kind.
+
+        A rule that lists the kind for software rollouts also matches the kind for a single software upgrade.
+        """
         if verb not in self.verbs:
             return False
         if self.kinds is not None and kind not in self.kinds and not (kind == UPGRADE and ROLLOUT in self.kinds):
@@ -60,7 +67,7 @@ class PolicyRule:
         return self.paths is None or any(glob.matches(path) for glob in self.paths)
 
     def is_distinct(self, verb: str) -> bool:
-        """Return True if the author of what the verb authorizes must not be counted."""
+        """Return True if, for this verb, the author of a change does not count toward the rule's threshold."""
         return verb in DISTINCT_BY_DEFAULT if self.distinct is None else self.distinct
 
     def __str__(self) -> str:
@@ -114,7 +121,7 @@ class ForgeMerges:
 
 @dataclass(frozen=True, slots=True)
 class Proposer:
-    """A key holder whose changes count only through a merge."""
+    """A key holder who may change `paths`, but whose changes count only through a merge."""
 
     name: str
     paths: tuple[Glob, ...]
@@ -164,7 +171,7 @@ class TrustPolicy:
         return self.index.find_first(path=path, verb=verb, kind=kind)
 
     def find_merge_rule(self) -> PolicyRule | None:
-        """Return the rule for the verb `merge`, which applies to the whole tree."""
+        """Return the first rule for the verb `merge`, whatever its paths, or None if there is none."""
         return next((rule for rule in self.rules if "merge" in rule.verbs), None)
 
     def has_role(self, person: str, roles: Iterable[str]) -> bool:

@@ -1,6 +1,6 @@
 """Parse and validate a trust policy file: its document, schema, keys and consistency.
 
-All diagnostics are collected, each with its line, so that one run reports them together.
+The errors of a stage are collected, each with its line, so that one run reports them together.
 """
 
 from collections.abc import Iterable, Iterator
@@ -116,7 +116,7 @@ def _convert_merges(merges: Merges) -> ForgeMerges:
 
 @dataclass(slots=True)
 class _PolicyParser:
-    """Collects the keys and diagnostics of one policy."""
+    """Builds a `TrustPolicy` from a schema-validated document, and collects errors in its keys, names and rules."""
 
     path: str
     diagnostics: list[_PolicyDiagnostic] = field(default_factory=list)

@@ -29,7 +29,7 @@ def read_git_signing_key(directory: Path) -> NamedKey:
     """Return the user and the SSH signing key from the git configuration.
 
     Raises:
-        Refused: no SSH signing key is configured. OpenPGP certificates must be exported by the user.
+        Refused: git is not configured to sign with an SSH key. OpenPGP certificates must be exported by the user.
     """
     key = read_git_config("user.signingkey", directory=directory).removeprefix("key::")
     if read_git_config("gpg.format", directory=directory) != "ssh" or not key:
@@ -47,7 +47,7 @@ def read_git_signing_key(directory: Path) -> NamedKey:
 
 
 def read_key_entries(person: NamedKey, *, warn: Callable[[str], None]) -> list[JsonObject]:
-    """Return the entries of `keys[]` for an SSH public key, or for each usable certificate of an OpenPGP key file.
+    """Return a person's `keys[]` entries for a trust policy: an SSH public key, or each usable OpenPGP certificate.
 
     `warn` is told of each certificate that is skipped, and of each that is taken from a file with several.
 

@@ -1,6 +1,6 @@
-"""Find rules that never apply because an earlier rule always matches first, or that guard only some kinds of device.
+"""Find trust policy rules that an earlier rule shadows, or that guard only some kinds of device configuration.
 
-Only what is evident from the patterns is reported. It rejects no commit.
+Only what is evident from the patterns is reported. The findings are warnings and reject no commit.
 """
 
 from collections.abc import Iterable, Iterator
@@ -20,13 +20,19 @@ _EVERYWHERE: Final = (Glob("**"),)
 
 
 def find_ineffective_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str, str]]:
-    """Yield each rule that does not apply as it is written, with a message and a hint."""
+    """Yield (rule, message, hint) for each rule that does not apply as it is written.
+
+    Such a rule is shadowed by earlier rules, or leaves some kinds of device configuration to a laxer rule.
+    """
     yield from ((rule, message, _HINT) for rule, message in find_shadowed_rules(policy))
     yield from ((rule, message, _GAP_HINT) for rule, message in find_device_gaps(policy))
 
 
 def find_device_gaps(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
-    """Yield each rule that guards some kinds of device configuration, while a laxer rule decides for the others."""
+    """Yield (rule, message) for each rule that guards some device configuration kinds, but not the others.
+
+    A rule is reported only if a later, laxer rule decides for one of the other kinds.
+    """
     for rule in policy.rules:
         named = [kind.kind for kind in DEVICE_CONFIG_KINDS if kind in (rule.kinds or ())]
         others = [kind for kind in DEVICE_CONFIG_KINDS if named and kind.kind not in named]
@@ -36,7 +42,10 @@ def find_device_gaps(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
 
 
 def _find_laxer_rule(policy: TrustPolicy, rule: PolicyRule, kind: GroupKind) -> PolicyRule | None:
-    """Return a later rule without kinds that lets others do with `kind` what `rule` reserves."""
+    """Return a later, less strict rule without `kinds` that decides one of the verbs of `rule` for `kind`, or None.
+
+    Less strict means that it admits other people, has a lower threshold, or counts the author when `rule` does not.
+    """
     wanted = replace(rule, kinds=frozenset({kind}))
     for verb in sorted(rule.verbs):
         for other in (other for other in policy.rules if verb in other.verbs):
@@ -49,7 +58,10 @@ def _find_laxer_rule(policy: TrustPolicy, rule: PolicyRule, kind: GroupKind) -> 
 
 
 def _overlaps(first: PolicyRule, second: PolicyRule) -> bool:
-    """Return True if both rules may match one file. No Sync applies the directory of the policy."""
+    """Return True if both rules may match one file, judging by the literal directories of their path patterns.
+
+    Patterns of `first` under `.gitops-ctl/` are ignored, because no Sync applies that directory.
+    """
     ours, theirs = ([glob.directory for glob in rule.paths or _EVERYWHERE] for rule in (first, second))
     pairs = ((one, other) for one in ours for other in theirs if not one.startswith(_OWN_DIRECTORY))
     return any(one.startswith(other) or other.startswith(one) for one, other in pairs)
@@ -62,7 +74,7 @@ def _is_laxer(policy: TrustPolicy, rule: PolicyRule, than: PolicyRule, verb: str
 
 
 def find_shadowed_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
-    """Yield each rule whose verbs are all covered by earlier rules, with a message that names them."""
+    """Yield (rule, message) for each rule that never applies, because earlier rules match everything that it does."""
     for index, rule in enumerate(policy.rules):
         wider = list_wider_rules(rule, policy.rules[:index])
         if rule.verbs <= {verb for other in wider for verb in other.verbs}:
@@ -71,7 +83,7 @@ def find_shadowed_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]
 
 
 def list_wider_rules(rule: PolicyRule, others: Iterable[PolicyRule]) -> list[PolicyRule]:
-    """Return the rules that match everything that `rule` matches, for at least one of its verbs."""
+    """Return those of `others` that share a verb with `rule` and evidently cover all its paths and kinds."""
     return [other for other in others if other.verbs & rule.verbs and _covers(other, rule)]
 
 

@@ -50,7 +50,11 @@ DEVICE_RULES: Final[tuple[JsonObject, ...]] = (
 def render_initial_policy(
     people: Sequence[tuple[NamedKey, JsonObject]], *, policy_path: str, more_rules: Sequence[JsonObject] = ()
 ) -> str:
-    """Return the text of a policy in which these people have every role. Keys of one name are one person's."""
+    """Return the YAML text of a first trust policy, in which these people have every role.
+
+    `people` holds pairs of a person and one `keys[]` entry; pairs with the same name become one person. The policy has
+    a rule for changing the file at `policy_path`, and `more_rules` follow the default rules.
+    """
     entries: dict[str, dict[str, object]] = {}
     for person, key in people:
         entry = entries.setdefault(person.name, {"name": person.name})

@@ -1,4 +1,7 @@
-"""Recognize a recovery from Git objects alone. Nothing here checks a signature or a policy."""
+"""Recognize recovery commits, which skip rejected commits, by their `Gitops-Recovers` trailer and their ancestry.
+
+Nothing here checks a signature or a policy.
+"""
 
 import re
 from contextlib import suppress
@@ -39,12 +42,15 @@ class DeclaredRecovery:
 
 
 def format_trailer(*, base: str, parent: str) -> str:
-    """Return the message line that declares a recovery."""
+    """Return the commit message trailer of a recovery that skips the commits after `base`, up to `parent`."""
     return f"{TRAILER}: {base}..{parent}"
 
 
 def read_declared_base(store: ObjectStore, commit: str) -> str | None:
-    """Return the base that a commit's message names, if the trailer also names its only parent."""
+    """Return the last accepted commit that a commit's recovery trailer names, or None if it has no valid trailer.
+
+    A trailer `BASE..PARENT` is valid only if PARENT is the commit's only parent and differs from BASE.
+    """
     if _MARKER not in store.read(commit).data:
         return None
     try:
@@ -58,7 +64,10 @@ def read_declared_base(store: ObjectStore, commit: str) -> str | None:
 
 
 def read_recovery(store: ObjectStore, commit: str) -> DeclaredRecovery | None:
-    """Return the recovery that a first-parent commit declares or merges, wherever its base is."""
+    """Return the recovery that a commit declares in its trailer, or that starts the branch which it merges; else None.
+
+    It does not check that the declared base is an ancestor.
+    """
     parents = store.links(commit).parents
     declared_in = _find_merged_start(store, commit) if len(parents) == 2 else commit
     base = read_declared_base(store, declared_in) if declared_in else None
@@ -66,7 +75,9 @@ def read_recovery(store: ObjectStore, commit: str) -> DeclaredRecovery | None:
 
 
 def find_recovery(store: ObjectStore, commit: str, *, root: str) -> DeclaredRecovery | None:
-    """Like `read_recovery`, but None unless the base is within reach on the first-parent line above the root.
+    """Return the recovery that a commit declares or merges, if its base is a first-parent ancestor; else None.
+
+    The base must be `root` or newer, and at most `MAX_SKIPPED` commits may lie in between.
 
     Raises:
         NotFound: the clone ends before that is known.
@@ -85,7 +96,10 @@ def find_recovery(store: ObjectStore, commit: str, *, root: str) -> DeclaredReco
 
 
 def find_branch_recovery(store: ObjectStore, head: str, *, base: str) -> DeclaredRecovery | None:
-    """Return the recovery from `base` that a branch starts with, as if the branch were pushed directly."""
+    """Return the newest recovery from `base` declared on an unmerged branch, as if the branch were pushed directly.
+
+    Returns None if the walk back from `head` first reaches `base`, a merge, the clone's end or `MAX_BRANCH` commits.
+    """
     current = head
     with suppress(NotFound):  # the branch reaches below the clone
         for _ in range(MAX_BRANCH):
@@ -99,7 +113,7 @@ def find_branch_recovery(store: ObjectStore, head: str, *, base: str) -> Declare
 
 
 def find_branch_start(store: ObjectStore, head: str, *, parent: str) -> str | None:
-    """Return the child of `parent` from which commits without merges lead to `head`."""
+    """Return the child of `parent` from which at most `MAX_BRANCH` commits without merges lead to `head`, or None."""
     current = head
     for _ in range(MAX_BRANCH):
         parents = store.links(current).parents
@@ -112,7 +126,7 @@ def find_branch_start(store: ObjectStore, head: str, *, parent: str) -> str | No
 
 
 def _find_merged_start(store: ObjectStore, merge: str) -> str | None:
-    """Return the start of the merged branch, if the merge could have been a fast-forward to it."""
+    """Return the first commit of the merged branch, or None unless the merge could have been a fast-forward."""
     links = store.links(merge)
     first, head = links.parents
     try:

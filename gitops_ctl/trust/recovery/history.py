@@ -1,7 +1,7 @@
-"""A view of history without the commits that recoveries skipped.
+"""A view of Git history without the rejected commits that recovery commits skipped.
 
-Code that reads parents through the view cannot reach a skipped commit, so none can provide a policy, a consent or the
-introducer of a field.
+Code that reads first parents through the view passes over the skipped commits. So none of them can provide a policy or
+a consent, or count as the commit that set a field.
 """
 
 from collections.abc import Iterable
@@ -19,7 +19,9 @@ RecoveryCache: TypeAlias = LruCache[tuple[str, str], tuple[DeclaredRecovery, ...
 
 
 class RecoveredStore(ObjectStore):
-    """A store in which the first parent of each recovery is its base. It shares the caches of the store below.
+    """A view of an object store that hides skipped commits: a recovery commit's first parent is reported as its base.
+
+    The base is the last accepted commit before the skipped ones. The view shares the caches of the underlying store.
 
     Attributes:
         stored: the store with the parents as they are written.
@@ -46,7 +48,7 @@ class RecoveredStore(ObjectStore):
 
 
 def get_stored(store: ObjectStore) -> ObjectStore:
-    """Return the store with the parents as they are written."""
+    """Return the underlying store of a `RecoveredStore`, which hides no skipped commits, or else `store` itself."""
     return store.stored if isinstance(store, RecoveredStore) else store
 
 
@@ -61,9 +63,9 @@ def add_recovery(store: ObjectStore, recovery: DeclaredRecovery) -> ObjectStore:
 
 
 def follow_recoveries(store: ObjectStore, *, root: str, accepted: str, cache: RecoveryCache) -> ObjectStore:
-    """Return a view of the store that hides the commits which the recoveries up to `accepted` have skipped.
+    """Return a view of the store that hides the commits skipped by the recovery commits between `root` and `accepted`.
 
-    No verification is needed: a commit for which `find_recovery` has a result is accepted as that recovery or not at
+    Nothing is verified here: a commit for which `find_recovery` has a result is accepted as that recovery or not at
     all.
     """
     stored = get_stored(store)

@@ -24,7 +24,7 @@ from gitops_ctl.trust.verify.merge_graph import MergeGraph
 
 @dataclass(frozen=True, slots=True)
 class RevertPlan:
-    """The tree to commit, and why each commit is dropped. The other commits are kept."""
+    """The ID of the Git tree that reverts rejected commits, and the reason for each dropped commit by its ID."""
 
     tree: str
     dropped: Mapping[str, str]
@@ -33,7 +33,9 @@ class RevertPlan:
 def plan_revert(
     store: ObjectStore, *, request: RangeRequest, ahead: Sequence[str], chosen: Mapping[str, bool]
 ) -> RevertPlan:
-    """Write the tree into the store and return the plan.
+    """Build the tree of the last accepted commit plus the later commits that are kept, and write it into the store.
+
+    Unless `chosen` says otherwise, rejected commits and earlier recovery commits are dropped.
 
     Args:
         store: the checkout's objects.
@@ -42,7 +44,7 @@ def plan_revert(
         chosen: True for each commit that the user keeps, and False for each that they drop.
 
     Raises:
-        Refused: USAGE, the user has to choose for a commit.
+        Refused: USAGE, a commit cannot be verified here, or a kept commit conflicts without a dropped one.
     """
     assert request.accepted is not None
     cache, root, before = VerdictCache(), request.root.commit, request.accepted
@@ -75,7 +77,11 @@ def _read_policy(store: ObjectStore, tree: str, *, path: str) -> TrustPolicy:
 
 
 def _find_rejection(verifier: CommitVerifier, graph: MergeGraph, commit: str, *, parent: str) -> str:
-    """Return the reason for which a first-parent commit is rejected on its own, or an empty string."""
+    """Verify a first-parent commit on top of `parent`, and return the rejection reason, or "" if it is accepted.
+
+    Raises:
+        Refused: USAGE, the verdict is pending, so the user has to keep or drop the commit.
+    """
     error = find_refusal(verifier, graph, commit, parent=parent)
     if error is not None and error.is_pending:
         raise Refused(

@@ -1,4 +1,4 @@
-"""Find the recovery that takes the place of a rejected commit, and hold the rules that only recoveries have."""
+"""Find and verify the recovery commit that replaces rejected commits, with the checks specific to recoveries."""
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
@@ -41,7 +41,7 @@ class VerifiedRecovery:
 
 @dataclass(frozen=True, slots=True)
 class FailedRecovery:
-    """A first-parent commit that is rejected or pending as a recovery."""
+    """A recovery commit that did not pass verification, and its verdict: rejected or pending."""
 
     commit: str
     error: CommitRefused
@@ -49,12 +49,13 @@ class FailedRecovery:
 
 @dataclass(slots=True)
 class SearchProgress:
-    """What a search has verified, so that the next call continues there.
+    """What a search for a recovery commit has verified so far, so that the next call continues there.
 
     Attributes:
         key: everything besides the commits that the entries depend on.
-        failed: the rejected attempts.
-        provisional: those of them whose verdict may change with the forge's answers. The next search tries them again.
+        failed: the verdicts on rejected recovery commits, by commit.
+        provisional: the recovery commits whose verdict may change with the forge's answers. The next search tries them
+            again.
         passed: the accepted commits of each unfinished check, by first parent, commit and reviews.
     """
 
@@ -66,10 +67,10 @@ class SearchProgress:
 
 @dataclass(slots=True)
 class RecoverySearch:
-    """One call's search for the recovery from `base`.
+    """Searches the commits after a rejected one for a valid recovery commit, which skips back to `base`.
 
     Attributes:
-        store, graph: the history that follows the recoveries up to `base`.
+        store, graph: the history without the commits that recoveries up to `base` skipped.
         base: the last accepted commit.
         ahead: the first-parent commits after it. The first one is rejected.
         new_verifier: returns a verifier for another view of the history.
@@ -85,12 +86,12 @@ class RecoverySearch:
     _start_verdicts: list[CommitRefused | None] = field(default_factory=list)
 
     def run(self) -> VerifiedRecovery | FailedRecovery | None:
-        """Return the oldest recovery that verifies, or else the verdict on the newest attempt, if any.
+        """Return the oldest recovery that verifies, or else the verdict on the newest attempt; None if there is none.
 
-        A pending verdict ends the search, because it may still become the result.
+        A pending verdict ends the search and is returned, because that recovery may still be accepted.
 
         Raises:
-            BudgetExhausted: the search continues with the same `progress`.
+            BudgetExhausted: this call's budget is spent. Search again with the same `progress`.
         """
         progress, failed = self.progress, dict[str, CommitRefused]()
         for index, commit in enumerate(self.ahead[1 : MAX_SKIPPED + 1], start=1):
@@ -154,7 +155,10 @@ class RecoverySearch:
         return tuple(passed[key] for key in keys)
 
     def _judge_start(self) -> Sequence[CommitRefused | None]:
-        """Return the refusals of the first skipped commit, or None: at its first-seen time, and at its own date."""
+        """Verify the first skipped commit at its first-seen time, and again at its committer date if that is earlier.
+
+        Returns the two refusals, each None if the commit is accepted. The result is cached.
+        """
         if not self._start_verdicts:
             current, dated = (self.new_verifier(self.store, self.graph) for _ in range(2))
             first_seen, read = dated.scope.first_seen, self.store.commit
@@ -173,10 +177,10 @@ class RecoverySearch:
         return None
 
     def _require_allowed_after(self, recovery: DeclaredRecovery, skipped: str) -> None:
-        """Require that the recovery would also be accepted on top of a commit that it skips.
+        """Raise CommitRefused unless the recovery would also be accepted on top of `skipped`, a commit that it skips.
 
-        A cluster that could still read the missing head may have accepted any of them, and with it the removal of the
-        signer, or changes that the signer may not undo.
+        This matters when a pull request's head can no longer be fetched. A cluster that could still read it may have
+        accepted the skipped commit, and with it the removal of the signer, or changes that the signer may not undo.
         """
         _, graph, verifier = self._open_view(replace(recovery, base=skipped))
         evidence = verifier.scope.reviews.get(recovery.commit)
@@ -196,9 +200,10 @@ class RecoverySearch:
 
 
 def _require_known_signer(store: ObjectStore, recovery: DeclaredRecovery, *, verifier: CommitVerifier) -> None:
-    """Raise CommitRefused unless a key of the base's policy signed the recovery.
+    """Raise CommitRefused unless a key in the policy of the recovery's base commit signed the recovery.
 
     This cheap check comes first, because verifying a merge walks the whole history, and anyone can push many attempts.
+    It passes if that policy cannot be loaded, which the full verification reports.
     """
     try:
         policy = verifier.policies.get(recovery.base)
@@ -210,9 +215,15 @@ def _require_known_signer(store: ObjectStore, recovery: DeclaredRecovery, *, ver
 def _refuse_expired_start(
     recovery: DeclaredRecovery, *, first: str, current: CommitRefused | None, dated: CommitRefused | None
 ) -> None:
-    """Refuse to skip a commit that is rejected only because a key or a consent has expired since its date.
+    """Raise CommitRefused if the recovery skips a commit that was valid at its date, before a key or consent expired.
 
-    An older cluster may have accepted it, and later commits that removed the signer of the recovery.
+    An older cluster may have accepted that commit, and later commits that removed the signer of the recovery.
+
+    Args:
+        recovery: the recovery to check.
+        first: the first skipped commit.
+        current: its refusal at its first-seen time, or None if it is accepted.
+        dated: the same at its committer date. If `current` is a rejection, a pending `dated` is raised.
     """
     if current is None or current.is_pending:
         return
@@ -227,7 +238,7 @@ def _refuse_expired_start(
 
 
 def find_refusal(verifier: CommitVerifier, graph: MergeGraph, commit: str, *, parent: str) -> CommitRefused | None:
-    """Verify a first-parent commit with what it merges, and return the first verdict that is not an acceptance."""
+    """Verify a first-parent commit and what it merges. Return the first rejection or pending verdict, or None."""
     try:
         step = load_step(graph, commit, first_parent=parent)
         for item in (*step.merged, commit):
@@ -238,7 +249,7 @@ def find_refusal(verifier: CommitVerifier, graph: MergeGraph, commit: str, *, pa
 
 
 def load_step(graph: MergeGraph, commit: str, *, first_parent: str) -> MainlineStep:
-    """Return the step of a first-parent commit.
+    """Return a first-parent commit together with the commits that it merges.
 
     Raises:
         CommitRefused: what it merges is missing or malformed.
@@ -252,12 +263,13 @@ def load_step(graph: MergeGraph, commit: str, *, first_parent: str) -> MainlineS
 
 
 def require_personal_signature(recovery: DeclaredRecovery, *, verifier: CommitVerifier, step: MainlineStep) -> str:
-    """Return the person who signed the declaration.
+    """Return the name of the person who signed the commit that declares the recovery.
 
-    Whoever merges or reviews a commit sees its difference from the rejected tip, and not what it would ratify.
+    A merge or a review cannot replace that signature: it shows the difference from the rejected tip, and not what the
+    recovery would make accepted. For a squash, the signer of the recovery in the reviewed branch counts.
 
     Raises:
-        CommitRefused: RECOVERY_INVALID.
+        CommitRefused: RECOVERY_INVALID, no person signed it.
     """
     principal = verifier.get_principal(recovery.declared_in, step=step)
     owner = principal.owner
@@ -282,7 +294,9 @@ def require_personal_signature(recovery: DeclaredRecovery, *, verifier: CommitVe
 
 
 def reject_misplaced_recovery(store: ObjectStore, commit: str, *, root: str) -> None:
-    """Reject a recovery whose parent is accepted. `follow_recoveries` relies on this.
+    """Reject `commit` if it is a recovery. It is called for commits whose parent is accepted and must not be skipped.
+
+    `follow_recoveries` relies on this check.
 
     Raises:
         CommitRefused: RECOVERY_INVALID.

@@ -1,4 +1,4 @@
-"""Find the commits of a checkout that a recovery has to skip."""
+"""Find the commits of a checkout that a recovery commit has to skip: the oldest rejected one and those after it."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -20,12 +20,12 @@ FirstSeenTimes: TypeAlias = Callable[[str], datetime]
 
 @dataclass(frozen=True, slots=True)
 class RecoverableRange:
-    """The commits that a recovery has to skip: those from the last accepted commit (`base`) to HEAD.
+    """The commits that a recovery has to skip: those after the last accepted commit (`base`), up to HEAD.
 
     Attributes:
         ahead: the first-parent commits among them.
         cause: the verdict on the oldest commit that is not accepted.
-        first_seen: the times under which that verdict was reached; None stands for the current time.
+        first_seen: returns the time at which each commit was judged; None stands for the current time.
     """
 
     request: RangeRequest
@@ -36,7 +36,7 @@ class RecoverableRange:
 
 
 def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> RecoverableRange | None:
-    """Return the commits to skip, or None if HEAD verifies.
+    """Return the commits that a recovery has to skip, from the oldest rejected one to HEAD; None if none is rejected.
 
     Args:
         checkout: the repository.
@@ -46,7 +46,7 @@ def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_pa
         policy_path: the path of the trust policy.
 
     Raises:
-        NotFound, Refused: the range cannot be read or recovered.
+        NotFound, Refused: the range cannot be read or is too long, or HEAD lacks commits of its upstream branch.
     """
     request = checkout.build_range_request(
         f"{accepted}..HEAD" if accepted else "HEAD", root=root, policy_path=policy_path

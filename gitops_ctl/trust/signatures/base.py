@@ -1,7 +1,7 @@
 """Types and helpers shared by all signature formats.
 
-An armored block must contain exactly one signature and nothing else. The presence of a signature header proves nothing,
-and keys that the policy does not list are never used.
+A signature header must contain exactly one armored block and nothing else. Its presence alone proves nothing, and keys
+that the trust policy does not list are never used.
 """
 
 import base64
@@ -33,7 +33,7 @@ class SignatureFormat(enum.Enum):
 
 @dataclass(frozen=True, slots=True)
 class Signer:
-    """A valid signature by a key that the policy lists.
+    """The key that made a valid signature, with its entry in the trust policy.
 
     Attributes:
         key: the matching policy entry.
@@ -94,11 +94,11 @@ _ARMOR_HEADER = re.compile(rb"[A-Za-z][A-Za-z0-9-]*: .*")
 
 
 def dearmor(signature: bytes, *, kind: str) -> bytes:
-    """Decode an armored block, verifying its checksum if it has one.
+    """Decode an ASCII-armored block, verifying its checksum if it has one. `kind` is the label after `BEGIN`.
 
     Raises:
-        SignatureRefused: `MalformedObject` for extra text or a second block; `BadSignature` for
-            invalid base64.
+        SignatureRefused: `MalformedObject` for extra text or a second block; `BadSignature` for invalid base64, an
+            invalid armor header or a wrong checksum.
     """
     lines = signature.rstrip(b"\n").split(b"\n")  # some forges end the header with an empty line
     begin, end = f"-----BEGIN {kind}-----".encode(), f"-----END {kind}-----".encode()
@@ -155,10 +155,10 @@ SIGN_AGAIN_HINT: Final = (
 
 
 def require_valid_at(key: TrustedKey, *, at: datetime, key_label: str) -> None:
-    """Reject a key outside its validity period in the policy.
+    """Reject a key if `at`, the commit's first-seen time, is outside the key's validity period in the trust policy.
 
     Raises:
-        SignatureRefused: `UnknownSigner`. The message names the owner and the limit.
+        SignatureRefused: `UnknownSigner`. The message names `key_label`, the owner and the limit.
     """
     if key.valid_from is not None and at < key.valid_from:
         limit = f"is valid only from {to_rfc3339(key.valid_from)}"
@@ -183,10 +183,12 @@ def verify_signature(
     now: datetime,
     verifiers: Mapping[SignatureFormat, SignatureVerifier],
 ) -> Signer:
-    """Verify a signature with the verifier for its format. Any failure rejects only this object.
+    """Verify a signature with the verifier for its format, and return its signer.
+
+    Key validity is checked at `at`, the first-seen time; `now` serves to detect signatures dated in the future.
 
     Raises:
-        SignatureRefused: its code is the verdict.
+        SignatureRefused: its code is the verdict. A verifier's unexpected exception or Rust panic is converted to it.
     """
     signature_format = detect_format(signature)
     verifier = verifiers.get(signature_format)

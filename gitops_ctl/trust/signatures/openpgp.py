@@ -1,8 +1,9 @@
 """Verify OpenPGP signatures and certificates with `pysequoia`.
 
 The library verifies a signature at the time that the signature claims, and exposes neither key sizes nor subkey expiry.
-This module therefore also reads the packets, and checks expiry and revocation at the first-seen time. Version 6 keys
-and signatures are rejected, and a soft revocation counts like a hard one. The library's error messages are never shown.
+This module therefore also reads the packets, and checks key expiry at the time the commit was first seen. A revoked key
+is rejected whatever the revocation's date or reason. Version 6 keys and signatures are rejected. The library's error
+messages are not shown.
 """
 
 from collections.abc import Sequence
@@ -99,11 +100,13 @@ def split_certificates(armored: str) -> dict[str, str]:
 
 
 def load_certificate(armored: str, *, fingerprint: str, trusted: TrustedKey) -> OpenPgpKey:
-    """Load the certificate with the given fingerprint, ignoring any others in the text.
+    """Load the OpenPGP certificate with the given fingerprint, ignoring any others in the text.
+
+    `trusted` is the certificate's entry in the trust policy, which the result carries.
 
     Raises:
-        CertificateRefused: the public certificate is missing, is version 6, has no valid
-            self-signature, has unknown packets, or has a weak or unsupported key.
+        CertificateRefused: the text contains a secret key, or the public certificate is missing, is version 6, has no
+            valid self-signature, has unknown packets, or has a weak or unsupported key.
     """
     certificates = _read_certificates(armored)
     if fingerprint.lower() not in certificates:
@@ -119,7 +122,13 @@ def load_certificate(armored: str, *, fingerprint: str, trusted: TrustedKey) -> 
 
 
 def _read_certificates(armored: str) -> dict[str, Any]:
-    """Parse every armor block.  Copies of one certificate are merged, so that a revocation in any of them counts."""
+    """Return the certificates of all armor blocks by lower-case fingerprint.
+
+    Copies of one certificate are merged, so that a revocation in any of them counts.
+
+    Raises:
+        CertificateRefused: the text is unreadable, has no certificate, or contains a secret key.
+    """
     certificates: dict[str, Any] = {}
     try:
         # PacketPile stops at the end of the first block.
@@ -215,7 +224,10 @@ def _group_key_packets(packets: Sequence[Any]) -> list[_KeyPacket]:
 
 
 def _require_strong(key: _KeyPacket) -> None:
-    """Check the version, algorithm and size in the raw key packet, which the library does not expose."""
+    """Raise CertificateRefused unless the key is version 4 and has an accepted algorithm, RSA size or curve.
+
+    It reads the raw key packet, because the library does not expose these.
+    """
     body = bytes(key.packet.body)
     name = key.fingerprint.upper()
     if body[0] != 4:
@@ -235,7 +247,10 @@ class OpenPgpVerifier:
     """Verifies OpenPGP signatures against the certificates of a policy."""
 
     def verify(self, payload: bytes, *, signature: bytes, keys: KeyRing, at: datetime, now: datetime) -> Signer:
-        """Return the signer. See `base.SignatureVerifier`."""
+        """Verify an OpenPGP signature of `payload` against `keys` and return its signer, or raise SignatureRefused.
+
+        The key must be valid at `at`, the first-seen time. The signature must not be expired or future-dated at `now`.
+        """
         data = dearmor(signature, kind="PGP SIGNATURE")
         _require_one_acceptable_packet(data)
         try:
@@ -259,7 +274,10 @@ class OpenPgpVerifier:
 
 
 def _require_one_acceptable_packet(data: bytes) -> None:
-    """Require exactly one version 4 signature packet with an accepted algorithm and digest."""
+    """Raise SignatureRefused unless the data is exactly one version 4 signature packet of a binary document.
+
+    Its algorithm and digest must be accepted ones.
+    """
     tag, body, rest = split_packet(data)
     if tag != SIGNATURE_TAG:
         raise SignatureRefused("the OpenPGP block contains no signature")
@@ -308,7 +326,11 @@ def _require_valid_time(parsed: Any, *, now: datetime, key_label: str) -> None:
 def _verify_signature(
     payload: bytes, parsed: Any, *, candidates: Sequence[OpenPgpKey], key_label: str
 ) -> tuple[OpenPgpKey, str]:
-    """Return the certificate and the fingerprint of the key that made the signature."""
+    """Return the candidate certificate that verifies the signature, and the fingerprint of its key that signed.
+
+    Raises:
+        SignatureRefused: no candidate verifies it. `key_label` names the key in the error.
+    """
     certificates = [key.certificate for key in candidates]
     try:
         valid = pysequoia.verify(payload, store=lambda _ids: certificates, signature=parsed).valid_sigs
@@ -327,7 +349,7 @@ def _verify_signature(
 
 
 def _require_certified(parsed: Any, *, candidates: Sequence[OpenPgpKey], key_label: str) -> None:
-    """Raise SignatureRefused, with the cause, for a signature that is older than all self-signatures of its key.
+    """Raise SignatureRefused, with the cause, if a signature is older than all self-signatures of its unrevoked key.
 
     The library cannot verify it. This happens after a renewal, because gpg exports only the newest self-signature.
     """

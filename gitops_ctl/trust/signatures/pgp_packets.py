@@ -68,7 +68,10 @@ def normalize_packet(packet: bytes) -> bytes:
 
 
 def _locate_mpis(tag: int, body: bytes) -> tuple[int, int]:
-    """Return the offset of the first MPI and how many there are (RFC 9580, sections 5.2.3 and 5.5.2)."""
+    """Return the offset of the first multiprecision integer in a packet body, and how many there are.
+
+    The count is 0 unless it is a version 4 signature or public key of a known algorithm (RFC 9580, 5.2.3 and 5.5.2).
+    """
     if not body.startswith(_VERSION) or len(body) < 7:
         return 0, 0
     if tag == SIGNATURE_TAG:

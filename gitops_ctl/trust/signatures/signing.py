@@ -79,16 +79,16 @@ class CommitSigner(Protocol):
 
 
 def load_signer(secret: Mapping[str, bytes], *, subject: str = "", clock: Clock | None = None) -> CommitSigner:
-    """Load the signing key from a Secret.
+    """Load the private key with which the controller signs commits from a Secret's data.
 
     Args:
-        secret: the Secret's data; see the module docstring.
+        secret: has exactly one of `identity`, `ssh-privatekey` (SSH) and `openpgp`, and optionally a `password`.
         subject: the Secret's name, for errors.
-        clock: used to check that the key is still valid.
+        clock: used to check at each signature that the key is still valid.
 
     Raises:
-        BlockedError: SIGNING_KEY_INVALID if the key is missing, ambiguous, unreadable, locked,
-            or of a type that a policy may not list.
+        BlockedError: SIGNING_KEY_INVALID if the key is missing, ambiguous, unreadable, locked, or of a type that a
+            policy may not list.
     """
     named = [key for key in (*SSH_KEYS, OPENPGP_KEY) if secret.get(key, b"").strip()]
     if len(named) != 1:
@@ -103,7 +103,7 @@ def load_signer(secret: Mapping[str, bytes], *, subject: str = "", clock: Clock 
 
 
 class _SshSigner:
-    """Creates SSHSIG signatures in the namespace `git`."""
+    """Signs commits with an SSH private key, creating SSHSIG signatures in the namespace `git`."""
 
     def __init__(self, data: bytes, *, password: bytes, subject: str, clock: Clock) -> None:
         self._private = _load_ssh_key(data, password=password or None, subject=subject)
@@ -185,7 +185,7 @@ def _encode_mpint(number: int) -> bytes:
 
 
 class _OpenPgpSigner:
-    """Creates detached, armored version 4 signatures."""
+    """Signs commits with an OpenPGP secret key, creating detached, armored version 4 signatures."""
 
     def __init__(self, data: bytes, *, password: bytes, subject: str, clock: Clock) -> None:
         try:

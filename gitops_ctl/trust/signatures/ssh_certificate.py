@@ -49,7 +49,7 @@ class SshCertificate:
 
 
 def is_certificate(blob: bytes) -> bool:
-    """Return True if the blob's key type is a certificate."""
+    """Return True if an SSH public key in wire format is an OpenSSH certificate, judging by its type name."""
     return WireReader(blob).string().endswith(CERTIFICATE_SUFFIX)
 
 
@@ -102,7 +102,7 @@ def _parse_strings(data: bytes) -> list[bytes]:
 
 
 def _parse_options(data: bytes) -> tuple[str, ...]:
-    """Return the option names, which must be in strictly ascending order."""
+    """Return the names in a certificate's options or extensions. Raise SshFormatError unless they strictly ascend."""
     wire, names = WireReader(data), list[bytes]()
     while not wire.at_end():
         name = wire.string()

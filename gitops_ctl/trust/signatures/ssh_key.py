@@ -50,7 +50,7 @@ def encode_string(data: bytes) -> bytes:
 
 
 class WireReader:
-    """Reads the SSH wire format. Every method raises SshFormatError if the data runs out."""
+    """Reads values of the SSH wire format in sequence. A read past the end raises SshFormatError."""
 
     def __init__(self, data: bytes) -> None:
         self._data = data
@@ -93,7 +93,7 @@ class WireReader:
 
 @dataclass(frozen=True, slots=True)
 class SshKey:
-    """A public key. Equal keys have equal blobs."""
+    """An SSH public key. `blob` is its wire format, the same for equal keys. Security keys have an `application`."""
 
     type: str
     blob: bytes
@@ -110,7 +110,7 @@ class SshKey:
 
 
 def compute_fingerprint(blob: bytes) -> str:
-    """Return `SHA256:` and 43 characters, as `ssh-keygen -l` prints it."""
+    """Return the `SHA256:…` fingerprint of an SSH public key in wire format, as `ssh-keygen -l` prints it."""
     return "SHA256:" + base64.b64encode(hashlib.sha256(blob).digest()).rstrip(b"=").decode()
 
 
@@ -149,10 +149,11 @@ def parse_key(blob: bytes) -> SshKey:
 
 
 def read_public(wire: WireReader, *, name: bytes) -> tuple[_Public, bytes]:
-    """Read the key material and, for a security key, its application.
+    """Read a public key of the SSH type `name`. Return it with its application, empty unless it is a security key.
 
     Raises:
-        SshFormatError, SshUnsupported: as for `parse_key`.
+        SshFormatError: the key material is invalid.
+        SshUnsupported: the key type or size is not accepted.
     """
     try:
         public = _read_material(wire, name=name)

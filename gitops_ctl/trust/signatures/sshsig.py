@@ -44,10 +44,10 @@ class SshSignature:
 
 
 def parse_blob(data: bytes) -> SshSignature:
-    """Parse a dearmored signature.
+    """Split a binary SSHSIG signature into its fields, without verifying it.
 
     Raises:
-        SshFormatError: it is malformed or has trailing bytes.
+        SshFormatError: it is malformed, too long or has trailing bytes.
         SshUnsupported: the version is not 1.
     """
     if len(data) > _MAX_BYTES:
@@ -63,7 +63,7 @@ def parse_blob(data: bytes) -> SshSignature:
 
 
 def build_signed_data(parts: SshSignature, *, payload: bytes) -> bytes:
-    """Return the bytes that the key signed.
+    """Return the bytes that an SSHSIG signature covers: a header built from `parts`, and the digest of `payload`.
 
     Raises:
         SshUnsupported: the digest is neither SHA-256 nor SHA-512.
@@ -82,7 +82,10 @@ class SshVerifier:
     """Verifies SSH signatures against the keys and CAs of a policy."""
 
     def verify(self, payload: bytes, *, signature: bytes, keys: KeyRing, at: datetime, now: datetime) -> Signer:
-        """Return the signer; see `base.SignatureVerifier`. SSH signatures have no time, so `now` is unused."""
+        """Verify an SSH signature of `payload` against `keys` and return its signer, or raise SignatureRefused.
+
+        The key must be valid at `at`, the first-seen time. SSH signatures have no time, so `now` is unused.
+        """
         try:
             return self._verify(payload, signature=signature, keys=keys, at=at)
         except SshUnsupported as error:

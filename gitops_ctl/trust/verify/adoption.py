@@ -1,7 +1,7 @@
-"""Decide when the reviewers of a pull request adopt a commit that the forge signed (ADR 0029).
+"""Decide when a commit signed by the forge is "adopted": authorized by its pull request's reviewers (ADR 0029).
 
-Such a commit has one parent. It is a squash on the first-parent line, or a commit below a merge by the forge. In both
-cases the evidence is that of the step's tip.
+Such a commit has one parent. It is a squash on the first-parent line, or a commit brought in by the forge's merge. In
+both cases the reviews are those recorded for the first-parent commit.
 """
 
 from collections.abc import Iterable
@@ -24,7 +24,11 @@ PULL_LOOKUP_GRACE: Final = timedelta(minutes=5)
 
 
 def is_adoptable(commit: str, *, step: MainlineStep, policy: TrustPolicy) -> bool:
-    """Return True if the first-parent policy lets reviewers adopt this commit of the forge."""
+    """Return True if the policy lets a pull request's reviewers authorize this non-merge commit signed by the forge.
+
+    `step` is the first-parent commit with the commits that it merges. `merges.allowSquash` covers a step that merges at
+    most one commit, and `merges.allowForgeCommits` covers the merged commits of any step.
+    """
     merges = policy.merges
     if merges is None:
         return False
@@ -32,9 +36,10 @@ def is_adoptable(commit: str, *, step: MainlineStep, policy: TrustPolicy) -> boo
 
 
 def build_adoption_views(evidence: ReviewEvidence | None, *, policies: Iterable[TrustPolicy]) -> tuple[PolicyView, ...]:
-    """Return, for each policy, a view whose principals are the reviewers of the pull request.
+    """Pair each policy with the pull request's reviewers, who authorize the commit in place of a signer.
 
-    There are none if the pull request was not inspected, or if the merged tree differs from what was reviewed.
+    The views have no reviewers if the pull request was not inspected, or if the merged tree differs from what was
+    reviewed. Each view requires at least one review.
     """
     if evidence is None or evidence.inspection is None or evidence.inspection.differences:
         return tuple(PolicyView(policy, (), by_reviews=True, min_reviews=1) for policy in policies)
@@ -48,9 +53,9 @@ def build_adoption_views(evidence: ReviewEvidence | None, *, policies: Iterable[
 
 
 def get_recovery_signer(evidence: ReviewEvidence | None, *, parent: str) -> str:
-    """Return who signed the recovery that a commit squashes, if `parent` is its base; otherwise an empty string.
+    """Return who signed the recovery commit in a squashed pull request, if `parent` is its base; otherwise "".
 
-    That person is the principal. The reviewers were shown only the difference from the rejected tip.
+    That person must be authorized for the squash. The reviewers were shown only the difference from the rejected tip.
     """
     inspection = evidence.inspection if evidence is not None else None
     return inspection.recovered_by if inspection is not None and inspection.recovers.startswith(f"{parent}..") else ""
@@ -59,7 +64,9 @@ def get_recovery_signer(evidence: ReviewEvidence | None, *, parent: str) -> str:
 def require_reviewed_content(
     store: ObjectStore, commit: str, *, step: MainlineStep, policy: TrustPolicy, scope: VerificationScope
 ) -> None:
-    """Require that the step's tip holds what was reviewed, if its pull request has been inspected.
+    """Require that the first-parent commit `step.tip` is the clean merge or allowed squash of the reviewed head.
+
+    The content is not checked if its pull request has not been inspected. `commit` is the commit that an error names.
 
     Raises:
         CommitRefused: PATH_NOT_AUTHORISED or HEAD_UNAVAILABLE, or pending if the forge may not have caught up yet.
@@ -94,11 +101,13 @@ def require_reviewed_content(
 
 
 def require_inspection(principal: Principal, *, scope: VerificationScope) -> PullInspection:
-    """Return the inspection of the pull request of an adopted commit; an empty one for any other commit.
+    """Return what was found in the pull request whose reviewers authorize a commit that the forge signed.
+
+    The result is empty if `principal` is not that of such a commit.
 
     Raises:
-        CommitRefused: pending, if the evidence is not at hand. Nothing may be concluded about the commit then.
-            HEAD_UNAVAILABLE, if it cannot be had.
+        CommitRefused: pending, if the reviews are not available yet. Nothing may be concluded about the commit then.
+            HEAD_UNAVAILABLE, if the reviewed head has been unreadable for five minutes.
     """
     if not principal.is_adopted:
         return PullInspection()
@@ -117,7 +126,10 @@ def require_inspection(principal: Principal, *, scope: VerificationScope) -> Pul
 
 
 def unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -> CommitRefused:
-    """Return the rejection of a forge's commit that no reviewers adopt. It names the opt-in that is missing."""
+    """Return the rejection of a non-merge commit that the forge signed and that reviewers cannot authorize.
+
+    Its hint names the policy setting that would allow the commit, if that setting is off.
+    """
     rule = SQUASH_RULE if commit == step.tip else FORGE_COMMITS_RULE
     if is_adoptable(commit, step=step, policy=policy):
         hint = "only the reviewers of a pull request adopt it: merge at the forge, or squash it into a signed commit"
@@ -135,7 +147,7 @@ def unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -
 
 
 def _may_be_squash(step: MainlineStep) -> bool:
-    """Return True if a step merges at most one commit. GitLab can put a merge commit on top of a squash."""
+    """Return True if the first-parent commit merges at most one commit. GitLab can put a merge on top of a squash."""
     return len(step.merged) <= 1
 
 

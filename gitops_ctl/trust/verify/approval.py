@@ -1,7 +1,8 @@
 """The rules for a policy with `requireReview`: each change arrives as a merge that another person signs (ADR 74).
 
 Such a merge is an approval. Its signature covers both parents and the resulting tree, so it cannot be moved to another
-base or another change. The merged commits are still verified for their own signers, so an approval lends no verb.
+base or another change. The merged commits are still verified for their own signers, so an approval gives their authors
+no extra permission.
 """
 
 import re
@@ -28,13 +29,19 @@ def format_approval_message(subject: str, *, head: str) -> str:
 
 
 def is_approval(raw: RawCommit) -> bool:
-    """Return True if a commit says that it approves its second parent. A merge by `git pull` does not."""
+    """Return True if a merge's message starts with `Approve` and has a trailer that names its second parent.
+
+    A merge by `git pull` has no such message.
+    """
     declared = _MESSAGE.match(raw.message)
     return declared is not None and raw.parents[1:] == (declared[1],)
 
 
 def is_plain_revert(store: ObjectStore, raw: RawCommit) -> bool:
-    """Return True for a recovery that returns to exactly the accepted files, which one person may sign."""
+    """Return True for a non-merge recovery commit that restores exactly the tree of the last accepted commit.
+
+    Such a commit needs no second person's approval.
+    """
     is_recovery = any(recovery.commit == raw.id for recovery in get_recoveries(store))
     return is_recovery and len(raw.parents) == 1 and raw.tree == store.links(raw.parents[0]).tree
 
@@ -45,8 +52,8 @@ def require_approval(
     """Require that a first-parent commit is the clean merge of other people's commits, signed as an approval.
 
     Args:
-        approver: empty if the commit is no approval, or if no person signed it.
-        authors: the principals of the merged commits.
+        approver: who signed it; empty if the commit is no approval, or if no person signed it.
+        authors: the authors of the merged commits.
         own_changes: how the merge differs from a clean one.
 
     Raises:

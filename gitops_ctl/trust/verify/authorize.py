@@ -1,8 +1,9 @@
 """Authorize a change against the rules of a trust policy.
 
-The first rule that matches the path, verb and kind decides; if none matches, the change is denied. At least one
-principal must have a role of the rule. Principals and earlier consenters count toward the threshold, each once and only
-with such a role. The module is pure: history is queried through `HistoryLookup`.
+The first rule that matches the path, verb and kind decides; if none matches, the change is denied. The signer, or at
+least one reviewer of a forge merge, must have a role of the rule. They and the people who committed a Consent earlier
+count toward the threshold, each once and only with such a role. The module is pure: history is queried through
+`HistoryLookup`.
 """
 
 from dataclasses import dataclass
@@ -20,11 +21,11 @@ FORGE_GATED_VERBS = frozenset({"trust", "policy", "approve", "activate", "recove
 
 @dataclass(frozen=True, slots=True)
 class PolicyView:
-    """A policy that must allow a commit, and the principals that it authorizes.
+    """A trust policy that must allow a commit, and the people whose roles are checked against it.
 
     Attributes:
         persons: the signer, or the reviewers of a forge merge, earliest first.
-        by_reviews: whether the principals are reviewers.
+        by_reviews: whether `persons` are reviewers.
         head: the commit that they reviewed; empty while the head of a squash is unknown.
         min_reviews: the number of reviews that is required even if the policy asks for fewer.
     """
@@ -42,11 +43,11 @@ class PolicyView:
 
 @dataclass(frozen=True, slots=True)
 class Authors:
-    """The people who introduced what a change authorizes.
+    """The people who wrote what a change approves. A rule that requires a different person does not count them.
 
     Attributes:
-        from_fields: whether the kind defines such fields. If not, the signer is the author.
-        unknown: a field has no introducer since the pinned root.
+        from_fields: they are the people who last set the approved fields. If False, the signer is the author.
+        unknown: one such field has not changed since the pinned root, so its author is unknown.
     """
 
     persons: frozenset[str]
@@ -55,7 +56,7 @@ class Authors:
 
 
 class HistoryLookup(Protocol):
-    """The history queries that a rule may need."""
+    """Answers from Git history who consented to a change, and who wrote what the change approves."""
 
     def find_consenters(self, change: ClassifiedChange) -> frozenset[str]: ...
 
@@ -65,7 +66,9 @@ class HistoryLookup(Protocol):
 def authorize_change(
     change: ClassifiedChange, *, view: PolicyView, history: HistoryLookup, commit: str
 ) -> RuleDecision:
-    """Return the decision that allows a change.
+    """Check that the people in `view` may make a change, and return the matching rule with the people counted.
+
+    `history` supplies earlier consents, which count toward the rule's threshold, and authors, whom a rule may exclude.
 
     Raises:
         CommitRefused: PATH_NOT_AUTHORISED. The message names the unmet condition.
@@ -99,7 +102,9 @@ def authorize_change(
 
 
 def authorize_approval(change: ClassifiedChange, *, view: PolicyView, commit: str) -> RuleDecision:
-    """Return the decision that lets the principal approve a change. The threshold is checked with its commit.
+    """Check that the approver in `view` has a role of the rule that matches a change, and return the decision.
+
+    The rule's threshold is not checked here, but with the commit that made the change.
 
     Raises:
         CommitRefused: PATH_NOT_AUTHORISED.
@@ -115,7 +120,9 @@ def authorize_approval(change: ClassifiedChange, *, view: PolicyView, commit: st
 
 
 def authorize_merge(*, view: PolicyView, commit: str) -> RuleDecision:
-    """Return the decision that allows the merge itself, which is checked once for the whole tree.
+    """Check that enough people in `view` have a role of the policy's `merge` rule, and return the decision.
+
+    The verb `merge` is checked once for the commit, not for each path.
 
     Raises:
         CommitRefused: PATH_NOT_AUTHORISED.
@@ -132,12 +139,16 @@ def authorize_merge(*, view: PolicyView, commit: str) -> RuleDecision:
 
 
 def is_allowed_in_forge_merge(policy: TrustPolicy, verb: str) -> bool:
-    """Return True if a forge merge may carry the gated verb."""
+    """Return True if `merges.allowVerbs` lists the verb, which a sensitive verb needs in a merge by the forge."""
     return policy.merges is not None and verb in policy.merges.allow_verbs
 
 
 def _exclude_authors(eligible: list[str], *, authors: Authors, denial: "_Denial") -> list[str]:
-    """Return the eligible people who are not authors."""
+    """Return the eligible people who did not write what the change approves.
+
+    Raises:
+        CommitRefused: the author is unknown, or every eligible person set one of the approved fields.
+    """
     if authors.unknown:
         raise denial.build(
             "the field that it authorizes has not changed since the pinned root, so its author is unknown",
@@ -159,9 +170,10 @@ def _format_members(policy: TrustPolicy, rule: PolicyRule) -> str:
 
 
 def _is_held_instead(change: ClassifiedChange) -> bool:
-    """Return True for a consent annotation: consenting to one's own change then only holds the object.
+    """Return True if the change is a consent given by annotation, which is not checked here for a distinct author.
 
-    The commit cannot be rejected for that, because a consent may be committed before the change that it covers.
+    Consenting to one's own change only holds the object back later. The commit cannot be rejected for that, because a
+    consent may be committed before the change that it covers.
     """
     return change.verb in CONSENT_VERBS and change.kind != CONSENT_KIND
 

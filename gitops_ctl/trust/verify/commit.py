@@ -1,12 +1,12 @@
-"""Verify and authorize one commit.
+"""Verify the signature of one commit, and authorize its changes against the trust policy.
 
 The policy of the commit's parent must allow it. A merged commit must also be allowed by the policy of the merge's first
 parent. A parent below the pinned root was never verified, so the root's policy is used instead.
 
-The principal is the signer. For a proposer's commit, it is the principal of the merge that brings it in. For a
-commit that the forge signed and that is not a merge, it is the reviewers who adopt it (see `adoption`).
+The principal, whose roles are checked, is the signer. For a proposer's commit, it is the principal of the merge that
+brings it in. For a commit that the forge signed, it is the reviewers of the pull request (see `adoption`).
 
-If the policy requires review, a first-parent commit must also be an approval (see `approval`).
+If the policy requires review, a first-parent commit must also be an approval or a plain revert (see `approval`).
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -45,7 +45,7 @@ MERGE_HINT = "merge it, don't fast-forward"
 
 
 class CommitVerifier:
-    """Verifies the commits of one store within one scope.
+    """Verifies the signatures of commits, and authorizes their changes against the trust policy.
 
     Args:
         store: the object store, which is only read.
@@ -76,7 +76,7 @@ class CommitVerifier:
         self._merging_principals: tuple[str, dict[str, Principal]] = ("", {})
 
     def verify(self, commit: str, *, step: MainlineStep) -> VerifiedCommit:
-        """Verify a commit of `step` whose parents are already verified.
+        """Check the signature and permissions of `step.tip` or a commit it merges. Its parents must be verified.
 
         Raises:
             CommitRefused: its code is the verdict, which may be pending.
@@ -91,10 +91,10 @@ class CommitVerifier:
             raise to_commit_error(error, commit=commit) from error
 
     def get_principal(self, commit: str, *, step: MainlineStep) -> Principal:
-        """Return a commit's principal from signatures alone, without authorizing its changes.
+        """Return who must be authorized for a commit (its signer, merger or reviewers), without checking its changes.
 
         Raises:
-            CommitRefused: the commit has no acceptable signature or no principal.
+            CommitRefused: the commit has no acceptable signature, or is a proposer's commit that nobody else merged.
         """
         return self._resolve_principal(self._store.commit(commit), step=step)
 
@@ -107,7 +107,7 @@ class CommitVerifier:
         return replace(self._find_merging_principal(raw.id, step=step), owner=own.owner, fingerprint=own.fingerprint)
 
     def _find_adopters(self, own: Principal, raw: RawCommit, *, step: MainlineStep) -> Principal:
-        """Return the reviewers as the principal of a forge's commit, or `own` if they cannot adopt it."""
+        """Return the reviewers as those who authorize a forge-signed non-merge commit, or `own` if they may not."""
         policies = self._list_key_policies(raw, step=step)
         if not adoption.is_adoptable(raw.id, step=step, policy=policies[-1]):
             return own
@@ -120,7 +120,7 @@ class CommitVerifier:
         return replace(own, views=views, effective_commit=step.tip, is_adopted=True)
 
     def _identify_signer(self, raw: RawCommit, *, step: MainlineStep) -> Principal:
-        """Identify the owner of the signing key. A proposer's commit has no principals yet."""
+        """Verify the signature under each applicable policy, and return its key's owner and the people to authorize."""
         policies = self._list_key_policies(raw, step=step)
         signers = [self.get_signer(raw, policy=policy) for policy in policies]
         kinds = {signer.key.owner.kind for signer in signers}
@@ -137,7 +137,7 @@ class CommitVerifier:
         return Principal(owner, signers[-1].fingerprint, views, raw.id)
 
     def _find_merging_principal(self, commit: str, *, step: MainlineStep) -> Principal:
-        """Return the principal of a proposer's commit: that of the nearest merge not by a proposer.
+        """Return who must be authorized for a proposer's commit: the same as for the nearest merge by a non-proposer.
 
         Chains of proposer merges can be arbitrarily long, so the search is iterative and memoized.
         """
@@ -158,7 +158,7 @@ class CommitVerifier:
         return result
 
     def get_signer(self, raw: RawCommit, *, policy: TrustPolicy) -> Signer:
-        """Verify the signature against one policy, caching the result."""
+        """Verify a commit's signature against one policy and return its signer, or raise CommitRefused. Cached."""
         known = self._signers.get((raw.id, policy.digest))
         if known is not None:
             return known
@@ -207,7 +207,7 @@ class CommitVerifier:
         return replace(verified, decisions=decisions, authors=tuple(sorted(authors)))
 
     def find_approver(self, step: MainlineStep) -> str:
-        """Return the person who signed a step as an approval; empty if it is none, or if review is off.
+        """Return the person who signed the merge `step.tip` as an approval; "" if it is none, or review is off.
 
         Raises:
             CommitRefused: the approval has no acceptable signature.
@@ -219,7 +219,7 @@ class CommitVerifier:
         return owner.name if owner is not None and owner.kind is OwnerKind.PERSON else ""
 
     def _authorize_approver(self, raw: RawCommit, *, view: PolicyView) -> tuple[RuleDecision, ...]:
-        """Require that the approver has every verb of the whole change, which is what they were shown."""
+        """Require that the approver in `view` may make every change that the merge brings to its first parent."""
         paths = diff_trees(self._store, self._store.links(raw.parents[0]).tree, raw.tree)
         if self._fast_path is not None and self._fast_path.allows(paths, views=(view,)):
             return ()
@@ -244,7 +244,7 @@ class CommitVerifier:
         return self._authorize_changes(raw, principal=principal, changes=changes, step=step)
 
     def _list_key_policies(self, raw: RawCommit, *, step: MainlineStep) -> tuple[TrustPolicy, ...]:
-        """Return the policies whose keys must match. The first-parent policy is last, and is reported."""
+        """Return the policies that must list the signing key: a merged commit's parent's, then the main line's."""
         main = self.policies.get(step.first_parent)
         if raw.id == step.tip or not raw.parents:
             return (main,)
@@ -255,7 +255,7 @@ class CommitVerifier:
         return self.policies.get(parent if parent in step.rooted else self.scope.root)
 
     def _build_review_views(self, raw: RawCommit, *, policies: Iterable[TrustPolicy]) -> tuple[PolicyView, ...]:
-        """Return the views for the reviewers of a forge merge. Without evidence, there are no reviewers."""
+        """Pair each policy with the valid reviewers of a forge's merge, none if unread. A non-merge gets no views."""
         if len(raw.parents) < 2:
             return ()
         evidence, head = self.scope.reviews.get(raw.id), raw.parents[1]
@@ -325,7 +325,7 @@ class CommitVerifier:
     def _require_reviewed(
         self, raw: RawCommit, *, principal: Principal, changes: Collection[ClassifiedChange]
     ) -> tuple[PolicyView, ...]:
-        """Return the views, requiring enough reviews for a proposed commit that the forge merged."""
+        """Return `principal.views`. Raise CommitRefused if they rest on forge reviews that are unread or too few."""
         reviewed = [view for view in principal.views if view.by_reviews]
         merge = principal.effective_commit
         evidence = self.scope.get_inspected(merge) if principal.is_adopted else self.scope.reviews.get(merge)
@@ -354,7 +354,7 @@ class CommitVerifier:
     def find_consenters(
         self, raw: RawCommit, *, principal: Principal, step: MainlineStep, change: ClassifiedChange
     ) -> frozenset[str]:
-        """Return the people whose consents match the change. See the `consent` module."""
+        """Return the people who committed an unexpired, unused Consent for this exact change beforehand."""
         parents = self._store.links(principal.effective_commit).parents
         blob = change.blob
         if principal.effective_commit != raw.id:  # for a proposer's commit, the consent applies to the merge
@@ -384,7 +384,7 @@ class CommitVerifier:
     def find_authors(
         self, raw: RawCommit, *, principal: Principal, step: MainlineStep, change: ClassifiedChange
     ) -> Authors:
-        """Return the introducers of the fields that the change authorizes."""
+        """Return who last set the fields that a change approves; if it approves none, the commit's own authors."""
         fields = get_authorized_fields(change.kind, change.verb)
         if fields is None or change.object is None:
             writers = adoption.require_inspection(principal, scope=self.scope).authors
@@ -409,7 +409,10 @@ class CommitVerifier:
         return Authors(frozenset(people), from_fields=True)
 
     def find_writers(self, commit: str, *, near: MainlineStep, change: ClassifiedChange) -> frozenset[str]:
-        """Return the introducer of a change and, if reviewers adopted it, the authors of its pull request."""
+        """Return a set with the person responsible for a change in `commit`, or `{""}` if that is unknown.
+
+        For a non-merge commit that the forge signed, the set also has the authors of its pull request.
+        """
         person = self.find_introducer(commit, near=near, change=change)
         if not person:
             return frozenset({""})
@@ -417,12 +420,12 @@ class CommitVerifier:
         return frozenset((person, *adoption.require_inspection(principal, scope=self.scope).authors))
 
     def find_introducer(self, commit: str, *, near: MainlineStep, change: ClassifiedChange) -> str:
-        """Return the person responsible for a change; empty if the signature is no longer valid.
+        """Return the person responsible for a change in `commit`; "" if there is none or the signature is invalid.
 
-        Among several reviewers, this is the earliest one who counts for the change's rule.
+        Among several reviewers, the earliest one who counts for the change's rule is preferred.
 
         Raises:
-            CommitRefused: pending, if the commit was adopted and its evidence must be read first.
+            CommitRefused: reviewers authorize the commit, and its pull request has not been or cannot be read.
         """
         step = near if commit in near else self._graph.find_step(commit)
         raw = self._store.commit(commit)
@@ -442,14 +445,14 @@ class CommitVerifier:
         return (eligible or list(principal.persons))[0]
 
     def list_persons(self, commit: str, *, near: MainlineStep) -> tuple[str, ...]:
-        """Return the principals of a commit, or none if its signature is no longer valid."""
+        """Return who must be authorized for a commit (signer, merger or reviewers); none if the signature fails."""
         try:
             return self.get_principal(commit, step=near if commit in near else self._graph.find_step(commit)).persons
         except CommitRefused:
             return ()
 
     def is_by_forge(self, commit: str) -> bool:
-        """Return True if an accepted commit is a merge by a valid forge key, and so is clean."""
+        """Return True if an accepted commit is a merge signed by a valid forge key, so it has no changes of its own."""
         try:
             principal = self.get_principal(commit, step=self._graph.find_step(commit))
         except CommitRefused:
@@ -457,7 +460,7 @@ class CommitVerifier:
         return principal.owner.kind is OwnerKind.FORGE and not principal.is_adopted
 
     def list_counted(self, commit: str, *, step: MainlineStep, change: ClassifiedChange) -> tuple[str, ...]:
-        """Return the people counted for a change, including consenters; none if it is now rejected."""
+        """Verify a commit again, and return who counted toward the threshold for `change`; none if it is rejected."""
         try:
             decisions = self.verify(commit, step=step).decisions
         except CommitRefused as error:
@@ -480,7 +483,7 @@ class CommitVerifier:
 
 @dataclass(frozen=True, slots=True)
 class _CommitHistory:
-    """The `HistoryLookup` for one commit."""
+    """Looks up who consented to a change of one commit and who wrote what it approves, for `authorize_change`."""
 
     verifier: CommitVerifier
     raw: RawCommit

@@ -24,12 +24,12 @@ _LIMITS = TreeLimits(entries=2_000, depth=8, bytes=16 * 2**20)
 
 @dataclass(frozen=True, slots=True)
 class ConsentContext:
-    """The position and time of the changing commit.
+    """The position in history and the time of a commit whose change needs a Consent.
 
     Attributes:
         first_parent: the commit whose tree must contain the consent.
-        trusted: the first-parent commit before the one that merges the change; equal to
-            `first_parent` for a direct commit. A consent used there is spent on every branch.
+        trusted: the first-parent commit before the one that merges the change; equal to `first_parent` for a direct
+            commit. A consent used there is spent on every branch.
         first_seen: when the changing commit was first seen. `notAfter` must be later.
     """
 
@@ -58,7 +58,9 @@ def find_consenting_people(
     documents: BlobDocuments,
     find_introducer: IntroducerLookup,
 ) -> frozenset[str]:
-    """Return the people whose consents match the change and are unspent.
+    """Return the people who committed a Consent that matches the change, has not expired and was not used yet.
+
+    `find_introducer` tells which commit and person gave a consent.
 
     Raises:
         NotFound: history that affects a consent is missing.
@@ -79,11 +81,12 @@ def is_uninterrupted(
 ) -> bool:
     """Return True if a consent has been in effect ever since it was given.
 
-    It must have stayed in the consent directory, alone in its file, and not been withdrawn on any branch.
+    It must have stayed in the consent directory, alone in its file, and not been withdrawn in `trusted` or in a branch
+    merged since.
 
     Args:
         trail: (commit, path) pairs back to the commit that introduced it.
-        trusted: as in `ConsentContext`.
+        trusted: the last verified first-parent commit.
     """
     for commit, path in trail:
         entry = find_entry(store, store.links(commit).tree, path)
@@ -103,7 +106,10 @@ def is_uninterrupted(
 def _list_consents(
     store: ObjectStore, *, commit: str, documents: BlobDocuments
 ) -> Iterator[tuple[Document, ConsentDocument]]:
-    """Yield the valid consents in a commit, raw and parsed. Malformed ones are ignored."""
+    """Yield (document, parsed consent) for each file in a commit's consent directory that holds just one Consent.
+
+    Malformed consents are ignored. Expiry is not checked.
+    """
     for file in walk_tree(store, store.links(commit).tree, path=CONSENT_DIRECTORY, limits=_LIMITS):
         entry = find_entry(store, store.links(commit).tree, file.path)
         file_documents = documents.get_documents(file.path, entry)
@@ -125,7 +131,7 @@ def _matches(consent: ConsentDocument, *, change: ClassifiedChange, context: Con
 
 
 def _is_spent(store: ObjectStore, *, change: ClassifiedChange, since: str, context: ConsentContext) -> bool:
-    """Return True if the path has had the resulting blob since the consent was introduced."""
+    """Return True if a consent is used up: the path has had the consented content in commit `since` or later."""
     later = dict.fromkeys((since, *list_commits_between(store, since, context.first_parent)))
     if context.trusted != context.first_parent:
         later |= dict.fromkeys(list_commits_between(store, since, context.trusted))

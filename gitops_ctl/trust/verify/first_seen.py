@@ -1,4 +1,4 @@
-"""Record when each tip was first seen, by the controller's own clock.
+"""Record when each tip commit of a Git source was first seen, by the controller's own clock.
 
 The list is bounded. Entries are dropped so that a time can only become later, and by as little as possible.
 `first_seen_lookup` derives the time of any commit from the list.
@@ -21,19 +21,19 @@ class SeenTip:
 
 @dataclass(frozen=True, slots=True)
 class FirstSeen:
-    """The distinct observed tips, oldest first."""
+    """The tip commits that the controller has observed, each with its first-seen time, oldest first."""
 
     tips: tuple[SeenTip, ...] = ()
 
     def observed(self, tip: str, *, at: datetime) -> Self:
-        """Return the list with `tip` added, or unchanged if it is already listed."""
+        """Return a copy with `tip` added at time `at`, or this list if it has the tip. At most `MAX_TIPS` are kept."""
         if any(entry.tip == tip for entry in self.tips):
             return self
         return type(self)(_thin_out((*self.tips, SeenTip(tip, at))))
 
 
 def _thin_out(tips: tuple[SeenTip, ...]) -> tuple[SeenTip, ...]:
-    """Drop the entries closest in time to their successor. The newest is always kept."""
+    """Reduce the list to `MAX_TIPS` by dropping the entries closest in time to their successor. The newest stays."""
     kept = list(tips)
     while len(kept) > MAX_TIPS:
         gaps = [kept[index + 1].at - kept[index].at for index in range(len(kept) - 1)]

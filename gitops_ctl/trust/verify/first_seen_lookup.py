@@ -13,13 +13,13 @@ _MAX_WALK = 200
 
 
 class FirstSeenLookup:
-    """Lazily computes first-seen times for one verification run.
+    """Lazily computes when commits were first seen: the time of the oldest recorded tip that contains each.
 
     Args:
         store: the object store.
         first_seen: the recorded tips.
-        now: the time for a commit that no recorded tip contains.
-        ranges: sets of commits, most often queried first. Each is computed on first use.
+        now: the time for a commit that no recorded tip contains, or that is in none of `ranges`.
+        ranges: return the sets of commits that may be queried, most often queried first. Each is called on first use.
     """
 
     def __init__(
@@ -37,7 +37,7 @@ class FirstSeenLookup:
         self._known: list[tuple[frozenset[str], Mapping[str, datetime]]] = []
 
     def get(self, commit: str) -> datetime:
-        """Return when the commit was first seen."""
+        """Return when the commit was first seen, or the current time if that is not known."""
         for members, times in self._known:
             if commit in members:
                 return times.get(commit, self._now)
@@ -49,7 +49,7 @@ class FirstSeenLookup:
 
 
 def compute_first_seen(store: ObjectStore, *, commits: frozenset[str], first_seen: FirstSeen) -> Mapping[str, datetime]:
-    """Return the first-seen time of each commit that a recorded tip contains.
+    """Map each of `commits` to the time of the oldest recorded tip that contains it. Others are left out.
 
     Each commit is visited once, regardless of the number of tips.
     """

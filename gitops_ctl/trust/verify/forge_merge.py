@@ -1,7 +1,7 @@
-"""Build the errors for a forge merge that brings in proposed changes.
+"""Build the errors for a merge or squash that the forge signed: reviews unread, too few reviews, or not clean.
 
-A change that no review can allow is rejected immediately; otherwise the verdict is pending until the reviews are read.
-Reviews are unavailable offline, so the message describes the requirements.
+A change whose verb a forge merge may not carry is rejected immediately; otherwise the verdict is pending until the
+reviews are read. Reviews are unavailable offline, so the message describes the requirements.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -25,13 +25,15 @@ _RENAME_PATHS = 200
 def pending_reviews_error(
     views: Iterable[PolicyView], *, changes: Collection[ClassifiedChange], commit: str, merge: str
 ) -> CommitRefused:
-    """Return the verdict while reviews are unknown: pending, unless no review could allow the commit.
+    """Return the verdict on a commit whose forge reviews have not been read: pending, with the reviews it needs.
+
+    It is a rejection instead if a change has a sensitive verb that `merges.allowVerbs` does not list.
 
     Args:
-        views: the policies that must allow the commit, without principals yet.
+        views: the policies that must allow the commit, without reviewers yet.
         changes: the changes of the proposed commit.
         commit: the commit being verified.
-        merge: the forge merge that brings it in.
+        merge: the forge merge that brings it in, or the commit itself for a squash.
     """
     requirements: dict[str, None] = {}
     head = ""
@@ -71,10 +73,10 @@ def too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | None, 
 
 
 def unclean_merge_error(store: ObjectStore, merge: RawCommit, *, paths: Iterable[str]) -> CommitRefused:
-    """Return the rejection of a forge merge that differs from its replay in `paths`.
+    """Return the rejection of a forge merge that differs in `paths` from the recomputed merge of its parents.
 
-    Git carries an edit along when the other side renames the file. The replay does not, because the edit was authorized
-    for the old path and other rules may apply to the new one.
+    The message points out a rename. Git carries an edit along when the other side renames the file. The recomputed
+    merge does not, because the edit was authorized for the old path and other rules may apply to the new one.
     """
     differing = list(dict.fromkeys(paths))
     message = f"the forge's key signed a merge that is not clean; it differs in {', '.join(differing[:_MAX_SHOWN])}"
@@ -94,7 +96,7 @@ def unclean_merge_error(store: ObjectStore, merge: RawCommit, *, paths: Iterable
 
 
 def _find_rename(store: ObjectStore, merge: RawCommit, *, paths: Sequence[str]) -> tuple[str, str] | None:
-    """Return (old, new) for a file that one parent holds at `old`, and the merge at `new` instead."""
+    """Return (old, new) for a file among `paths` that one parent holds at `old` and the merge at `new`, or None."""
     merged, *parents = (
         {path: entry.id for path in paths[:_RENAME_PATHS] if (entry := find_entry(store, tree, path))}
         for tree in (merge.tree, *(store.links(parent).tree for parent in merge.parents[:2]))

@@ -1,7 +1,7 @@
-"""Inspect a pull request from its commits: whether the merged tree is its replay, and who wrote it (ADR 0029).
+"""Inspect a pull request's commits: whether the merged tree is their clean merge, and who wrote them (ADR 0029).
 
-The head's commits are not verified and never enter the accepted history. What they claim about their authors is used
-only to exclude people. The exception is the signature of a recovery.
+The commits are not verified here. What they claim about their authors is used only to exclude people from counting as a
+second person. The exception is the signature of a recovery commit.
 """
 
 import re
@@ -52,7 +52,9 @@ class MergedPull:
 def inspect_pull(
     store: ObjectStore, pull: MergedPull, *, policy: TrustPolicy, documents: BlobDocuments
 ) -> PullInspection:
-    """Replay a pull request and list its authors under their names in `policy`.
+    """Recompute a pull request's merge, and report where the merged tree differs from it and who its authors are.
+
+    Authors have their names in `policy`. The result also names a signed recovery commit that starts the branch.
 
     Raises:
         NotFound: the head or its history back to the base is missing.
@@ -86,7 +88,7 @@ def _list_authors(raw: RawCommit, *, policy: TrustPolicy) -> Iterator[str]:
 
 
 def _find_signer(raw: RawCommit, *, policy: TrustPolicy) -> Signer | None:
-    """Return the signer of a commit, if that is a person."""
+    """Return a commit's signer, or None unless the signature is by a person's key that was valid at its date."""
     if raw.signature is None:
         return None
     # The commit's own date gives the same answer on every later reading, also after the key has expired.
@@ -101,7 +103,10 @@ def _find_signer(raw: RawCommit, *, policy: TrustPolicy) -> Signer | None:
 
 
 def _find_signed_recovery(store: ObjectStore, pull: MergedPull, *, policy: TrustPolicy) -> tuple[str, str]:
-    """Return the range and the signer of the recovery with which the branch starts, if a person signed that tree."""
+    """Return (`ACCEPTED..BASE`, signer's name) if the pull request's first commit is a recovery; else ("", "").
+
+    That commit must have exactly the merged tree, and be signed by a person whose key is not revoked.
+    """
     with suppress(NotFound):  # the branch reaches below the clone, so it does not start at the base
         start = find_branch_start(store, pull.head, parent=pull.base)
         accepted = read_declared_base(store, start) if start and store.links(start).tree == pull.tree else None

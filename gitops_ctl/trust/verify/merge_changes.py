@@ -1,4 +1,4 @@
-"""Find what a merge changed on its own, compared with a replay by lines and by documents (ADR 0018)."""
+"""Find what a merge commit changed on its own, by recomputing the merge by lines and by documents (ADR 0018)."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
@@ -13,7 +13,10 @@ from gitops_ctl.trust.changes.document_merge import is_document_merge
 def list_merge_changes(
     store: ObjectStore, *, parents: Sequence[str], tree: str, documents: BlobDocuments, policy_path: str
 ) -> tuple[PathChange, ...]:
-    """Return how `tree` differs from the merge of two parents; nothing if it is their clean merge.
+    """Return the changes that a merge made on its own: how `tree` differs from the clean merge of two parents.
+
+    Two things also count as changes: a file that merges by lines but not by documents, and a trust policy (at
+    `policy_path`) that matches neither parent's.
 
     Raises:
         NotFound, Refused: as for `core.repository.merge.replay_merge`.
@@ -55,9 +58,10 @@ def _is_document_merge(
 def _ensure_readable_old(
     store: ObjectStore, change: PathChange, *, trees: Sequence[str], texts: Collection[str]
 ) -> tuple[PathChange, ...]:
-    """Return the change as it is if its old content can be read, or else one change against each parent's file.
+    """Return a merge's change as it is if its old content can be read, or else one change against each parent.
 
-    The replay does not keep merged content that is too large. Comparing with both parents instead is stricter.
+    `trees` are the parents' trees, and `texts` the IDs of merged contents kept in memory. Content that is too large is
+    not kept. Comparing with both parents instead is stricter.
     """
     if change.old is None or change.old.id in texts or store.contains(change.old.id):
         return (change,)

@@ -34,7 +34,7 @@ class MainlineStep:
 
 
 class MergeGraph:
-    """The first-parent steps of one history.
+    """The first-parent commits from the pinned root to a tip, and the commits that each of them merges.
 
     Args:
         store: the object store.
@@ -61,11 +61,11 @@ class MergeGraph:
 
     @cached_property
     def above_root(self) -> frozenset[str]:
-        """Every commit above the root, including merged ones."""
+        """Every commit that the tip reaches and the pinned root does not, including merged ones."""
         return frozenset(list_commits_between(self._store, self.root, self.tip))
 
     def get_step(self, tip: str, *, first_parent: str) -> MainlineStep:
-        """Return the step of a first-parent commit.
+        """Return the first-parent commit `tip` together with the commits that it merges, if any.
 
         Raises:
             NotFound: a merged commit is missing.
@@ -75,10 +75,12 @@ class MergeGraph:
         return self._steps.get(tip) or self._steps.put(tip, self._build_merge_step(tip, first_parent=first_parent))
 
     def find_step(self, commit: str) -> MainlineStep:
-        """Return the oldest step that contains `commit`.
+        """Return the first-parent commit that is `commit` or first merged it, with the commits that it merges.
+
+        The commit must be an ancestor of the tip, or the tip itself.
 
         Raises:
-            NotFound: the commit is not part of this history.
+            NotFound: the commit is the pinned root or one of its ancestors.
         """
         order = list(self.mainline)
         index = self.mainline.get(commit)
@@ -117,9 +119,9 @@ class MergeGraph:
         return frozenset(rooted)
 
     def _descends_from_root(self, commit: str) -> bool:
-        """Return True if the commit is the root or descends from it.
+        """Return True if the commit is the pinned root or descends from it.
 
-        The clone may end below the root. In that case, check whether the commit is an ancestor of the root instead.
+        If the clone ends before that is known, return False for an ancestor of the root, and otherwise raise NotFound.
         """
         if commit in self.mainline:
             return True
@@ -134,7 +136,10 @@ class MergeGraph:
 
 
 def _find_nearest_merges(store: ObjectStore, commits: Sequence[str]) -> Mapping[str, str]:
-    """Map each commit to its nearest merge. The shortest path wins, then the first one found."""
+    """Map each merged commit in `commits` (parents first) to the nearest merge that brings it in.
+
+    The shortest path through a merge's second parent wins, then the first one found.
+    """
     nearest: dict[str, tuple[int, str]] = {}
     in_range = set(commits)
     for child in reversed(commits):

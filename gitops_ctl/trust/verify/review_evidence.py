@@ -1,4 +1,4 @@
-"""Select the review evidence that the accepted history depends on. Only that is stored."""
+"""Select the pull request reviews that the accepted history depends on, so that only those are stored."""
 
 from collections.abc import Mapping
 
@@ -15,12 +15,15 @@ from gitops_ctl.trust.verify.reviews import Review, list_counted_reviews
 def collect_used_evidence(
     store: ObjectStore, accepted: str, *, request: RangeRequest, caches: VerdictCache
 ) -> Mapping[str, tuple[tuple[str, Review], ...]]:
-    """Return, by merge, the (person, review) pairs that counted under either applicable policy.
+    """Return, for each merge in the accepted history, the (person, review) pairs that counted, oldest first.
+
+    A review counts if the policy of the merge's parent or of the preceding first-parent commit accepts it. Merges whose
+    pull request head could not be read are skipped.
 
     Args:
         store: the object store.
         accepted: the newest accepted commit.
-        request: holds all evidence. Merges in `request.stored_reviews` are skipped.
+        request: holds all reviews that were read. Merges in `request.stored_reviews` are skipped.
         caches: the source's caches.
     """
     used: dict[str, tuple[tuple[str, Review], ...]] = {}

@@ -35,12 +35,12 @@ class Review:
 
 @dataclass(frozen=True, slots=True)
 class PullInspection:
-    """What the commits of a pull request showed when it was read. They are not kept.
+    """The findings from the commits of a pull request, recorded because the commits themselves are not kept.
 
     Attributes:
         opened_by: the account that opened it, as `login#id`.
         authors: the people who opened it or wrote one of its commits.
-        differences: the first paths in which the merged tree differs from the replay of the head.
+        differences: the first paths in which the merged tree differs from a clean merge of the head.
         recovers: `accepted..parent`, if the reviewed branch starts with a recovery that a person signed.
         recovered_by: that person.
     """
@@ -59,9 +59,9 @@ class ReviewEvidence:
     Attributes:
         head: the commit that the forge merged. It must be the merge's second parent, unless it was squashed.
         number: the pull request number. It is 0 in inspected evidence if the forge has no such pull request.
-        inspection: set if the reviewers are to adopt commits of the forge.
+        inspection: set if the reviewers are to authorize non-merge commits that the forge signed, such as a squash.
         head_error: why there is no inspection although the forge answered. Such evidence is never stored.
-        failing_since: when the head first could not be read, in an unbroken row of failures.
+        failing_since: when the head first could not be read, in an unbroken series of failures.
     """
 
     merge: str
@@ -74,15 +74,16 @@ class ReviewEvidence:
 
 
 def list_reviewers(evidence: ReviewEvidence, *, policy: TrustPolicy, head: str) -> tuple[str, ...]:
-    """Return the people whose latest review approves exactly the merged head, earliest first.
+    """Return the people in the policy whose latest review validly approves exactly `head`, earliest first.
 
-    If the policy sets reviewer roles, only people in one of them count.
+    If the policy sets reviewer roles, only people in one of them count. Whoever is known to have opened the pull
+    request does not count.
     """
     return tuple(dict.fromkeys(name for name, _ in list_counted_reviews(evidence, policy=policy, head=head)))
 
 
 def list_counted_reviews(evidence: ReviewEvidence, *, policy: TrustPolicy, head: str) -> Iterator[tuple[str, Review]]:
-    """Yield (person, review) for each valid review, earliest first, once per account."""
+    """Yield (person's name, review) for each account whose latest review validly approves `head`, earliest first."""
     for review in _select_latest(evidence.reviews):
         person = find_account_owner(review.login, review.account_id, policy=policy)
         if person is not None and not _check_review(review, person, evidence=evidence, policy=policy, head=head):
@@ -113,7 +114,10 @@ def _check_review(
 
 
 def check_reviewer(person: TrustedPerson | None, *, inspection: PullInspection | None, policy: TrustPolicy) -> str:
-    """Return why no review by this person counts, or an empty string."""
+    """Return why no review by this person counts, or "" if one can.
+
+    The person is not in the policy (None), opened the pull request, or lacks a required reviewer role.
+    """
     if person is None:
         return "is not an account in the policy"
     login, _, number = (inspection.opened_by if inspection else "").partition("#")

@@ -23,7 +23,7 @@ _POLICY_CACHE_SIZE = 4
 
 @dataclass(frozen=True, slots=True)
 class RecordedApproval:
-    """An approval as a controller recorded it.
+    """An approval as a controller recorded it: the commit that gave it and the person who did.
 
     Attributes:
         at: when it was recorded. The controller had seen the commit by then.
@@ -35,10 +35,10 @@ class RecordedApproval:
 
 
 def is_signer_revoked(store: ObjectStore, record: RecordedApproval, *, tip: str, policy_path: str) -> bool:
-    """Return True if the policy at `tip` revokes the commit's signing key for that commit.
+    """Return True if the trust policy at `tip` revokes the key that signed an approval's commit, for that commit.
 
-    If the commit is no longer in the store, the person counts as revoked if the policy lists them without any valid
-    key.
+    An invalid policy, or one without revocations, gives False. Otherwise, if the commit is no longer in the store, the
+    person counts as revoked if the policy lists them without any valid key.
 
     Raises:
         NotFound, Refused: the clone lacks `tip` or is damaged, so the result is unknown.

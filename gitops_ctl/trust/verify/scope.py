@@ -1,4 +1,4 @@
-"""The scope of a verification run, and the principal of a commit."""
+"""The settings of a commit verification run, and the people who must be authorized for a commit."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
@@ -34,7 +34,7 @@ class VerificationScope:
     is_accepted: bool = False
 
     def get_inspected(self, merge: str) -> ReviewEvidence | None:
-        """Return the evidence of a merge if it includes the inspection that an adoption needs."""
+        """Return the forge's reviews of a merge if its pull request's commits were inspected too; otherwise None."""
         evidence = self.reviews.get(merge)
         return evidence if evidence is not None and evidence.inspection is not None else None
 
@@ -45,10 +45,10 @@ class Principal:
 
     Attributes:
         owner: the owner of the key that signed the commit itself.
-        views: each policy that must allow the commit, with its principals.
-        effective_commit: the commit that consents apply to: the commit itself, or the merge that
-            brings in a proposer's or an adopted commit.
-        is_adopted: the forge signed the commit, and the reviewers of its pull request answer for it.
+        views: each policy that must allow the commit, with the people to check against it.
+        effective_commit: the commit that consents apply to: the commit itself, or the merge that brings in a proposer's
+            or an adopted commit.
+        is_adopted: the forge signed this non-merge commit, and the reviewers of its pull request answer for it.
     """
 
     owner: KeyOwner
@@ -63,5 +63,5 @@ class Principal:
 
     @property
     def names(self) -> frozenset[str]:
-        """The names of the principals in all policies that apply. A person who was renamed has several."""
+        """The names of the people who answer for the commit, in all policies. A renamed person has several."""
         return frozenset(person for view in self.views for person in view.persons)

@@ -1,4 +1,4 @@
-"""Identify the signer of an object: check the signature, validity, revocation and committer."""
+"""Identify the signer of a commit or tag: check the signature, key validity, revocation and committer email."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -11,7 +11,10 @@ FORGE_HINT = "let the forge sign its merges and list its key in merges.forgeKeys
 
 
 def expand_unsigned_error(store: ObjectStore, error: CommitRefused, *, step: MainlineStep) -> CommitRefused:
-    """Extend an `Unsigned` rejection with every unsigned commit of the step, newest first."""
+    """Return an `Unsigned` rejection whose message lists the unsigned commits of a merge, up to ten, newest first.
+
+    Any other error is returned unchanged, and a `step` that merges nothing keeps its message.
+    """
     if error.code is not ErrorCode.UNSIGNED:
         return error
     unsigned = [commit for commit in reversed((*step.merged, step.tip)) if _is_unsigned(store, commit)]
