@@ -23,5 +23,5 @@ After a crash or a lost response the request is never repeated. `steps/settle.py
 `steps/evaluate.py` decides what the observation proves.
 
 Three writes cannot wait for the record phase: the claim, the gate's state (`gate.py`), and the progress of a running
-transfer (`ProgressReporter` in `steps/send.py`).
+transfer (`progress.py`).
 """

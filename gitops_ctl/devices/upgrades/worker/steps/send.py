@@ -7,13 +7,11 @@ claimed that cannot be sent.
 import asyncio
 from contextlib import AsyncExitStack, suppress
 from dataclasses import replace
-from typing import Final
 
-from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.access.gnoi.client import SoftwareSession
-from gitops_ctl.devices.access.gnoi.install_stream import InstallLimits, InstallParameters, InstallProgress
+from gitops_ctl.devices.access.gnoi.install_stream import InstallLimits, InstallParameters
 from gitops_ctl.devices.access.images.spool import SpooledImage
 from gitops_ctl.devices.access.journal.store import JournalUnavailable
 from gitops_ctl.devices.access.netconf.client import NetconfSession
@@ -33,7 +31,7 @@ from gitops_ctl.devices.upgrades.worker.gate import (
     watch_gate,
 )
 from gitops_ctl.devices.upgrades.worker.model import ClaimDenial, Requeue, StepResult, UpgradeAction, UpgradeObservation
-from gitops_ctl.devices.upgrades.worker.status import set_progress
+from gitops_ctl.devices.upgrades.worker.progress import ProgressReporter
 from gitops_ctl.devices.upgrades.worker.steps.claim import claim_commit, claim_stage
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import MEMBER_MISSING, find_missing_members
 from gitops_ctl.devices.upgrades.worker.steps.flash_file import check_file_unchanged
@@ -46,10 +44,6 @@ from gitops_ctl.devices.upgrades.worker.steps.preconditions import (
     check_unexpired,
 )
 from gitops_ctl.devices.upgrades.worker.steps.start import get_image_spec
-from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
-
-PROGRESS_INTERVAL_S: Final = 5.0
-"""The minimum time between two writes, except for the last byte."""
 
 
 async def send_stage(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
@@ -245,35 +239,3 @@ async def _check_commit_needed(ctx: StepContext, upgrade: Upgrade, session: Netc
 def _postpone_commit(ctx: StepContext, upgrade: Upgrade, denial: ClaimDenial) -> StepResult:
     """Report why the install commit is denied, and try again after a poll. The activation's deadline applies."""
     return StepResult(status.report_waiting(upgrade, denial.reason, denial.message, now=ctx.now), Requeue.AFTER_POLL)
-
-
-class ProgressReporter:
-    """Writes the progress of one running transfer to the upgrade's status.
-
-    `on_progress` receives every chunk, and `run` writes until cancelled. The last byte is reported immediately: if the
-    install's response is lost, its success can only be proven when all bytes are known to have been sent.
-    """
-
-    def __init__(self, store: UpgradeStore, upgrade: Upgrade, *, total: int, clock: Clock) -> None:
-        self._store, self._upgrade, self._total, self._clock = store, upgrade, total, clock
-        self._sent = 0
-        self._changed = asyncio.Event()
-        self._reported_s = clock.boot_s()
-
-    def on_progress(self, progress: InstallProgress) -> None:
-        """Note the bytes sent so far, and wake `run` if a write is due or the last byte was sent."""
-        self._sent = max(self._sent, progress.sent_bytes)
-        is_due = self._clock.boot_s() - self._reported_s >= PROGRESS_INTERVAL_S
-        if self._sent and (is_due or self._sent == self._total):
-            self._changed.set()
-
-    async def run(self) -> None:
-        """Write the progress to the upgrade's status whenever it is due, until cancelled. A failed write is skipped."""
-        while True:
-            await self._changed.wait()
-            self._changed.clear()
-            self._reported_s = self._clock.boot_s()
-            try:
-                await self._store.patch_status_unchecked(self._upgrade, set_progress(self._sent, self._total))
-            except GitopsError:
-                continue

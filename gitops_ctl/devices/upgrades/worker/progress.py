@@ -1,0 +1,46 @@
+"""Writes the progress of an image transfer to the upgrade's status while the install step still runs."""
+
+import asyncio
+from typing import Final
+
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.access.gnoi.install_stream import InstallProgress
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.worker.status import set_progress
+from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
+
+PROGRESS_INTERVAL_S: Final = 5.0
+"""The minimum time between two writes, except for the last byte."""
+
+
+class ProgressReporter:
+    """Writes the progress of one running transfer to the upgrade's status.
+
+    `on_progress` receives every chunk, and `run` writes until cancelled. The last byte is reported immediately: if the
+    install's response is lost, its success can only be proven when all bytes are known to have been sent.
+    """
+
+    def __init__(self, store: UpgradeStore, upgrade: Upgrade, *, total: int, clock: Clock) -> None:
+        self._store, self._upgrade, self._total, self._clock = store, upgrade, total, clock
+        self._sent = 0
+        self._changed = asyncio.Event()
+        self._reported_s = clock.boot_s()
+
+    def on_progress(self, progress: InstallProgress) -> None:
+        """Note the bytes sent so far, and wake `run` if a write is due or the last byte was sent."""
+        self._sent = max(self._sent, progress.sent_bytes)
+        is_due = self._clock.boot_s() - self._reported_s >= PROGRESS_INTERVAL_S
+        if self._sent and (is_due or self._sent == self._total):
+            self._changed.set()
+
+    async def run(self) -> None:
+        """Write the progress to the upgrade's status whenever it is due, until cancelled. A failed write is skipped."""
+        while True:
+            await self._changed.wait()
+            self._changed.clear()
+            self._reported_s = self._clock.boot_s()
+            try:
+                await self._store.patch_status_unchecked(self._upgrade, set_progress(self._sent, self._total))
+            except GitopsError:
+                continue
