@@ -94,8 +94,7 @@ def compile_checks(checks: Iterable[HealthCheck], *, namespace: str) -> HealthCh
 def _compile_check(item: HealthCheck, *, number: int) -> CompiledHealthCheck:
     from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415 - keeps the idle manager small
 
-    for field_name in ("in_progress", "failed", "current"):
-        text = getattr(item, field_name)
+    for field_name, text in (("inProgress", item.in_progress), ("failed", item.failed), ("current", item.current)):
         try:
             if text is not None:
                 compile_condition(text, variables=("object",))
