@@ -1,6 +1,7 @@
 """`gitops-ctl recover`: sign one commit that reverts or ratifies rejected commits (ADR 0030).
 
-The commit is verified before it is signed and again before the branch moves. Only a proposal is pushed.
+The commit is verified before it is signed, and again before the local branch moves to it. The user then pushes it. If
+it needs a review, it is pushed to a proposal branch instead.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -155,7 +156,10 @@ def _commit(checkout: Checkout, stall: RecoverableRange, plan: RevertPlan, *, ac
 
 
 def _land(checkout: Checkout, stall: RecoverableRange, plan: RevertPlan, *, commit: str, trailer: str) -> None:
-    """Verify the signed recovery, move the branch to it, and say how it gets to the controller."""
+    """Verify the signed recovery commit, fast-forward the local branch to it, and print the next step.
+
+    `trailer` is the line of the commit message that marks a recovery, which a squash must keep.
+    """
     verified = _verify(checkout.store, stall, plan, commit=commit)
     run_git("merge", "--quiet", "--ff-only", commit, directory=checkout.path, hint=_STASH_HINT)
     verbs = ", ".join(sorted({decision.change.verb for decision in verified.decisions})) or "no change"
@@ -190,7 +194,10 @@ def _build_refusal(store: ObjectStore, stall: RecoverableRange, plan: RevertPlan
 
 
 def _format_hint(store: ObjectStore, stall: RecoverableRange, plan: RevertPlan, error: CommitRefused) -> str:
-    """Name the kept commits that change the path which the signer may not."""
+    """Return the hint for a refused recovery: `--drop` each kept commit that changes the refused path.
+
+    If no kept commit changes that path, return the error's own hint.
+    """
     options = [
         f"--drop {commit[:12]}"
         for parent, commit in zip((stall.base, *stall.ahead), stall.ahead, strict=False)

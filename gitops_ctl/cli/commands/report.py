@@ -56,7 +56,7 @@ def report(*, file: Path | None, target: ClusterTarget) -> None:
 
 
 async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObject:
-    """Return the data of the page, with credentials redacted.
+    """Fetch the data of the HTML report: summaries of the objects, and the newest Events, with credentials redacted.
 
     Raises:
         GitopsError: the cluster is unreachable, or the user may not list sources, Syncs or Events.
@@ -94,7 +94,7 @@ def _redact_value(value: JsonValue) -> JsonValue:
 
 
 def render_report(state: JsonObject) -> str:
-    """Render the HTML page for a state."""
+    """Render the report's HTML page from the data that `fetch_report_state` returns."""
     return render_template(
         "report.html",
         state=state,

@@ -1,4 +1,4 @@
-"""`gitops-ctl rights SYNC`: print minimal RBAC objects for what a Sync has applied or holds."""
+"""`gitops-ctl rights SYNC`: print minimal RBAC objects for what a Sync has applied or is holding back."""
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
@@ -117,7 +117,11 @@ async def _find_manager_namespace(client: KubeClient) -> str:
 async def _add_missing_namespaces(
     client: KubeClient, desired: Sequence[JsonObject], *, recorded: Collection[ObjectId], subject: str
 ) -> list[JsonObject]:
-    """Prepend missing namespaces that Git declares, and drop the Roles of other missing namespaces."""
+    """Return the RBAC objects `desired`, adjusted for namespaces that do not exist in the cluster.
+
+    A missing namespace that is among the Syncs' objects, `recorded`, is prepended as a Namespace object. The objects of
+    any other missing namespace are dropped, with a warning that starts with `subject`.
+    """
     created: list[JsonObject] = []
     skipped = set()
     for name in sorted({ObjectId.from_object(obj).namespace for obj in desired} - {""}):
@@ -142,7 +146,11 @@ async def _has_namespace(client: KubeClient, name: str) -> bool:
 async def _revoke_unused_roles(
     client: KubeClient, account: ServiceAccountRef, *, desired: Iterable[JsonObject], subject: str
 ) -> list[JsonObject]:
-    """Return unused roles from earlier runs with empty rules, because `kubectl apply` deletes nothing."""
+    """Return a role with empty rules for each of the account's roles in the cluster that is not in `desired`.
+
+    Applying these revokes the permissions, since `kubectl apply` deletes nothing. If the user may not read roles, print
+    a warning and return none.
+    """
     try:
         roles = await client.list_all(f"{_RBAC}/roles", label_selector=f"{LABEL_RBAC_NAMESPACE}={account.namespace}")
         live = [role for role in roles.items if get_str(role, "metadata", "name") == account.role]
@@ -195,7 +203,11 @@ def _list_role_notes(recorded: Collection[ObjectId], *, escalate: bool) -> list[
 
 
 async def _list_recorded_objects(client: KubeClient, sync: Sync, *, cluster: str) -> set[ObjectId]:
-    """Return the objects of all Syncs that use the account, since they share its roles."""
+    """Return the IDs of the applied and held objects of all Syncs that use the ServiceAccount of `sync`.
+
+    These Syncs share the account's roles. Syncs that apply to another cluster are left out. `cluster` is this cluster's
+    UID.
+    """
     namespace, result = sync.metadata.namespace, set[ObjectId]()
     for item in map(parse_sync, (await client.list_all(SYNC.path(namespace))).items):
         if (

@@ -1,4 +1,4 @@
-"""`gitops-ctl schema`."""
+"""`gitops-ctl schema`: print one JSON Schema of all kinds, for an editor."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-"""`gitops-ctl secret`: store the value that the data refers to as `!env KEY`."""
+"""`gitops-ctl secret`: store in a Kubernetes Secret the value that Network as Code data refers to as `!env KEY`."""
 
 import re
 import sys
@@ -76,7 +76,10 @@ def _describe_uses(key: str, uses: Sequence[SecretUse], listed: Sequence[SecretU
 
 
 async def _require_same_login(client: "KubeClient", namespace: str, uses: Sequence[SecretUse], value: str) -> None:
-    """Refuse another password for the user that the worker logs in as. Each device would roll that change back."""
+    """Raise Refused if storing `value` would change the password with which the worker logs in to a device.
+
+    The device would roll that change back. If the user may not read the stored logins, only print a note.
+    """
     if not any(use.users for use in uses):
         return
     from gitops_ctl.app.logins.stored import fetch_logins  # noqa: PLC0415 - it loads the SSH library
@@ -96,7 +99,7 @@ async def _require_same_login(client: "KubeClient", namespace: str, uses: Sequen
 
 
 async def _describe_writes(client: "KubeClient", namespace: str, uses: Sequence[SecretUse]) -> list[str]:
-    """Say which of the enforced devices get a new value now, and what the others wait for."""
+    """Return lines that say which devices of `uses` get a new secret value now, and what the others wait for."""
     device_syncs = await list_owners(client, DEVICE, namespace)
     owners = {NamespacedName(namespace, use.device): use.sync for use in uses}
     holds = await fetch_holds(client, {key: (sync, device_syncs.get(key)) for key, sync in owners.items()})
@@ -109,10 +112,12 @@ async def _describe_writes(client: "KubeClient", namespace: str, uses: Sequence[
 
 
 def select_uses(uses: Sequence[SecretUse], *, key: str, name: str) -> list[SecretUse]:
-    """Return the uses of a key, which are all of one Secret. A new key has none.
+    """Return the uses of the `!env` key `key`, which are all of one Secret. A new key has none.
+
+    If `name` is not empty, only uses of the Secret with that name count.
 
     Raises:
-        Refused: USAGE, several Secrets have the key, or it is unknown and does not look like one.
+        Refused: USAGE, several Secrets have the key, or it is unused and is not a name in capitals.
     """
     selected = [use for use in uses if use.key == key and name in ("", use.secret)]
     if not selected and not _NEW_KEY.fullmatch(key):
@@ -126,7 +131,10 @@ def select_uses(uses: Sequence[SecretUse], *, key: str, name: str) -> list[Secre
 
 
 def _choose_secret(uses: Sequence[SecretUse]) -> str:
-    """Return the Secret in which `commit` will look for a new key: the one that is in use, or else the default."""
+    """Return the name of the Secret for a new key: the one that the devices use, or the default if they use none.
+
+    `commit` will look for the key there. Raises Refused if they use several Secrets.
+    """
     if len(names := sorted({use.secret for use in uses})) > 1:
         raise Refused(f"the devices use {format_list(names)}", code=ErrorCode.USAGE, hint="choose one with --secret")
     return names[0] if names else DEFAULT_SECRET_NAME
@@ -149,7 +157,7 @@ def _read_value(key: str, file: BinaryIO | None) -> bytes:
 async def _store_and_announce(
     client: "KubeClient", secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
 ) -> None:
-    """Store the value, and ask the worker to compare each configuration that uses it and is not paused.
+    """Store a value in the Secret, and ask the worker to compare each unpaused configuration in `uses` with its device.
 
     The worker would not notice the change by itself, because it may not watch Secrets.
     """

@@ -1,4 +1,4 @@
-"""`gitops-ctl selftest`."""
+"""`gitops-ctl selftest`: check on one device that it behaves as gitops-ctl assumes."""
 
 import asyncio
 import shutil
@@ -219,7 +219,7 @@ def _fold_untried(results: Sequence[SelftestResult]) -> Iterator[tuple[str, Self
 
 
 def _write_report(report: SelftestReport, form: OutputFormat) -> None:
-    """Write the table. On a terminal, a long detail continues in further rows."""
+    """Print the self-test's results in the format `form`. On a terminal, the default table wraps long details."""
     results = report.list_results()
     used = max(len(result.assumption.text) for result in results) + _GAPS_AND_RESULT
     is_fitted = form is OutputFormat.TABLE and sys.stdout.isatty()

@@ -107,13 +107,13 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
 
 
 async def wait_for_manager(system: SystemDirectory) -> str:
-    """Wait until the manager leads, and return "".
+    """Wait until the server's manager process holds the leader Lease, and return "".
 
-    If a move or a restore has stopped it, return that reason instead. The service itself is ready earlier, because
-    `restore` needs it while no manager may lead.
+    If a move to another cluster or a restore keeps the manager stopped, return that reason instead. The systemd service
+    is ready earlier, because `restore` needs it while no manager may lead.
 
     Raises:
-        TerminalError: LOCAL_SYSTEM, it did not take the lead in time.
+        TerminalError: LOCAL_SYSTEM, the manager did not take the Lease in time.
     """
     async with _connect(system) as client:
         clock, since = client.clock, client.clock.wall()

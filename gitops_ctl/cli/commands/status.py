@@ -113,7 +113,11 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
 
 
 def build_worker_hint(target: ClusterTarget) -> str:
-    """Return a warning if the local system that `onboard` used here now runs without the worker of its devices."""
+    """Return a warning if the local system runs without a device worker for this checkout's namespace, or else "".
+
+    The local system is the one that `onboard` recorded in the current checkout. Returns "" if `target` selects another
+    cluster.
+    """
     recorded = read_checkout_cluster(Path())
     named = target.kubeconfig or os.environ.get("KUBECONFIG")
     if recorded is None or target.context or (named and Path(named).absolute() != recorded.kubeconfig):
@@ -129,7 +133,10 @@ def build_worker_hint(target: ClusterTarget) -> str:
 
 
 def warn_of_edited_data(directory: Path) -> None:
-    """Print a warning if the checkout, set up by `onboard`, has data edits that its resolved files lack."""
+    """Print a warning if the Network as Code data was edited after the per-device files were resolved from it.
+
+    Does nothing unless `directory` is in a checkout that `onboard` set up.
+    """
     if read_checkout_cluster(directory) is None:
         return
     from gitops_ctl.app.projects.stale import find_stale_in_checkout  # noqa: PLC0415 - slow to import
@@ -141,7 +148,10 @@ def warn_of_edited_data(directory: Path) -> None:
 
 
 def _find_running_check(item: JsonObject) -> JsonObject:
-    """Return the fields that show a Ready source as Unknown while its resolved files are checked; else nothing."""
+    """Return the fields that show a Ready GitSource as Unknown while the manager checks it for stale resolved files.
+
+    `item` is one object's status summary. If no such check is running, return an empty object.
+    """
     check = get_condition(item, RESOLVED_FILES_STALE) or EMPTY
     if get_str(item, "ready") != "True" or get_str(check, "reason") != CHECKING_RESOLVED_FILES:
         return EMPTY
@@ -172,7 +182,10 @@ def _print_table(items: Sequence[JsonObject], *, form: OutputFormat, repaint: bo
 
 
 def _has_only_devices(items: Sequence[JsonObject]) -> bool:
-    """Return True for what `onboard` sets up: one source, one Sync and devices, all in one namespace."""
+    """Return True if the summaries are of one GitSource, one Sync and device configurations, all in one namespace.
+
+    That is what `onboard` sets up.
+    """
     others = [kind for item in items if (kind := get_str(item, "kind")) not in DRIVER_BY_CONFIG_KIND]
     namespaces = {get_str(item, "namespace") for item in items}
     return others == [GIT_SOURCE.name, SYNC.name] and len(items) > len(others) and len(namespaces) == 1
@@ -255,7 +268,10 @@ def _describe_entry(entry: JsonObject) -> tuple[str, str]:
 
 
 def shorten_held_message(summary: JsonObject) -> str:
-    """Return the message of a summary without the held objects, for a table that is followed by their list."""
+    """Return a summary's message with its list of held objects replaced by "N held, see below".
+
+    Any other message is returned unchanged.
+    """
     message, held = get_str(summary, "message"), get_objects(summary, "held")
     is_list = held and message.startswith(get_str(held[0], "object"))
     if not is_list or get_str(summary, "reason") != ErrorCode.OBJECTS_HELD.reason:

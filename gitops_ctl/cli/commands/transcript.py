@@ -51,7 +51,10 @@ def transcript(*, device: str, timeout: int, target: ClusterTarget, output: Outp
 
 
 async def fetch_transcript(client: "KubeClient", namespace: str, device: str, *, limit_s: float) -> str:
-    """Ask the network worker for the transcript; "" if it has none. Raises GitopsError."""
+    """Ask the network worker for the transcript of the device's last failed transaction. Return "" if it has none.
+
+    Raises GitopsError if the request fails, or is not answered within `limit_s` seconds.
+    """
     ref = ObjectRef(CliKind(DEVICE, ()), namespace, device)
     operation = await run_operation(client, ref=ref, command="transcript", limit_s=limit_s, kind="Transcript")
     if get_str(operation, "status", "phase") != "Succeeded":

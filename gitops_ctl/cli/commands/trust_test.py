@@ -123,14 +123,17 @@ def _evaluate_permission(
 
 
 def _describe_other_kinds(policy: TrustPolicy, rule: PolicyRule | None, *, verb: str, path: str) -> str:
-    """Name the kinds for which a different rule decides."""
+    """Return a note that names the document kinds for which a rule other than `rule` decides, or "" if none."""
     named = sorted({kind for item in policy.rules if verb in item.verbs for kind in item.kinds or ()})
     others = [str(kind) for kind in named if policy.find_rule(path=path, verb=verb, kind=kind) is not rule]
     return f"another rule decides with --kind {' or '.join(others)}" if others else ""
 
 
 def _describe_conditions(policy: TrustPolicy, rule: PolicyRule | None, *, verb: str) -> str:
-    """Describe what the rule requires besides the role, and whether a forge review can replace a signature."""
+    """Describe what a trust rule requires besides a role: several people, not the author, or no merge by the forge.
+
+    Returns "" if there is no rule or no such condition.
+    """
     if rule is None:
         return ""
     conditions = [f"needs {rule.threshold} people"] if rule.threshold > 1 else []

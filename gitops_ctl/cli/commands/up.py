@@ -130,7 +130,7 @@ def _require_compatible(parts: Mapping[str, object], *, is_elsewhere: bool, mana
 
 
 def _choose_options(system: SystemDirectory, parts: Mapping[str, Any], *, reset: bool) -> SystemOptions:
-    """Return the remembered options, or with `reset` the defaults, overridden by those on the command line.
+    """Return the saved options of `up`, or with `reset` the defaults, overridden by the command-line options `parts`.
 
     The devices that were onboarded from this checkout get their worker by default. Without it, they would keep the
     status of their last comparison.
@@ -141,7 +141,7 @@ def _choose_options(system: SystemDirectory, parts: Mapping[str, Any], *, reset:
 
 
 def _find_onboarded_namespace(system: SystemDirectory) -> str:
-    """Return the namespace of the devices that `onboard` gave to this system from the current checkout."""
+    """Return the namespace that `onboard` recorded in the current checkout for this local system, or "" if none."""
     recorded = read_checkout_cluster(Path()) if system.etcd.exists() else None
     return recorded.namespace if recorded and recorded.kubeconfig == system.admin_kubeconfig else ""
 

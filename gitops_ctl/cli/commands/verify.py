@@ -112,7 +112,10 @@ def _warn_of_rejection(pushed: CommitReport) -> None:
 def _verify_range(
     store: ObjectStore, *, request: RangeRequest, first_seen: Callable[[str], datetime] | None
 ) -> list[CommitReport]:
-    """Return reports for the range, preceded by older commits that a revocation in it invalidates."""
+    """Verify a range of commits and return a report for each, preceded by older ones that a key revocation invalidates.
+
+    `first_seen`, if given, returns for a commit the time at which its key must have been valid.
+    """
     cache = VerdictCache()
     reports = list(report_history(store, request=request, cache=cache, first_seen=first_seen))
     revoked = {report.commit: report for report in report_newly_revoked(store, request=request, cache=cache)}
@@ -121,9 +124,9 @@ def _verify_range(
 
 
 def _find_rejected_upstream(checkout: Checkout, request: RangeRequest) -> CommitReport | None:
-    """Return the oldest rejected commit among the recent ones below the range.
+    """Return the oldest rejected commit among the last 100 before the range, or None if none is found.
 
-    Commit dates are used, because a key may have expired after the controller first saw them.
+    Keys are checked at the commits' own dates, because a key may have expired after the controller first saw them.
     """
     store, tip = checkout.store, request.accepted
     if tip is None:

@@ -1,4 +1,4 @@
-"""`gitops-ctl version`."""
+"""`gitops-ctl version`: print the versions of gitops-ctl and Python."""
 
 import platform
 

@@ -1,4 +1,4 @@
-"""Refuse a draft that is invalid, that would discard an edit, or that the trust policy would reject."""
+"""Checks of a draft (a commit that is not signed yet): valid files, no rewritten branch, and the trust policy."""
 
 import tempfile
 from collections.abc import Mapping, Sequence
@@ -32,9 +32,10 @@ from gitops_ctl.trust.verdict import CommitRefused
 
 
 def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonObject]) -> None:
-    """Refuse a commit on a followed branch that has lost the accepted commit, as after `git commit --amend`.
+    """Refuse to commit on a branch that was rewritten and has lost the commit that the controller last accepted.
 
-    The controller would accept nothing from that branch. A branch that is merely behind its remote can still be merged.
+    This happens after `git commit --amend`, and the controller would accept nothing more from the branch. A branch that
+    is merely behind its remote passes. Only the GitSources in `sources` that follow the current branch are considered.
     """
     branch = get_branch(checkout)
     for source in (source for source in sources if branch and get_followed_branch(source) == branch):
@@ -52,7 +53,11 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
 
 
 def check_draft(draft: CommitDraft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:
-    """Run `gitops-ctl check` on the draft's files, unless it only edits data, which resolving has validated."""
+    """Run `gitops-ctl check` on the files of the unsigned commit `draft`, and exit with code 1 if it fails.
+
+    The check is skipped if only Network as Code data and the files generated from it change, since `updates` has
+    validated those.
+    """
     validated = {path for update in updates for path in update.project.input_files}
     validated.update(path for update in updates for path in update.plan.changed if path not in draft.edited)
     if all(change.path in validated for change in changes):
@@ -84,7 +89,10 @@ class TrustCheck:
         return cls(checkout, checkout.build_range_request(f"{parent}..{parent}", policy_path=policy_path))
 
     def require_accepted_history(self, base: str) -> None:
-        """Refuse if a commit after `base` is rejected, because that blocks every later one."""
+        """Refuse if the trust policy rejects a commit after `base`, because that blocks every later one.
+
+        Nothing is checked if `base` is empty, or is not in this branch's history.
+        """
         request, store = self.request, self.checkout.store
         if request is None or not base or not store.contains(base) or not is_ancestor(store, request.root.commit, base):
             return
@@ -104,7 +112,10 @@ class TrustCheck:
                 )
 
     def require_accepted_draft(self, draft: CommitDraft, message: str) -> None:
-        """Refuse if the commit would be rejected from the key that Git signs with."""
+        """Refuse if the trust policy would reject the unsigned commit `draft`, once it is signed with the user's key.
+
+        If the verdict would only be pending, print a note.
+        """
         if self.request is not None:
             refusal = find_draft_refusal(self.checkout, self.request, tree=draft.tree, message=message)
             if refusal is not None and refusal.is_pending:
@@ -125,13 +136,16 @@ class TrustCheck:
             warn_of_held_documents(self.checkout, replace(request, tip=draft.commit), drafts={draft.commit: signer})
 
     def require_accepted(self, commit: str) -> None:
-        """Refuse a signed commit that is rejected after all, such as for an expired certificate."""
+        """Refuse if the trust policy rejects the commit now that it is signed, such as for an expired certificate."""
         if self.request is not None:
             _raise_rejection(find_signed_refusal(self.checkout, self.request, commit))
 
 
 def warn_of_held_documents(checkout: Checkout, request: RangeRequest, *, drafts: Mapping[str, Signer]) -> None:
-    """Warn of each file of `request.tip` that will have no effect, because a signer lacks the authority."""
+    """Warn of each document at `request.tip` that will not be applied, because its signer lacks the authority.
+
+    `drafts` maps each commit that is not signed yet to the person who will sign it.
+    """
     for held in list_held_documents(checkout.store, request, drafts=drafts, cache=checkout.documents):
         echo(f"warning: {held.file} will be held: {held.message}", err=True)
 

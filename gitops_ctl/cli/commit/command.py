@@ -1,4 +1,4 @@
-"""`gitops-ctl commit`: from edited data to a reviewed, signed commit."""
+"""`gitops-ctl commit`: show what the edited Network as Code data changes on each device, and sign a commit of it."""
 
 from collections.abc import Callable
 from pathlib import Path

@@ -70,7 +70,7 @@ _CLUSTER_TIMEOUT_S: Final = 20.0
 
 @dataclass(frozen=True, slots=True)
 class CommitRequest:
-    """The options of a command that commits. Without a message, the commit gets one that names the devices."""
+    """The options of a command that commits. Without a message, one is generated that names the devices or files."""
 
     message: str
     yes: bool
@@ -117,9 +117,11 @@ def commit_change(
 def resolve_data(
     checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles, *, enforced: Collection[str] | None
 ) -> list[DirectoryUpdate]:
-    """Return the result of `plan_resolved_files`, and print its problems.
+    """Resolve the Network as Code data into per-device files, print its problems, and return each directory's update.
 
-    The command ends if the data has an error, a controller's file is stale, or an enforced device is unknown.
+    Nothing is written. `enforced` names the devices to write to from now on: empty means all, and None no further one.
+    The command ends if the data has an error, a network controller's resolved file is stale, or a device in `enforced`
+    is unknown.
     """
     updates = plan_resolved_files(checkout, tree, resolved, enforced=enforced)
     report_problems(dict.fromkeys(problem for update in updates for problem in update.problems), checkout.path)
@@ -138,7 +140,11 @@ def resolve_data(
 def _commit_draft(
     checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], request: CommitRequest
 ) -> str:
-    """Run steps 2 to 5 on a draft. Return the signed commit, or "" if the draft changes nothing."""
+    """Check and show an unsigned commit, ask, sign it, and move HEAD to it. Push it if `request` says so.
+
+    If the trust policy requires review, the commit is published as a proposal instead. Returns the signed commit, or ""
+    if the draft changes nothing.
+    """
     changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
     if not changed.files:
         echo("Nothing to commit: the data and its resolved files are as in HEAD.")
@@ -175,7 +181,10 @@ def _propose(
     request: CommitRequest,
     view: ClusterView,
 ) -> str:
-    """Check, ask, sign and publish the draft as a proposal, and return its commit. The main branch stays."""
+    """Check an unsigned commit, ask, sign it, and publish it on a branch for review. Return the signed commit.
+
+    The main branch does not move.
+    """
     checkout, accepted = branches.checkout, _find_accepted(branches.checkout, view)
     require_signing_key(checkout)
     history = check_proposal(branches, draft, updates, policy_path=request.policy_path, accepted=accepted)
@@ -194,7 +203,11 @@ def show_change(
     updates: Sequence[DirectoryUpdate],
     target: ClusterTarget,
 ) -> tuple[list[DeviceDiff], ClusterView]:
-    """Print what a draft changes on each device, and in which waves. Return the diffs and what the controller knows."""
+    """Print what an unsigned commit changes on each device, and in which order the devices would be written.
+
+    Returns the diff of each device, and the state that was read from the cluster. Raises Refused if the branch has lost
+    the commit that the controller last accepted.
+    """
     namespace = target.namespace
     opt_ins = list_opt_ins(checkout.store, changed, namespace)
     # A resolved IOSXEConfig has the name of its CiscoDevice.
@@ -219,7 +232,11 @@ def read_cluster(
     wanted: Collection[tuple[NamespacedName, str]],
     secrets: Collection[NamespacedName],
 ) -> ClusterView:
-    """Read what the cluster knows about a draft. A commit needs no cluster, so a failure only sets `error`."""
+    """Read from the cluster what the preview of a commit needs. On failure, return a view with only `error` set.
+
+    A commit needs no cluster. `wanted` pairs each configuration to read with the name of its device, and `secrets`
+    names the Secrets that the configurations use.
+    """
 
     async def read() -> ClusterView:
         async with connect(target) as client:
@@ -235,7 +252,10 @@ def read_cluster(
 
 
 def _find_accepted(checkout: Checkout, view: ClusterView) -> str:
-    """Return the last commit that the controller accepted, else the last one that was pushed; empty if unknown."""
+    """Return the commit that the controller last accepted, if `view` has exactly one GitSource.
+
+    Otherwise return the tip of the upstream branch. The result is "" if the commit is unknown.
+    """
     if len(view.sources) == 1:
         return get_accepted_commit(view.sources[0])
     with suppress(NotFound):

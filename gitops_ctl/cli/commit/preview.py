@@ -1,4 +1,4 @@
-"""Print what a draft changes: the diff of each device, the changed files, and the waves of the writes."""
+"""Print what a commit will change before it is signed: each device's diff, the files, and the order of the writes."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
@@ -19,7 +19,11 @@ _IN_SYNC_FILE: Final = "(in sync.yaml, if `onboard` wrote the repository)"
 
 
 def print_review(draft: CommitDraft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> None:
-    """Print the diffs, the files, and what is not known or will not be written."""
+    """Print the preview of an unsigned commit: the diff of each device, and the files that change or are left out.
+
+    It also names the devices that are not enforced and so will not be written, and says if the cluster could not be
+    read.
+    """
     print_diffs(diffs)
     policies = {(spec.namespace, spec.name): spec.settings["driftPolicy"] for spec in changed.after}
     edited = [(diff.name, policies.get((diff.namespace, diff.name))) for diff in diffs if diff.changes]
@@ -41,7 +45,7 @@ def print_left_out(draft: CommitDraft) -> None:
 
 
 def describe_waves(forecast: WaveForecast) -> Iterator[str]:
-    """Yield the lines that list the waves, and that say which setting limits them."""
+    """Yield lines that list the waves (groups of devices written at once), their total time, and what limits them."""
     fleet, changes, waves = forecast.fleet, forecast.changes, forecast.waves
     total = format_estimate(forecast.total_s)
     yield ""

@@ -1,4 +1,4 @@
-"""With review on: check that someone could approve a draft, put its commit on a branch, and publish that."""
+"""Propose a commit for review: check that someone could approve it, put it on a branch, and publish that branch."""
 
 from collections.abc import Sequence
 
@@ -20,10 +20,12 @@ from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranc
 def check_proposal(
     branches: ReviewBranches, draft: CommitDraft, updates: Sequence[DirectoryUpdate], *, policy_path: str, accepted: str
 ) -> RangeRequest:
-    """Refuse a draft that nobody could approve. Return the range up to where it leaves the main branch.
+    """Refuse to propose an unsigned commit if nobody could approve it, or if the trust policy would reject it.
+
+    Returns a verification request whose tip is the commit where the draft's branch leaves the main branch.
 
     Args:
-        accepted: a commit of the main branch that is known to be good, if any. The later ones are verified.
+        accepted: a commit of the main branch that is known to be good, or "". The later ones are verified.
     """
     checkout, tip = branches.checkout, branches.find_tip()
     base = str(checkout.repository.merge_base(tip, draft.parent) or draft.parent)
@@ -43,10 +45,10 @@ def check_proposal(
 def store_proposal(
     branches: ReviewBranches, commit: str, draft: CommitDraft, updates: Sequence[DirectoryUpdate]
 ) -> ProposedChange:
-    """Put the signed commit of a draft on a branch other than the main one.
+    """Put the signed `commit` on a local branch for review, and return the proposal.
 
-    On the main branch, the edits move into a new branch, and the files return to what they were before. On any other
-    branch, the commit is added to it.
+    On the main branch or a detached HEAD, it goes on a new branch, and the checkout then switches to the main branch,
+    without the edits. On any other branch, the commit is added to that branch.
     """
     checkout, current = branches.checkout, get_branch(branches.checkout)
     if current not in ("", branches.main):
@@ -64,7 +66,7 @@ def store_proposal(
 
 
 def hand_over(branches: ReviewBranches, proposal: ProposedChange, approvers: Sequence[str]) -> None:
-    """Publish a signed proposal, and say who does what next."""
+    """Publish the branch of a signed proposal, and print who can approve it and which commands come next."""
     branches.publish(proposal)
     pull = "`git pull`, then " if branches.remote else ""
     echo(

@@ -14,7 +14,10 @@ from gitops_ctl.trust.review_branches import ReviewBranches, find_remote, get_br
 
 
 def push_head(checkout: Checkout, arguments: Sequence[str], *, policy_path: str) -> None:
-    """Push a commit. If that fails, say how to go on without making a commit that would be rejected."""
+    """Run `git push` with `arguments`. On failure, raise Refused with a hint on how to go on.
+
+    The hint depends on whether the trust policy at `policy_path` now requires review.
+    """
     try:
         run_git("push", "--quiet", *arguments, directory=checkout.path)
     except Refused as error:

@@ -1,1 +1,1 @@
-"""`gitops-ctl device`: the jobs on a switch after onboarding. Start at `command`, which lists them."""
+"""`gitops-ctl device`: replace, retire, rename or group a managed switch, or change its login. Start at `command`."""

@@ -1,4 +1,4 @@
-"""What the `device` commands share: their options, their connection, and the commit of their edits."""
+"""What the `device` commands share: their options, their cluster connection, and the commit of their edits."""
 
 import functools
 from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
@@ -24,7 +24,10 @@ from gitops_ctl.trust.checkout import Checkout, open_checkout
 
 
 class DeviceEdit(DeviceFiles):
-    """The edits of one `device` command, with its connection and its commit. No file changes before `commit`."""
+    """The pending file edits of one `gitops-ctl device` command, with its connection to the cluster.
+
+    No file changes until `commit` is called.
+    """
 
     def __init__(self, checkout: Checkout, request: CommitRequest, cluster: ClusterSession) -> None:
         self.request, self.cluster = request, cluster
@@ -39,7 +42,7 @@ class DeviceEdit(DeviceFiles):
         return device
 
     def fetch_live(self, devices: Sequence[DeclaredDevice]) -> list[LiveDevice]:
-        """Read what the controller has of each device; raises Refused if the namespace of one is not known."""
+        """Read each device's objects from the cluster. Raises Refused if the namespace of a device is not known."""
 
         async def fetch(client: KubeClient) -> list[LiveDevice]:
             for device in devices:
@@ -49,21 +52,25 @@ class DeviceEdit(DeviceFiles):
         return self.cluster.run(fetch)
 
     def print_mentions(self, name: str, own: Collection[str]) -> None:
-        """Name the files that still contain the name of a device after the edits, except `own` and resolved files."""
+        """Print which files still contain the device name `name` after the edits, except `own` and resolved files."""
         if files := self.list_mentions(name, own):
             echo(f"The text {name} stays in {format_list(files)}, for example in the description of a port.")
 
     def commit(self, message: str, *, enforced: Collection[str] | None = None) -> str:
-        """Show the edits, ask and sign. Return the commit, or "" if nothing changes. `message` is a default."""
+        """Show the edits, ask, and sign a commit of them. Return the commit, or "" if nothing changes.
+
+        `message` is used unless the user gave one. `enforced` names the devices to write to from now on.
+        """
         echo("")
         request = replace(self.request, message=self.request.message.strip() or message)
         return commit_change(self.checkout, request, edits=self.edits, enforced=enforced, tree=self.tree)
 
     @contextmanager
     def undo_unless_signed(self, undo: Callable[[KubeClient], Awaitable[None]]) -> Iterator[None]:
-        """Run `undo` if the block fails before a commit or a proposal exists. A failed push is no reason to undo.
+        """Run `undo` on the cluster if the block raises and has moved neither HEAD nor a branch, so made no commit.
 
-        `undo` gets a new connection, because the old one may have broken while the question was open.
+        A failed push is no reason to undo. `undo` gets a new connection, because the old one may have broken while the
+        user was asked to confirm.
         """
 
         def list_tips() -> str:

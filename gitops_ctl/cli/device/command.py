@@ -102,7 +102,7 @@ def _remove_files(change: DeviceEdit, device: DeclaredDevice) -> None:
 
 
 def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
-    """Add a prune consent to each Sync that would otherwise refuse to delete so large a share of its objects."""
+    """Add a prune consent to each Sync's document if deleting the devices `leaving` would exceed its prune limit."""
     for key, sync in {NamespacedName.from_object(item.sync): item.sync for item in leaving if item.sync}.items():
         own = [item for item in leaving if item.sync and NamespacedName.from_object(item.sync) == key]
         objects = [obj for item in own for obj in (item.device, *item.configs.values()) if obj]
@@ -117,9 +117,10 @@ def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> No
 
 
 def _leave_pauses(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
-    """Wait until the controller has removed each device, and then take its name out of the pauses.
+    """Wait until the controller has removed each device that a pause names, and then take its name out of the pauses.
 
-    Until then, a pause must hold. If the commit does not land soon, the user is told to run `resume` later.
+    Until then, the pause must stay in effect. If the commit is not pushed, or is not applied soon, tell the user to run
+    `resume` later.
     """
 
     async def leave(client: KubeClient, device: LiveDevice) -> bool:
@@ -187,9 +188,10 @@ def _require_free_name(change: DeviceEdit, new: str) -> None:
 
 
 def _require_renamable(device: DeclaredDevice, live: LiveDevice) -> None:
-    """Refuse a device that has an unfinished change or a config of another name, or that the controller lacks.
+    """Refuse to rename a device that has an unfinished change, or that the controller does not have yet.
 
-    Under a new name, an unfinished change would be sent again, even if it was halted.
+    Under a new name, an unfinished change would be sent again, even if it was halted. A device is also refused if one
+    of its configuration objects is not named after it.
     """
     if problem := live.describe_open_change():
         hint = f"settle that first; `gitops-ctl explain {device.name}` gives the next step"
@@ -204,7 +206,10 @@ def _require_renamable(device: DeclaredDevice, live: LiveDevice) -> None:
 
 
 def _rename_host(data: ProjectEditor, old: str, new: str, *, is_kept: bool) -> str:
-    """Change a hostname that is the old name, and say what happens to the hostname."""
+    """Set the renamed device's hostname in the data to `new`, if it is `old` and `is_kept` is false.
+
+    Returns a sentence that tells the user what happens to the hostname.
+    """
     device = data.resolve_device(build_object_name(new))
     path = ("system", "hostname") if get_str(device.configuration, "system", "hostname") else ("hostname",)
     if not (hostname := get_str(device.configuration, *path)):
@@ -216,7 +221,11 @@ def _rename_host(data: ProjectEditor, old: str, new: str, *, is_kept: bool) -> s
 
 
 def _rename_documents(change: DeviceEdit, device: DeclaredDevice, live: LiveDevice, new: str) -> set[str]:
-    """Rename the CiscoDevice and the configuration, and move their own files. Return the files that they are in."""
+    """Rename a device's CiscoDevice and configuration documents to `new`, and return the old paths of their files.
+
+    The documents get annotations that link them to the old objects, and lose their consents. A file that has only one
+    document is renamed too, unless the new path exists.
+    """
     inventory, _ = device.require_whole()
     change.annotate(inventory, ANNOTATION_RENAMED_FROM, device.name)
     for config in device.configs:

@@ -86,7 +86,11 @@ def _name_file(file: BinaryIO) -> str:
 
 
 def _select_devices(store: LoginStore, names: Sequence[str]) -> tuple[list[StoredLogin], dict[str, LoginState]]:
-    """Return the devices that log in with a password, and the state of the others."""
+    """Return the stored logins of the named devices that use a password, and by name why the others are skipped.
+
+    No `names` means all devices. Raises GitopsError if a name is unknown, if no device uses a password, or if a
+    selected login is shared with a device that is not named.
+    """
     wanted = {build_object_name(name): name for name in names} or dict.fromkeys(store.logins, "")
     if unknown := [given for name, given in wanted.items() if name not in store.logins]:
         hint = f"the devices are {format_list(sorted(store.logins)) or 'none'}"
@@ -110,7 +114,10 @@ def _select_devices(store: LoginStore, names: Sequence[str]) -> tuple[list[Store
 
 
 def _read_new_login(selected: Sequence[StoredLogin], username: str, file: BinaryIO | None) -> tuple[str, str]:
-    """Return the new user name, which may be empty, and the password. The default is that of an unfinished run."""
+    """Read the new password, and return the new user name and that password. An empty name keeps the present user.
+
+    If an earlier change of the login is unfinished, its name and password are the default.
+    """
     unfinished = {
         ("" if item.login.next.username == item.login.username else item.login.next.username, item.login.next.password)
         for item in selected
@@ -130,7 +137,10 @@ def _read_new_login(selected: Sequence[StoredLogin], username: str, file: Binary
 
 
 def _read_password(file: BinaryIO | None, *, has_default: bool) -> str:
-    """Read the new password from the file or the terminal, and validate it. "" means that of the unfinished change."""
+    """Read the new password from `file` or the terminal, and validate it.
+
+    `has_default` says that an unfinished change has stored a password. The result "" then means to use that one.
+    """
     if file is not None:
         password = file.read().decode("utf-8-sig", errors="surrogateescape").rstrip("\r\n")
     elif sys.stdin.isatty():
@@ -161,7 +171,10 @@ def _print_report(states: Mapping[str, LoginState], *, command: Sequence[str], a
 def list_next_steps(
     states: Mapping[str, LoginState], command: Sequence[str], arguments: Sequence[str]
 ) -> Iterator[str]:
-    """Yield what to do for each kind of unfinished device. `command` with `arguments` repeats this run."""
+    """Yield one line of advice for each group of devices whose login was not changed for the same reason.
+
+    `command` followed by `arguments` is the command line that repeats this run.
+    """
     again = (*command, *arguments)
     by_result: dict[LoginResult, list[str]] = {}
     for name, state in states.items():

@@ -74,7 +74,10 @@ from gitops_ctl.kube.resources import SECRET
 
 @dataclass(frozen=True, slots=True)
 class ReplaceRequest:
-    """The options of `device replace`. An empty `address` is that of the old switch."""
+    """The options of `device replace`. An empty `address` keeps the old switch's address.
+
+    `history` is the location of the configuration history.
+    """
 
     address: str
     access: AccessOptions
@@ -110,7 +113,10 @@ def replace_device(change: DeviceEdit, name: str, **options: Any) -> None:
 
 
 class ChassisReplacement:
-    """One run of `device replace`. Creating it logs in to the new chassis and reads it, and changes nothing."""
+    """One run of `device replace`, which puts a new chassis in the place of a managed switch.
+
+    The constructor logs in to the new chassis and reads it. `run` makes the change.
+    """
 
     def __init__(self, change: DeviceEdit, device: DeclaredDevice, live: LiveDevice, request: ReplaceRequest) -> None:
         self._change, self._device, self._live, self._request = change, device, live, request
@@ -173,7 +179,10 @@ class ChassisReplacement:
         return new, new.facts, new.endpoint
 
     def _require_own_chassis(self) -> None:
-        """Refuse a chassis that belongs to another device: a wrong --address would overwrite its configuration."""
+        """Refuse a new chassis that reports no serial number, or has the serial number or address of another device.
+
+        A wrong --address would otherwise overwrite that device's configuration.
+        """
         serial = self._facts.serial
         if not serial:
             message = f"the device at {self._new.address} reports no serial number, so it cannot be told from another"
@@ -201,7 +210,11 @@ class ChassisReplacement:
         return next((key.fingerprint for key in find_pinned_keys(text, host=host, port=port, required=False)), "")
 
     def _is_done(self, needed: Sequence[KeptSecret]) -> bool:
-        """Return True if an earlier run has made this replacement."""
+        """Return True if nothing is left to do, as after an earlier run of this replacement.
+
+        The serial number, host key and address must be as recorded. No secret may be `needed`, and neither enforcing
+        nor unconfirmed writes may be left to turn on.
+        """
         is_same = self._has_same_serial and self._find_old_key() == self._endpoint.host_keys[0].fingerprint
         is_same = is_same and self._old_address == (self._endpoint.address, self._endpoint.port)
         return is_same and not needed and self._is_written == self._was_enforced and not self._lacks_opt_in()
@@ -221,7 +234,10 @@ class ChassisReplacement:
             raise Refused(f"{cause}; nothing was changed", code=ErrorCode.USAGE, subject=self._name, hint=hint)
 
     def _require_lasting_login(self) -> None:
-        """Refuse a password that the first write would change: the worker would be locked out, and roll back."""
+        """Refuse if the first write would change the password that was used to log in to the new chassis.
+
+        The worker would be locked out, and the write would be rolled back.
+        """
         login, stored = self._endpoint.login, self._stored.get(self._old_login, {})
         is_other = login.password and stored.get("password", b"") not in (b"", login.password.encode())
         if self._is_written and is_other and sets_password(self._resolved, login.username):
@@ -331,7 +347,10 @@ class ChassisReplacement:
         return name, values
 
     def _edit_inventory(self) -> JsonObject:
-        """Give the CiscoDevice the new chassis and a login of its own. Return that Secret, not yet stored."""
+        """Edit the CiscoDevice so that it names the new chassis and a new credential Secret.
+
+        Returns that Secret, which is not stored yet.
+        """
         change, inventory, endpoint = self._change, self._inventory, self._endpoint
         taken = {*self._live.secret_users, *self._live.secrets}
         login = choose_login_name(self._name, taken)
@@ -350,7 +369,10 @@ class ChassisReplacement:
         return plan_login_secrets([new], {}, namespace=self._device.key.namespace)[0]
 
     def _edit_configs(self) -> None:
-        """Edit each config so that the Sync recreates it, and add the consent for writing exactly its content."""
+        """Edit the device's configuration documents so that the Sync recreates their objects.
+
+        If the device is enforced, each also gets the consent to change management access, bound to its final spec.
+        """
         change = self._change
         for config in self._device.configs:
             declared, live = (view_as(IOSXEConfig, obj) for obj in (config.obj, self._live.configs.get(config.id.name)))
@@ -396,7 +418,10 @@ class ChassisReplacement:
 
 
 def _ask_values(secrets: Sequence[KeptSecret]) -> dict[str, str]:
-    """Return a value for each secret, from the environment or else from the terminal."""
+    """Return each secret's value by key, from the environment variable of that name or else from a prompt.
+
+    Raises Refused if a value is missing and there is no terminal.
+    """
     values = {secret.key: os.environ.get(secret.key, "") for secret in secrets}
     missing = [secret for secret in secrets if not values[secret.key]]
     if missing and not sys.stdin.isatty():

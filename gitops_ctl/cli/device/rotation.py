@@ -76,7 +76,11 @@ class LoginRotation:
         self._held: dict[str, LoginState] = {}
 
     def run(self) -> dict[str, LoginState]:
-        """Run the four steps of the change, as far as they get, and return the state of each selected device."""
+        """Change the login of the selected devices, and return by device name how far the change got.
+
+        It stores the new login, commits the password and the consents, waits for the writes, and drops the old login
+        where the new one works.
+        """
         target = self._options.commit.target
         run_with_client(target, self._prepare)
         if self._plan.written and self._commit_password():
@@ -110,10 +114,10 @@ class LoginRotation:
         await self._retry_stopped(client)
 
     async def _end_other_change(self, client: "KubeClient") -> None:
-        """Settle an earlier, unfinished change to another password, because this run overwrites the stored next login.
+        """Settle an earlier, unfinished change to another password, because this run overwrites the password it stored.
 
-        A device that already accepts that password keeps it as its only login. If one may still need it, Refused is
-        raised.
+        A device that already accepts that password keeps it as its only login. Raises Refused if any other device may
+        still need it.
         """
         others = [
             item
@@ -146,7 +150,7 @@ class LoginRotation:
         return any(is_form_of(value, encryption, earlier.password) for value in values for encryption in "0789")
 
     async def _retry_stopped(self, client: "KubeClient") -> None:
-        """Have the worker try again where an earlier run has stopped, and find the devices that are paused."""
+        """Ask the worker to retry the password writes that an earlier run left unfinished, and note paused devices."""
         namespace = self._store.namespace
         configs = [self._configs[name] for name in self._plan.written if not self._configs[name].is_settled]
         stopped = [item for item in configs if self._plan.written[item.device] in item.keys]
@@ -160,7 +164,10 @@ class LoginRotation:
     # Steps 2 and 3
 
     def _commit_password(self) -> bool:
-        """Commit the new password unless the controller has it. Return False if a push or an approval is missing."""
+        """Commit the data edits that set the new password, unless the controller already has them.
+
+        Returns False if the commit still needs a push or a colleague's approval, and True otherwise.
+        """
         plan, configs = self._plan, self._configs
         tree = open_work_tree(self._checkout.path)
         edits = plan.files | plan_opt_ins(tree, self._options.unconfirmed)
@@ -171,7 +178,10 @@ class LoginRotation:
         return self._commit(message, edits, enforced, waiting=plan.written)
 
     def _commit_consents(self) -> bool:
-        """Commit a consent for each plan that changes only the password. Return False as `_commit_password` does."""
+        """Commit a consent annotation for each device whose planned password change waits for one.
+
+        Returns False if the commit still needs a push or a colleague's approval, and True otherwise.
+        """
         names, files, edits = self._list_devices(LoginResult.NEEDS_CONSENT), self._read_resolved_files(), {}
         for name in names:
             document, plan = files[name], self._configs[name].status.plan
@@ -200,7 +210,11 @@ class LoginRotation:
         return all(reads_checkout(source, self._checkout) for source in sources)
 
     async def _await_writes(self, client: "KubeClient") -> None:
-        """Poll the devices until all plans are known and one needs a consent, no write is left, or time is up."""
+        """Poll and update the state of each device to be written, until there is nothing more to wait for.
+
+        That is when no device is still being planned, and either one needs a consent or none is being written. It also
+        returns if no device has made progress within the timeout.
+        """
         clock, consents = client.clock, self._read_consents()
         progress_s = clock.boot_s()
         while clock.boot_s() - progress_s <= self._options.timeout_s:
@@ -250,7 +264,10 @@ class LoginRotation:
     # Step 4
 
     async def _finish(self, client: "KubeClient") -> None:
-        """Drop the old login where the new one works, and can no longer be rolled back or undone."""
+        """Try the new login on the devices, record the results, and drop the old stored login where the new one works.
+
+        The old login is kept while a write could still be undone, or while a device that shares it is unfinished.
+        """
         # A write that still goes wrong would be undone on the other devices too.
         written = [] if self._list_devices(LoginResult.WRITING) else self._list_devices(LoginResult.WRITTEN)
         names = [*written, *self._plan.elsewhere]
@@ -284,7 +301,7 @@ class LoginRotation:
         await self._store.replace(client, stored.secret, username=new_name, password=password)
 
     async def _read_configs(self, client: "KubeClient") -> None:
-        """Read each device's live config. Of several, keep the resolved one, which has the device's name."""
+        """Refresh each device's configuration object from the cluster. Of several, keep the one named after it."""
         listed = await list_configs(client, self._store.namespace, keep=LiveConfig.from_object)
         self._configs |= {item.device: item for item in sorted(listed, key=lambda item: item.name == item.device)}
 
@@ -293,7 +310,7 @@ class LoginRotation:
 
 
 def _has_next_login(stored: StoredLogin) -> bool:
-    """Return True if the device has just admitted the next login."""
+    """Return True if the last login attempt succeeded with the new credentials that are stored beside the old ones."""
     return stored.login.choice.prefers_next and not stored.login.choice.rejections
 
 

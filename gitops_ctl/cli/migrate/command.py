@@ -90,7 +90,7 @@ def migrate(  # noqa: PLR0913 - one parameter per option
 
 
 def build_tools(root: Path, remotes: RemoteStore) -> RenderTools:
-    """Return the tools that render in a checkout, and in the scratch directories of a migration."""
+    """Return the functions with which a migration renders Syncs, in the checkout `root` or in a scratch directory."""
     renderer = open_checkout_renderer(root, remotes)
     return RenderTools(
         lambda place, sync: (renderer if place == root else open_checkout_renderer(place, remotes)).render(sync),
@@ -131,7 +131,7 @@ def _resolve_output(root: Path, path: str) -> str:
 
 
 def describe_repository(root: Path) -> tuple[list[str], str]:
-    """Return the URLs of the remotes that are not local paths, and the current branch."""
+    """Return the URLs of the Git remotes that are not local paths, and the current branch, or "" if there is none."""
     repository = find_repository(root)
     if repository is None:
         return [], ""

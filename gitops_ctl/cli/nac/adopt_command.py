@@ -60,7 +60,7 @@ def command(when: str | None, since: str | None, project: Path | None, dry_run: 
 
 
 def _list_changes_before(history: DeviceHistory, last: HistoryEntry) -> list[HistoryEntry]:
-    """Return the changes by hand that lead up to an entry without a write between them, the newest first."""
+    """Return the unbroken run of manual changes in a device's history just before the entry `last`, newest first."""
     return list(takewhile(lambda entry: entry.is_outside_change, history.entries[history.entries.index(last) + 1 :]))
 
 

@@ -21,7 +21,7 @@ SUBCOMMANDS: Final = (
 
 
 class NacGroup(click.Group):
-    """Imports a subcommand when it is used, so that offline commands do not load the NETCONF libraries."""
+    """The `nac` command group. It imports subcommands on use, so offline ones do not load the NETCONF libraries."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return list(SUBCOMMANDS)

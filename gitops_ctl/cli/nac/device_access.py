@@ -44,7 +44,10 @@ class DirectAccess:
 
 
 def build_direct_endpoint(device: str, access: DirectAccess) -> SshEndpoint:
-    """Build an endpoint from options. The host keys are checked before the user is prompted for a password."""
+    """Build a device's SSH endpoint from command-line options, without a cluster.
+
+    known_hosts must list the device and any jump host. That is checked before the user is prompted for a password.
+    """
     if not access.username:
         raise click.UsageError("--address needs --username")
     if access.jump_private_key and access.jump_host is None:
@@ -95,8 +98,9 @@ def read_login(
 ) -> dict[str, bytes]:
     """Return a login as the data of a credential Secret: a password, or a private key with its passphrase.
 
-    The password is `password`, or else the environment variable `variable`. Without both and without a key, the user
-    is prompted.
+    The password or passphrase is `password`, or else the environment variable `variable`. Without both and without a
+    key, the user is prompted for the password of `account`. Without a terminal, the error suggests the option
+    `key_option`.
     """
     password = password or os.environ.get(variable, "")
     if private_key is not None:
@@ -131,6 +135,9 @@ async def _fetch_secret(reader: SecretReader, name: str, subject: str) -> Mappin
 
 
 async def read_device(endpoint: SshEndpoint) -> DeviceRead:
-    """Read the running configuration of a device over NETCONF, with its driver and profile. No lock is taken."""
+    """Read a device's running configuration over NETCONF, and detect its driver, release and platform.
+
+    No lock is taken.
+    """
     async with NetconfClient().session(endpoint) as session:
         return await read_whole_device(session)

@@ -77,7 +77,10 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
 def _compare_revisions(
     directory: Path, old: str | None = None, new: str | None = None, *, device: str | None = None, namespace: str = ""
 ) -> list[DeviceDiff]:
-    """Return the devices that differ between two revisions; by default between HEAD and the working tree."""
+    """Return a diff for each device whose configuration differs between the revisions `old` and `new`.
+
+    The defaults are HEAD and the working tree.
+    """
     with open_checkout(directory) as checkout:
         is_first_commit = old is None and checkout.repository.head_is_unborn
         before = [] if is_first_commit else _load_revision(checkout, old or "HEAD")
@@ -87,14 +90,21 @@ def _compare_revisions(
 
 
 def _load_revision(checkout: Checkout, revision: str | None) -> list[DeviceSpec]:
-    """Return the devices of a commit, or else of the working tree. An error in its files ends the command."""
+    """Return the device configurations at `revision`, or in the working tree if it is None.
+
+    An error in the files ends the command.
+    """
     specs, errors = load_commit(checkout, revision) if revision else load_work_tree(checkout.path)
     report_problems(errors, checkout.path)
     return specs
 
 
 def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where: str) -> list[_Item]:
-    """Filter by device and namespace. No match is an error, so that a typo does not look like "no difference"."""
+    """Return the items that match `device` and `namespace`. None or "" matches all.
+
+    Raises NotFound if none matches, so that a typo does not look like "no difference". `where` says in that error where
+    the items came from.
+    """
     name = build_object_name(device or "")
     matches = [
         item

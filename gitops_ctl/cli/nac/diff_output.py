@@ -1,4 +1,4 @@
-"""Prints the differences of devices."""
+"""Prints the configuration diffs of devices, as text or in a format for scripts."""
 
 from collections.abc import Sequence
 
@@ -13,7 +13,10 @@ from gitops_ctl.devices.yang.data.diff import format_data_json
 def print_diffs(
     diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True, stale: Sequence[str] = ()
 ) -> None:
-    """Print each device's lines and a summary. With `fold`, devices that share a change are listed together."""
+    """Print each device's diff, a count of the devices that differ, and the warnings in `stale`.
+
+    With `fold`, devices that share a change are listed together.
+    """
     named = zip(name_devices(diffs), diffs, strict=True)
     groups = fold_diffs(diffs, form) if fold else [([name], format_diff(diff, form)) for name, diff in named]
     if form == "cli" and groups:
@@ -33,7 +36,7 @@ def print_diffs(
 
 
 def write_diffs(diffs: Sequence[DeviceDiff], *, form: OutputFormat, stale: Sequence[StaleDirectory] = ()) -> None:
-    """Write the differences for a script."""
+    """Print the device diffs and the directories with stale resolved files, as JSON, YAML or device names."""
     data: JsonObject = {"devices": [_diff_to_json(diff) for diff in diffs], "stale": [item.to_json() for item in stale]}
     if form is OutputFormat.NAME:
         echo(*(directory.message for directory in stale), err=True)

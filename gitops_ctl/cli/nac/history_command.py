@@ -67,7 +67,7 @@ def _name_device(history: DeviceHistory) -> JsonObject:
 
 
 def format_entry_json(entry: HistoryEntry) -> JsonObject:
-    """Return an entry for `-o json`."""
+    """Return a history entry as JSON: its id, time and users, and the write by gitops-ctl that caused it, if any."""
     origin = entry.origin
     written: JsonObject = {"trigger": origin.trigger, "commit": origin.commit, "signer": origin.signer}
     return {

@@ -26,7 +26,7 @@ _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 
 
 def edit_options(function: _FunctionT) -> _FunctionT:
-    """Add the options of the history, `--project` and `--dry-run`."""
+    """Add the parameters that `nac restore` and `nac adopt` share: `history_options`, `--project` and `--dry-run`."""
     help_text = "The Network as Code project. Default: the one that the resolved files name."
     project = click.option("--project", type=click.Path(exists=True, path_type=Path), help=help_text)
     dry_run = click.option("--dry-run", is_flag=True, help="Show the edit, and write no file.")
@@ -42,7 +42,7 @@ class _OneDevice(DeviceSelection):
 
 
 class DeviceData:
-    """Finds and resolves the data of one device in the working tree, and applies an edit to its files."""
+    """Finds and resolves one device's Network as Code data in the working tree, and applies an edit to its files."""
 
     def __init__(self, name: str, *, directory: Path, project: Path | None) -> None:
         self._name, self._checkout = name, find_checkout(project or directory)
@@ -56,7 +56,7 @@ class DeviceData:
         return DataEditor(self._device, target, dict(self._files.contents), self._resolve_edited)
 
     def apply(self, edit: DataEdit, *, dry_run: bool) -> None:
-        """Print the edit and, unless `dry_run`, write its files. Exit with 1 if something is left out."""
+        """Print the edit and, unless `dry_run`, write its files. Exit with 1 if the edit had to leave out a key."""
         echo(*(f"  {line}" for line in format_data_changes(edit.changes)))
         if edit.left_out:
             echo("", "Left out:", *(f"  {key}: {cause}" for key, cause in edit.left_out.items()))

@@ -53,7 +53,7 @@ def history_options(function: _FunctionT) -> _FunctionT:
 
 @dataclass(frozen=True, slots=True)
 class DeviceHistory:
-    """The history entries of one device, the newest first. There is at least one."""
+    """The recorded running configurations of one device. There is at least one entry, and the newest is first."""
 
     repository: HistoryRepository
     device: NamespacedName
@@ -66,7 +66,11 @@ class DeviceHistory:
         return next(iter(self.entries[self.entries.index(entry) + 1 :]), None)
 
     def select(self, when: str, *, now: datetime) -> HistoryEntry:
-        """Return the entry whose id starts with `when`, or else the one that was current at that time or age."""
+        """Return the entry that `when` names: a unique prefix of its id, or a time or age at which it was current.
+
+        A prefix needs 7 characters or more. Raises NotFound for a time before the first entry, and Refused for other
+        text.
+        """
         named = [entry for entry in self.entries if len(when) >= 7 and entry.id.startswith(when)]
         if len(named) == 1:
             return named[0]
@@ -79,7 +83,7 @@ class DeviceHistory:
 
 
 def parse_time(text: str, now: datetime, *, hint: str = _TIME_HINT) -> datetime:
-    """Return the time that an age or a date names; raises Refused."""
+    """Parse an ISO date or time, or an age before `now` such as `2h` or `7d`. Otherwise raise Refused with `hint`."""
     with suppress(ValueError, OverflowError):
         if age := re.fullmatch(r"([0-9]{1,5})([dw])", text):
             return now - timedelta(days=int(age[1]) * (7 if age[2] == "w" else 1))
@@ -99,7 +103,10 @@ def list_locations(directory: Path, kubeconfig: Path | None = None) -> list[str]
 
 
 def require_locations(given: str, directory: Path, kubeconfig: Path | None = None) -> list[str]:
-    """Return the location that the user gave, or else the result of `list_locations`; raises NotFound."""
+    """Return where the configuration history is: `given`, the Git setting, or the local system's directories.
+
+    The first of these that is not empty is used. Raises NotFound if there is none.
+    """
     if not (locations := [given] if given else list_locations(directory, kubeconfig)):
         raise NotFound("no configuration history is known here", hint=_SETUP_HINT)
     return locations
@@ -116,10 +123,10 @@ def open_history(  # noqa: PLR0913 - one for each option
     context: str | None = None,
     refresh: bool = False,
 ) -> Iterator[DeviceHistory]:
-    """Yield the history of a device, from a directory, from a URL, or else from the network worker.
+    """Yield the configuration history of a device, from a directory, from a URL, or else from the network worker.
 
-    From a URL, only its branch is fetched, with the user's Git settings. With `refresh`, the worker is asked to read
-    the device first, and a warning is printed if that fails.
+    From a URL, only the device's branch is fetched, with the user's Git settings. With `refresh` and no `location`, the
+    worker is asked to read the device first. If that fails, a known directory or URL is used, with a warning.
 
     Raises:
         NotFound: there is no history, or none of this device.

@@ -1,4 +1,4 @@
-"""`gitops-ctl nac import`: reads the configuration of a device or an XML file, and writes it as raw data."""
+"""`gitops-ctl nac import`: converts the configuration of a device, or an XML file, to Network as Code data."""
 
 import os
 import sys

@@ -1,4 +1,4 @@
-"""Finds the file and line of a value of an IOSXEConfig in the local checkout. The worker knows only its pointer."""
+"""Finds the file and line in the checkout of a device configuration's value, given the JSON pointer to it."""
 
 from functools import cache
 from pathlib import Path
@@ -23,9 +23,10 @@ def _resolve_project(root: Path, source: str) -> ResolvedProject:
 
 
 def locate_value(obj: JsonObject, pointer: str, directory: Path) -> str:
-    """Return the `file:line` in the checkout of the value at `pointer` in a live configuration.
+    """Return the `file:line` in the checkout of the value at `pointer` in the cluster's configuration object `obj`.
 
-    The place is in the raw data if the value is resolved from there. It is "" if the checkout has other content.
+    If the object was generated from Network as Code data that still matches it, the place is in that data. Otherwise it
+    is in the object's own file. Returns "" if no document in the checkout has this name and inline configuration.
     """
     root, name = find_repository_root(directory), get_str(obj, "metadata", "name")
     if not is_root(root):

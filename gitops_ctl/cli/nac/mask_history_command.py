@@ -33,7 +33,10 @@ from gitops_ctl.trust.checkout import open_checkout
 
 @dataclass(frozen=True, slots=True, repr=False)
 class _BranchRewrite:
-    """The new contents of one device's entries. `remote` is empty for the repository of a worker."""
+    """A planned rewrite of one device's history branch: `contents` has the masked content by entry id.
+
+    `remote` is the URL to push to. It is empty for a worker's own repository, which is edited in place.
+    """
 
     repository: HistoryRepository
     remote: str
@@ -128,9 +131,10 @@ def _plan_rewrites(
 
 
 async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> tuple[bytes, dict[str, SecretOrigins]]:
-    """Return the worker's key for fingerprints, and by device the values that come from Secrets.
+    """Return the key with which the worker fingerprints secrets, and by device the values that come from Secrets.
 
-    With that key, the rewritten entries get the same fingerprints as later ones.
+    With that key, the rewritten history entries get the same fingerprints as later ones. An empty `device` means all.
+    Raises NotFound if the cluster lacks the key.
     """
     async with connect(target) as client:
         origins, unread = await fetch_origins(client, namespace, device)
@@ -145,7 +149,10 @@ async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> 
 def _load_applied_places(
     repository: HistoryRepository, devices: Sequence[NamespacedName], directory: Path
 ) -> dict[NamespacedName, list[SecretPlaces]]:
-    """Return by device the places that Secrets filled in its applied commits. The data may no longer have them."""
+    """Return, by device, which configuration keys were filled from Secrets in the commits that its history names.
+
+    The current data may no longer have those keys. A commit that the checkout lacks is skipped, with a warning.
+    """
     applied: dict[str, set[NamespacedName]] = {}
     for device in devices:
         for commit in filter(None, (entry.origin.commit for entry in repository.list_entries(device))):

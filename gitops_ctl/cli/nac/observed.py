@@ -28,9 +28,10 @@ _PAGE_SIZE: Final = 25
 
 
 async def fetch_observations(target: ClusterTarget, directory: Path) -> list[DeviceDiff]:
-    """Return the drift that the status of each configuration in the cluster shows, also if there is none.
+    """Return a diff for each device configuration in the cluster, with the drift that its status records.
 
-    No device is contacted.
+    The diff is empty if there is no drift. No device is contacted. The checkout at `directory` supplies the file and
+    line of each value.
     """
     now = SystemClock().wall()
 
@@ -42,9 +43,10 @@ async def fetch_observations(target: ClusterTarget, directory: Path) -> list[Dev
 
 
 async def _collect_configs(client: KubeClient, namespace: str, keep: Callable[[JsonObject], _T]) -> list[_T]:
-    """List the configurations of all kinds in a namespace, and return what `keep` makes of each.
+    """List the device configurations of all kinds in a namespace, and return the result of `keep` for each.
 
-    Only IOSXEConfig must be readable. An older installation or role lacks the other kinds, so these are skipped.
+    Only IOSXEConfig must be readable. Another kind is skipped if it is forbidden or not installed, as with an older
+    installation or role.
     """
     found: list[_T] = []
     for kind, resource in DEVICE_CONFIGS.items():

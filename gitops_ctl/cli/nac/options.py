@@ -34,7 +34,10 @@ product_option = click.option(
 
 
 def load_project(path: Path, *, validate: bool = True) -> ResolvedProject:
-    """Resolve PATH and report its problems; an error ends the command. `validate` checks the data against the tables."""
+    """Resolve the Network as Code project at `path`, and print its problems. An error ends the command.
+
+    With `validate`, the data is also checked against the drivers' mapping tables.
+    """
     checkout = find_checkout(path)
     project = resolve_files(DirectoryFiles(checkout), find_root(path))
     report_problems(validate_project(project) if validate else project.problems, checkout)
@@ -42,7 +45,7 @@ def load_project(path: Path, *, validate: bool = True) -> ResolvedProject:
 
 
 def show_path(base: Path, path: str) -> str:
-    """Return a path below `base` so that it can be opened from the working directory."""
+    """Return `path`, which is relative to `base`, in a form that can be opened from the working directory."""
     full = base / path
     return os.path.relpath(full) if full.is_relative_to(Path.cwd()) or Path.cwd().is_relative_to(base) else str(full)
 
@@ -61,7 +64,7 @@ def report_problems(problems: Iterable[Diagnostic], base: Path) -> None:
 
 
 def select_device(project: ResolvedProject, name: str) -> ResolvedDevice:
-    """Return the device with this name in the data, or with this object name."""
+    """Return the project's device that has `name` in the data or as its Kubernetes object name; raises NotFound."""
     if (device := project.find_device(name)) is not None:
         return device
     if name in project.skipped:

@@ -39,7 +39,10 @@ platform_option = click.option(
 
 
 def override_profile(profile: DeviceProfile, release: str, platform: str | None) -> DeviceProfile:
-    """Return the profile with the values of `--release` and `--platform`."""
+    """Return a device profile with its release and platform replaced by `--release` and `--platform`, where given.
+
+    Raises UsageError if the profile's product has no such platform.
+    """
     if platform and platform not in profile.platform_names:
         raise click.UsageError(f"--platform {platform} does not apply to {profile.product}")
     return type(profile)(release or profile.release, platform or profile.platform)

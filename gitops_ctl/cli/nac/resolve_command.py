@@ -1,4 +1,4 @@
-"""`gitops-ctl nac resolve`: validates raw data, and prints or writes what it resolves to."""
+"""`gitops-ctl nac resolve`: validates Network as Code data, and prints or writes the configurations that it yields."""
 
 import re
 import sys
@@ -117,7 +117,7 @@ def command(path: Path, product: str | None, **options: Any) -> None:
 
 @dataclass(frozen=True, slots=True)
 class _ResolveRequest:
-    """The arguments of the command."""
+    """The arguments and options of `gitops-ctl nac resolve`."""
 
     path: Path
     product: str
@@ -221,7 +221,11 @@ def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
 
 
 def _write_and_report(plan: ExportPlan, request: _ResolveRequest, directory: Path, secrets: set[str]) -> None:
-    """Write the files of a plan, and print what changed. `secrets` are Secret keys, or a controller's aliases."""
+    """Write the resolved files of `plan` into `directory`, and print what changed and which `secrets` are needed.
+
+    `secrets` are keys of a Secret, or a network controller's secret aliases. With `--exit-code`, exit with 2 if a file
+    changed.
+    """
     checkout = find_checkout(request.path)
     report_problems(plan.problems, checkout)
     write_plan(plan, checkout, directory.resolve())

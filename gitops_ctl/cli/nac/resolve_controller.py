@@ -21,7 +21,7 @@ from gitops_ctl.documents.pointer import parse_pointer
 
 
 def load_project(path: Path, product: str) -> ControllerProject:
-    """Resolve PATH and report its problems; an error ends the command."""
+    """Resolve a network controller's Network as Code data, and print its problems. An error ends the command."""
     checkout = find_checkout(path)
     project = load_controller_project(DirectoryFiles(checkout), find_root(path), product, ADAPTERS)
     report_problems(project.document.problems, checkout)
@@ -29,7 +29,10 @@ def load_project(path: Path, product: str) -> ControllerProject:
 
 
 def show_project(project: ControllerProject, path: Path, *, show: str | None, output: str | None) -> None:
-    """Print the resolved document, the origin of each value, or by default the sections."""
+    """Print a network controller's resolved data: the document or each value's origin, as `show` says.
+
+    By default it prints a table of the top-level sections, and whether each is managed.
+    """
     if show == "document":
         document = {project.document.product: sort_keys(project.document.sections)}
         sys.stdout.buffer.write((format_json(document) if output == "json" else format_yaml(document)).encode())

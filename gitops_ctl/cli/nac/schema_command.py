@@ -1,4 +1,4 @@
-"""`gitops-ctl nac schema`: prints the JSON Schema of raw data files."""
+"""`gitops-ctl nac schema`: prints the JSON Schema of Network as Code data files."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-"""`gitops-ctl onboard`: from names and addresses of switches to their first comparison with Git.
+"""`gitops-ctl onboard`: imports switches into a Git repository, and sets up a controller that compares them with it.
 
 Start at `onboarding`, which runs the steps in order.
 """

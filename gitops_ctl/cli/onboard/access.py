@@ -54,7 +54,7 @@ _OPTIONS: Final = (
 
 
 def login_options(function: _FunctionT) -> _FunctionT:
-    """Add the options of `AccessOptions`. The command adds `--yes` itself, as `confirmed`."""
+    """Add the options for logging in to devices, which `AccessOptions` holds. The command adds `--yes` itself."""
     for option in reversed(_OPTIONS):
         function = option(function)
     return function
@@ -78,6 +78,8 @@ def get_parallel_sessions(options: AccessOptions) -> int:
 
 def prepare_access(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> None:
     """Verify host keys and ask for the login. Set `endpoint` on each device that answers, and `error` on the others.
+
+    `stored` has the credential Secrets of earlier runs, which supply pinned host keys and logins.
 
     Raises:
         GitopsError: a host key has changed or is not confirmed, or the jump host cannot be used.
@@ -117,7 +119,8 @@ def _describe_server(
 ) -> tuple[SshEndpoint, PinnedKeys]:
     """Return the SSH endpoint of a device, still without a login, and the host keys that are pinned for it.
 
-    A device that the repository has is reached as its CiscoDevice says.
+    If the repository has a CiscoDevice for it, that decides whether the jump host is used. Raises Refused if the device
+    needs a jump host that was not given.
     """
     spec, host = device.spec, device.listed.host
     if device.declared:
@@ -177,10 +180,10 @@ def _open_jump_host(options: AccessOptions, known: KnownHosts, stored: StoredSec
 
 
 def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]], options: AccessOptions) -> None:
-    """Show the keys that are not pinned, and ask whether to trust them.
+    """Show the SSH host keys that are not pinned, and ask whether to trust them. `--yes` trusts them without asking.
 
     Raises:
-        BlockedError: DEVICE_HOST_KEY_REFUSED, a server presents another key than the pinned one.
+        BlockedError: DEVICE_HOST_KEY_REFUSED, a server presents another key than a pinned one that is binding.
     """
     unknown = [(server, key, pinned) for server, key, pinned in servers if key not in pinned.keys]
     if changed := [(server, key, pinned) for server, key, pinned in unknown if pinned.keys and pinned.is_binding]:
@@ -219,7 +222,10 @@ def _find_username(device: OnboardedDevice, options: AccessOptions, stored: Stor
 
 
 def _ask_login(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> Login:
-    """Return the password or key, and the user name for devices that have none of their own."""
+    """Return the one login for all `devices`, from the options, a stored Secret, the environment or a prompt.
+
+    Its user name is the default for the devices that have none of their own.
+    """
     names = [_find_username(device, options, stored) for device in devices]
     username = names[0]
     earlier = stored.get(get_login_secret(devices[0].spec))

@@ -1,4 +1,4 @@
-"""`gitops-ctl onboard`: its options, and the request that they make. `onboarding` runs it."""
+"""`gitops-ctl onboard`: parses its options into an `OnboardRequest`, runs it, and prints the result."""
 
 import os
 from collections.abc import Callable

@@ -59,7 +59,7 @@ _LOCAL_INTERVAL: Final = "5s"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OnboardRequest:
-    """The options of `onboard`. `git_access` has those of `bootstrap` for the credentials of `url`."""
+    """The options of `onboard`. `git_access` has the `--git-*` options: the cluster's credentials for `url`."""
 
     lists: tuple[DeviceList, ...]
     list_files: tuple[Path, ...]
@@ -78,7 +78,10 @@ class OnboardRequest:
 
 
 class Onboarding:
-    """One run of `onboard`. Creating it checks the options and the repository, and contacts nothing."""
+    """One run of `onboard`, which imports devices into Git and has a controller compare them with it.
+
+    The constructor checks the options and the repository, and contacts no device or cluster.
+    """
 
     def __init__(self, repository: DraftRepository, request: OnboardRequest) -> None:
         self._repository, self._request = repository, request
@@ -135,7 +138,10 @@ class Onboarding:
         return devices
 
     def _list_managed_devices(self) -> DeviceList:
-        """List the CiscoDevices, apart from those whose data was deleted: importing it again would undo that."""
+        """List the repository's CiscoDevices, except onboarded ones whose Network as Code data was deleted.
+
+        Importing those again would undo the deletion, so the list's note suggests `device retire` for them.
+        """
         devices = self._repository.contents.devices
         gone = [name for name, device in devices.items() if name not in self._in_data and is_onboarded(device)]
         listed = list_declared_devices({name: device for name, device in devices.items() if name not in gone})
@@ -144,7 +150,10 @@ class Onboarding:
         return replace(listed, notes=(note,)) if gone else listed
 
     def run(self) -> str:
-        """Carry out all steps. Return the commit that the devices are compared with, or "" if none was read."""
+        """Read the devices, ask for confirmation, commit their files, and wait for the controller to compare them.
+
+        Returns the commit that they are compared with, or "" if no device could be read.
+        """
         if not self._request.access.confirmed and not sys.stdin.isatty():
             raise click.UsageError("there is no terminal to ask in: pass --yes, and pin host keys with --known-hosts")
         # 1. Read the stored host keys. A system that has never run is not started yet, since the login may fail.
@@ -205,7 +214,10 @@ class Onboarding:
         return [kind for kind, driver in DRIVER_BY_CONFIG_KIND.items() if driver and driver in drivers]
 
     def draft_files(self, devices: Sequence[OnboardedDevice]) -> dict[str, bytes]:
-        """Write the devices' files into the draft, and return those to commit, apart from a new trust policy."""
+        """Write the devices' files into a temporary copy of the repository, and return the changed files by path.
+
+        A new trust policy is not among them. It is added when they are committed.
+        """
         self._released = stop_enforcing(self._repository, devices)
         self._editor.write_device_files(
             self.layout, devices, sync=build_sync(self._tenant), groups=self._request.groups
@@ -249,7 +261,7 @@ class Onboarding:
         return self._system.local is None and bool(self._request.image) and not self._live.has_manager_deployment
 
     def commit(self, files: Mapping[str, bytes], devices: Sequence[OnboardedDevice]) -> str:
-        """Make the signed commits, and return the last one."""
+        """Commit `files` with a signature, after any change that the trust policy needs. Return the ID of HEAD."""
         added = [device.name for device in devices if not device.declared] or [device.name for device in devices]
         self._commits.commit(files, message=f"Onboard {format_list(added)}", target=self._system.target)
         return run_git("rev-parse", "HEAD", directory=self._repository.checkout)

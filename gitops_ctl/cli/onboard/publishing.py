@@ -1,4 +1,4 @@
-"""Makes the signed commits of a run, with the trust policy that they need."""
+"""Makes the signed commits of `gitops-ctl onboard`, and creates or extends the trust policy that they need."""
 
 import shutil
 from collections.abc import Iterable, Iterator, Mapping
@@ -41,7 +41,10 @@ class CommitPlan:
     """
 
     def __init__(self, repository: DraftRepository, *, inventory: str, configs: str, key: Path | None) -> None:
-        """Read the trust policy and plan its changes. Raise Refused if no key is available to sign a commit."""
+        """Read the trust policy and plan its changes. Raise Refused if no key is available to sign a commit.
+
+        `inventory` and `configs` are the directories of the CiscoDevices and of the device configurations.
+        """
         self._repository, self._key = repository, key
         file, checkout = repository.draft / POLICY_PATH, repository.checkout
         self._policy = file.read_bytes() if file.exists() else b""
@@ -56,7 +59,10 @@ class CommitPlan:
             raise Refused(message, code=ErrorCode.USAGE, subject=POLICY_PATH, hint=hint)
 
     def permit(self, kinds: Iterable[str]) -> None:
-        """Plan the changes to an existing trust policy that permit IOSXEConfigs and these further kinds."""
+        """Plan the changes that an existing trust policy needs to permit IOSXEConfig and the configuration `kinds`.
+
+        Replaces the previous plan. Without a policy, nothing is planned.
+        """
         self._extended: list[tuple[PolicyRule, GroupKind]] = []
         self._rules: list[JsonObject] = []
         if self._policy:
@@ -72,7 +78,7 @@ class CommitPlan:
         return policy
 
     def describe(self) -> Iterator[str]:
-        """Yield the steps that come before the commit, for confirmation."""
+        """Yield a phrase for each step before the commit, such as a change of the trust policy, to show the user."""
         if not (self._repository.checkout / ".git").exists():
             yield f"create a Git repository in {self._repository.checkout}"
         if self._needs_signing:
@@ -88,13 +94,17 @@ class CommitPlan:
             yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}{people}"
 
     def describe_commit(self, what: str) -> str:
-        """Return the step that commits `what`, or proposes it if review is on."""
+        """Return the phrase that tells the user that `what` will be committed, or proposed if review is on."""
         if _is_review_on(self._repository.checkout):
             return f"propose {what} for review, and stop; the other steps follow when you run this again after the approval"
         return f"commit {what} to the branch {self._repository.branch}"
 
     def commit(self, files: Mapping[str, bytes], *, message: str, target: ClusterTarget) -> None:
-        """Commit the files. If the first commit of a new repository fails, the directory is as it was."""
+        """Commit `files` with a signature, after setting up the repository, the signing key and the trust policy.
+
+        If review is on, the change is proposed and the command exits. On a failure, a `.git` that was just created is
+        removed.
+        """
         checkout = self._repository.checkout
         is_new = not (checkout / ".git").exists()
         try:
@@ -134,7 +144,7 @@ def _is_review_on(directory: Path) -> bool:
 
 
 def _commit_or_propose(directory: Path, files: Mapping[str, bytes], message: str, target: ClusterTarget) -> None:
-    """Commit the files. With review on, propose them and end the run, which cannot go on without that commit."""
+    """Commit the files. If review is on, propose them instead and exit with 1, since `onboard` needs that commit."""
     if _is_review_on(directory):
         with open_checkout(directory) as checkout:
             request = CommitRequest(message, yes=True, push=False, policy_path=POLICY_PATH, target=target)

@@ -32,7 +32,10 @@ def is_compared(device: OnboardedDevice) -> bool:
 
 
 def write_report(devices: Sequence[OnboardedDevice], *, commit: str, namespace: str, form: OutputFormat) -> None:
-    """Print the result. `commit` is empty if nothing was written."""
+    """Print the result of `onboard` for each device. A table is accompanied by the problems and the next commands.
+
+    `commit` is the commit that the devices are compared with, or "" if none was read.
+    """
     data: JsonObject = {"commit": commit, "namespace": namespace, "devices": [_build_entry(item) for item in devices]}
     table = Table(_COLUMNS, tuple(map(_build_row, devices)), droppable=("SERIAL",))
     is_text = form.is_table

@@ -1,6 +1,6 @@
-"""The system that compares the devices with Git: the local one, or the cluster of --kubeconfig.
+"""The cluster in which `onboard` sets up the controller: the local system of `gitops-ctl up`, or that of --kubeconfig.
 
-KUBECONFIG and ~/.kube/config are never used, since they may name a cluster that the user does not mean.
+KUBECONFIG and ~/.kube/config are not used as defaults, since they may name a cluster that the user does not mean.
 """
 
 import sys
@@ -61,7 +61,7 @@ class TargetSystem:
         return CheckoutCluster(self.kubeconfig, self.context, namespace)
 
     def describe_start(self) -> Iterator[str]:
-        """Yield what `start` would do, for confirmation."""
+        """Yield a phrase for the user if `start` would start or restart the local system."""
         if self.local is not None and (state := self.get_running_state()) is None:
             yield f"start the local system, which compares the devices with Git, in {self.local.path}"
         elif self.local is not None and state and not state.devices:
@@ -122,7 +122,11 @@ def choose_system(checkout: Path, *, kubeconfig: Path | None, context: str | Non
 
 
 def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout: RepositoryLayout, image: str) -> None:
-    """Refuse a system that follows something else under these names, or that cannot run device workers."""
+    """Refuse to onboard into a cluster that follows another repository, branch or directory under the same names.
+
+    An external cluster is also refused if its gitops-ctl runs no device workers for the namespace, or if it lacks
+    gitops-ctl and there is no `image` to install.
+    """
     source, sync = live.existing.source, live.existing.sync
     followed = view_as(GitSource, source).spec
     if source and (followed.url, followed.ref.branch or "") != (tenant.url, tenant.branch):

@@ -1,4 +1,4 @@
-"""Give the renderer of a checkout the user's programs, cache and logins."""
+"""Builds the renderer for a checkout's Syncs, with the user's Helm, Kustomize, download cache and logins."""
 
 import netrc
 from contextlib import suppress
@@ -18,7 +18,10 @@ _ANY_NETWORK: Final = ("0.0.0.0/0", "::/0")
 
 
 def open_checkout_renderer(root: Path, remotes: RemoteStore | None = None) -> CheckoutRenderer:
-    """Return a renderer that downloads Helm and Kustomize on first use. `remotes` defaults to the user's store."""
+    """Return a renderer for the Syncs of the checkout at `root`. It downloads Helm and Kustomize on first use.
+
+    `remotes` caches remote charts and repositories. The default is the user's cache.
+    """
     return CheckoutRenderer(root, remotes or open_user_remotes(), locate_renderer)
 
 

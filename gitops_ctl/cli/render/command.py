@@ -24,7 +24,10 @@ from gitops_ctl.sync.render.trees import FileTree, walk_documents
 
 
 class _ObjectDumper(yaml.SafeDumper):
-    """Writes text blocks as blocks, and quotes strings such as `y` and `1e3`, which kubectl reads as other types."""
+    """A YAML dumper for kubectl: multi-line strings become blocks, and strings such as `y` and `1e3` are quoted.
+
+    kubectl would read those as other types.
+    """
 
     def represent_text(self, text: str) -> yaml.ScalarNode:
         style = "|" if "\n" in text else '"' if _AMBIGUOUS.fullmatch(text) else None

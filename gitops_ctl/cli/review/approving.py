@@ -1,7 +1,6 @@
 """Show a proposal to its reviewer, and sign the merge that approves it.
 
-Everything that is shown is computed from the tree that the approval would have. Of the author's words, only the commit
-messages appear.
+The diffs are computed from the tree that the merge would have. The author's only description is the commit messages.
 """
 
 import tempfile
@@ -72,7 +71,10 @@ class PlannedApproval:
 def plan_approval(
     branches: ReviewBranches, proposal: ProposedChange, *, policy_path: str, accepted: str
 ) -> Iterator[PlannedApproval]:
-    """Merge a proposal in memory, and refuse it unless the result is allowed, resolved and valid.
+    """Yield the unsigned merge of a proposal into the main branch. No branch or working file changes.
+
+    Raises Refused if the merge conflicts, review is off, nobody may approve it, or its resolved files are stale.
+    Invalid files end the command.
 
     Args:
         accepted: a commit of the main branch that is known to be good. The later ones are verified.
@@ -109,19 +111,22 @@ def plan_approval(
 
 
 def require_review(policy: TrustPolicy) -> None:
-    """Refuse if review is off."""
+    """Raise Refused unless the trust policy requires that a second person approves each change."""
     if not policy.requires_review:
         raise Refused("review is off", code=ErrorCode.USAGE, hint=f"turn it on with `{format_turn_on(policy)}`")
 
 
 def format_turn_on(policy: TrustPolicy) -> str:
-    """Return the command that turns review on, with a colleague if the policy lacks one."""
+    """Return the command line that turns review on. It also adds a colleague if nobody could approve otherwise."""
     is_alone = find_lockout(replace(policy, requires_review=True), now=SystemClock().wall())
     return "gitops-ctl review on NAME --key FILE" if is_alone else "gitops-ctl review on"
 
 
 def _require_resolved(checkout: Checkout, commit: str, *, hint: str) -> list[DirectoryUpdate]:
-    """Refuse a commit whose resolved files are stale or were edited by hand. Only they reach the devices."""
+    """Refuse a commit whose per-device files differ from what its Network as Code data resolves to.
+
+    Those files, not the data, reach the devices. Returns the result of resolving each directory.
+    """
     tree = open_commit_tree(checkout.store, commit)
     updates = resolve_data(checkout, tree, find_resolved_files(tree), enforced=None)
     if stale := [path for item in updates for path in (*item.plan.created, *item.plan.changed, *item.plan.removed)]:
@@ -150,7 +155,10 @@ def show_proposal(checkout: Checkout, planned: PlannedApproval, target: ClusterT
 
 
 def _print_changed_lines(checkout: Checkout, planned: PlannedApproval) -> None:
-    """Print the diff of each changed file, except a resolved file whose whole change its device's diff shows."""
+    """Print the text diff of each file that a proposal changes.
+
+    A generated per-device file is skipped if its whole change appears in the device's configuration diff.
+    """
     resolved = {file.path for update in planned.updates for file in update.files}
     documents = BlobDocuments(checkout.store, cache=checkout.documents, policy_path=planned.request.policy_path)
     changes = (change for change in planned.changed.files if change.path in resolved)
@@ -175,7 +183,11 @@ def _changes_other_fields(documents: BlobDocuments, change: PathChange) -> bool:
 
 
 def require_approver(checkout: Checkout, planned: PlannedApproval) -> None:
-    """Refuse unless the key that Git signs with may approve the proposal."""
+    """Refuse if Git has no signing key, or if the key's owner may not approve the proposal.
+
+    It also warns of documents that would be held back. If the owner cannot be told before signing, only the key's
+    presence is checked.
+    """
     require_signing_key(checkout)
     request, merge = planned.request, planned.draft.commit
     signer = find_local_signer(checkout, checkout.load_policy(planned.draft.parent, request.policy_path))
@@ -185,7 +197,11 @@ def require_approver(checkout: Checkout, planned: PlannedApproval) -> None:
 
 
 def sign_approval(branches: ReviewBranches, planned: PlannedApproval, *, is_confirmed: bool) -> str:
-    """Ask, sign the merge that was shown, and move the main branch to it. Return the merge."""
+    """Sign the merge that approves a proposal, move the main branch to it, and return its commit ID.
+
+    It asks first, unless `is_confirmed`. The merge is pushed if there is a remote, and the proposal's branch is
+    deleted.
+    """
     checkout, proposal = branches.checkout, planned.proposal
     if not is_confirmed:
         # The whole ID, since an author can make two commits whose IDs start alike.

@@ -54,7 +54,11 @@ _yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmati
 
 @dataclass(frozen=True, slots=True)
 class _ReviewContext:
-    """What every subcommand works with. `accepted` is the last commit of the main branch that is known to be good."""
+    """The checkout, branches and options that each `review` subcommand receives.
+
+    `accepted` is the commit that the controller last accepted or, if that is unknown, the main branch's tip before the
+    fetch.
+    """
 
     checkout: Checkout
     branches: ReviewBranches
@@ -64,7 +68,7 @@ class _ReviewContext:
 
     @property
     def policy(self) -> TrustPolicy:
-        """The policy of the main branch."""
+        """The trust policy at the tip of the main branch."""
         return self.checkout.load_policy(self.branches.find_tip(), self.policy_path)
 
     def find_proposal(self, name: str) -> ProposedChange:
@@ -151,7 +155,7 @@ def off(context: _ReviewContext, *, yes: bool) -> None:
 
 
 def _read_policy(context: _ReviewContext) -> bytes:
-    """Return the text of the policy in the working tree; raises if it is invalid, or if HEAD has no policy."""
+    """Return the text of the trust policy in the working tree; raises if it is invalid, or if HEAD has no policy."""
     context.checkout.read_policy(context.checkout.commit("HEAD"), context.policy_path)  # names a missing one
     text = read_regular_file(context.checkout.path / context.policy_path)
     load_policy(text, path=context.policy_path)
@@ -284,7 +288,10 @@ def approve(context: _ReviewContext, *, name: str, key: Path | None, yes: bool) 
 
 @contextmanager
 def _sign_with(checkout: Checkout, key: Path | None, policy: TrustPolicy) -> Iterator[None]:
-    """Within the block, make Git sign with `key` under its owner's name. Only the environment is changed."""
+    """Within the block, make Git sign with the SSH key `key`, and commit as that key's owner in the trust policy.
+
+    Only environment variables are changed. With None, Git's own settings apply.
+    """
     before = dict(os.environ)
     try:
         if key is not None:

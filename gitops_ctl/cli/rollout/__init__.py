@@ -1,4 +1,5 @@
 """Commands to plan (`plan_command`), control (`command`), explain and verify software rollouts.
 
-They read with the user's permissions and call the manager's own planners. A change only edits the checkout.
+They read the cluster with the user's permissions, and call the manager's own planners. Commands that change a rollout
+edit its file in the checkout.
 """

@@ -50,7 +50,7 @@ _OUTCOMES: Final = click.Choice(("DeviceRetired", "OutcomeVerifiedByHand"))
 
 
 def rollout_options(function: Callable[..., int]) -> Callable[..., int]:
-    """Add the NAME argument and the options of the cluster."""
+    """Add the rollout's NAME argument, and the options that select a cluster and namespace, to a command."""
     return click.argument("name")(cluster_options(function))
 
 
@@ -213,7 +213,10 @@ def _edit_control(name: str, target: ClusterTarget, build: Callable[..., JsonObj
 
 
 def _add_block(location: DocumentLocation, live: LiveRollout, pointer: str, block: JsonObject) -> bytes:
-    """Return the file's contents with an immutable block added."""
+    """Return the contents of a rollout's file with `block` added at the JSON pointer `pointer`.
+
+    Raises if a different block is there already, since it is immutable, or if a Sync would not apply the result.
+    """
     present = location.get_value(pointer)
     if present is not ABSENT and present != block:
         raise live.state_error(
@@ -225,7 +228,7 @@ def _add_block(location: DocumentLocation, live: LiveRollout, pointer: str, bloc
 
 
 def _replace_block(location: DocumentLocation, pointer: str, block: JsonObject) -> bytes:
-    """Return the file's contents with the block added or replaced."""
+    """Return the contents of a document's file with the value at the JSON pointer `pointer` set to `block`."""
     present = location.get_value(pointer)
     if present == block:
         return location.text
@@ -234,7 +237,10 @@ def _replace_block(location: DocumentLocation, pointer: str, block: JsonObject) 
 
 
 def _build_field_edits(location: DocumentLocation, pointer: str, desired: Mapping[str, JsonValue]) -> list[YamlEdit]:
-    """Build the edits for a block of scalars. Other fields, including names and times, are removed."""
+    """Return the YAML edits that make the mapping at `pointer` equal to `desired`, field by field.
+
+    Fields that `desired` lacks are removed, including a recorded person or time.
+    """
     present = location.get_value(pointer)
     if not isinstance(present, Mapping):
         return [YamlEdit(location.index, pointer, "add", after=dict(desired))]
@@ -257,7 +263,7 @@ def _write(location: DocumentLocation, changed: bytes, summary: str) -> int:
 
 
 def _require_accepted(location: DocumentLocation, live: LiveRollout, changed: bytes) -> None:
-    """Reject a change that a Sync would hold, before it is committed.
+    """Refuse the edited rollout file `changed` if a Sync would hold it back, given the rollout in the cluster.
 
     Raises:
         Refused: with the message that the Sync would report.
@@ -303,7 +309,7 @@ def _has_consent(rollout_location: DocumentLocation, changed: bytes) -> bool:
 
 
 def _load_rollout(name: str, target: ClusterTarget) -> tuple[DocumentLocation, LiveRollout]:
-    """Return the document in the checkout and the rollout in the cluster."""
+    """Return the named rollout's document in the checkout, and the rollout with its upgrades from the cluster."""
     location = _find_declared(find_repository_root(Path()), name)
     namespace = location.id.namespace or target.namespace
     if not namespace:

@@ -44,7 +44,10 @@ async def _read(target: ClusterTarget, name: str) -> tuple[ExplainInputs, tuple[
 def _write(
     inputs: ExplainInputs, explanation: RolloutExplanation, unseen: tuple[str, ...], *, output_format: OutputFormat
 ) -> None:
-    """Print the explanation. Table formats show the first unmet condition above the table."""
+    """Print what a rollout and each device wait for. Table formats show the first unmet condition above the table.
+
+    `unseen` names what could not be checked, such as objects that the user may not read.
+    """
     data: JsonObject = {**explanation_to_json(inputs, explanation), "unseen": list(unseen)}
     targets = [(item, item.unmet or UnmetCondition("", "")) for item in explanation.targets]
     rows = tuple(

@@ -9,7 +9,7 @@ _COLUMNS = ("DEVICE", "PLACE", "WAVE", "COHORT", "SOURCE", "RUNS", "WHY")
 
 
 def forecast_result(rollout: JsonObject, forecast: PlanForecast) -> CommandResult:
-    """Build the result: one table row per device in the namespace, and the full forecast as JSON."""
+    """Build the output of `plan rollout`: one table row per device in the namespace, and the full forecast as JSON."""
     plan = get_object(rollout, "spec", "plan")
     data: dict[str, JsonValue] = {
         "rollout": f"{get_str(rollout, 'metadata', 'namespace')}/{get_str(rollout, 'metadata', 'name')}",

@@ -1,4 +1,4 @@
-"""Manager flags for the rollout intervals. Each is the maximum time until the next reconcile."""
+"""The manager's flags for how often software rollouts are reconciled, planned and checked."""
 
 import functools
 from collections.abc import Callable
@@ -30,7 +30,7 @@ _FLAGS: Final = {
 
 
 def rollout_options(function: Callable[..., R]) -> Callable[..., R]:
-    """Add the interval flags, and pass their values to the command as `rollouts`."""
+    """Add the flags for the rollout intervals to a command, which receives them as `RolloutIntervals` in `rollouts`."""
 
     @functools.wraps(function)
     def wrapped(*arguments: Any, **kwargs: Any) -> R:

@@ -26,12 +26,15 @@ async def rollout_summaries(client: "KubeClient", *, namespace: str) -> list[Jso
 
 
 def is_in_progress(item: JsonObject) -> bool:
-    """Return True for a rollout that is waiting or running, which is not an error."""
+    """Return True if a status summary is that of a rollout whose Ready is Unknown: it is waiting or running."""
     return get_str(item, "kind") == KIND and get_str(item, "ready") == "Unknown"
 
 
 def write_rollout(item: JsonObject) -> None:
-    """Print a rollout's devices below the table."""
+    """Print a rollout's phase, target version and device details from its status summary.
+
+    Prints nothing for another kind, or if there are no details.
+    """
     lines = list(detail_lines(item)) if get_str(item, "kind") == KIND else []
     if lines:
         label = "/".join(get_str(item, name) for name in ("kind", "namespace", "name"))

@@ -123,9 +123,9 @@ def _summarize(checks: Iterable[HashCheck]) -> str:
 async def _read_cluster(
     target: ClusterTarget, rollouts: Iterable[str], *, unread: list[HashCheck]
 ) -> tuple[list[JsonObject], list[JsonObject]]:
-    """Return the rollouts with their related objects, and the fleet's other devices.
+    """Read the named rollouts. Return them with their related objects, and separately the devices they do not target.
 
-    A check is appended to `unread` for each object that the user may not read.
+    For each object that the user may not read, a check with the verdict UNKNOWN is appended to `unread`.
     """
     async with connect(target) as client:
         result: list[JsonObject] = []
@@ -159,7 +159,10 @@ async def _read_related(
 
 
 async def _read_other_devices(client: "KubeClient", rollout: JsonObject, unread: list[HashCheck]) -> list[JsonObject]:
-    """Return the non-target devices, which the risk group membership hash also covers."""
+    """Return the CiscoDevices that a rollout does not target, which its hash of risk group membership also covers.
+
+    Returns none if the plan has no such hash. If listing is forbidden, that is appended to `unread`.
+    """
     frozen = get_object(rollout, "status", "frozenPlan")
     targets = {get_str(target, "deviceUID") for target in get_objects(frozen, "targets")}
     try:
@@ -180,7 +183,7 @@ def _belongs_to_rollout(obj: JsonObject, uid: str) -> bool:
 async def _read_object(
     client: "KubeClient", kind: str, namespace: str, name: str, *, unread: list[HashCheck]
 ) -> JsonObject | None:
-    """Read one object, or return None if it is missing or forbidden."""
+    """Read one object, or return None if it is missing or forbidden. A forbidden one is also noted in `unread`."""
     try:
         obj = await client.find(_RESOURCES[kind].path(namespace, name))
     except Forbidden as error:

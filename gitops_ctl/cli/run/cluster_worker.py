@@ -1,4 +1,4 @@
-"""`gitops-ctl worker cluster`: the only process that connects to Talos machines and target clusters.
+"""`gitops-ctl worker cluster`: the worker that observes and changes Talos machines and their Kubernetes clusters.
 
 It needs no leader election: the first worker to claim a request executes it. On shutdown nothing new is started, and
 running actions finish within their timeout. The next worker settles unfinished ones from the observed state.
@@ -106,7 +106,7 @@ def cluster(*, identity: str | None, **given: Any) -> int:
 
 
 async def run_worker(settings: ClusterWorkerSettings) -> int:
-    """Run until SIGTERM or SIGINT.
+    """Run the cluster worker, with its health and metrics endpoints, until SIGTERM or SIGINT. Return exit code 0.
 
     Raises:
         GitopsError: the management cluster is not configured. Nothing was started.
@@ -129,7 +129,7 @@ async def run_worker(settings: ClusterWorkerSettings) -> int:
 def _build_apps(
     settings: ClusterWorkerSettings, cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetrics
 ) -> Mapping[str, tuple["web.Application", str]]:
-    """Return the HTTP applications with their listen addresses."""
+    """Return, by name, the worker's health and metrics HTTP applications, each with its listen address."""
     return build_worker_apps(
         metrics,
         is_ready=lambda: cluster_worker.is_ready,

@@ -1,4 +1,4 @@
-"""`gitops-ctl worker controller`: the only process that connects to a network controller."""
+"""`gitops-ctl worker controller`: the worker that connects to one network controller, such as Catalyst Center."""
 
 import asyncio
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The manager's flags for managed topology.
+"""The manager's flags for managed topology, which creates a Node for each CiscoDevice and runs the device workers.
 
 It is off unless `--managed-topology` is given, because it changes who may write Nodes.
 """
@@ -145,9 +145,10 @@ _FLAGS: Final = (
 
 
 def device_options(function: Callable[..., R]) -> Callable[..., R]:
-    """Add the flags of managed topology to a command, which receives them as `devices`; None if it is off.
+    """Add the manager's flags for devices and their workers to a command, which receives them as `devices`.
 
-    The command's `namespace` locates the fleet policy, and its `preflight_interval` also applies to the workers.
+    `devices` is None without `--managed-topology`. The command's `namespace` locates the fleet policy, and its
+    `preflight_interval` also applies to the workers.
     """
 
     @functools.wraps(function)

@@ -1,6 +1,7 @@
-"""`gitops-ctl worker device`: the only processes that connect to switches.
+"""`gitops-ctl worker device`: the workers that connect to the switches and routers of a namespace.
 
-They need no leader election: a device has one Pod in each plane, and its writes count only for the Pod that its token is bound to.
+They need no leader election. A device has one network worker Pod and one node worker Pod, and a write to the Kubernetes
+API counts only for the Pod that its token is bound to.
 """
 
 import asyncio
@@ -49,7 +50,7 @@ _GC_THRESHOLD: Final = 10_000
 
 
 def _seconds_option(name: str, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
-    """Return a flag for a time in seconds. Its default is that of the setting with the same name."""
+    """Return a Click option for a time in seconds. Its default is the same-named field of `DeviceWorkerSettings`."""
     default = _DEFAULTS[name.removeprefix("--").replace("-", "_")]
     return click.option(
         name, type=click.FloatRange(min=minimum), default=default, show_default=True, help=f"Seconds {help_text}"
@@ -151,7 +152,7 @@ def device(**given: Any) -> int:
 
 
 async def run_worker(settings: DeviceWorkerSettings) -> int:
-    """Run until SIGTERM or SIGINT.
+    """Run a device worker, with its health and metrics endpoints, until SIGTERM or SIGINT. Return exit code 0.
 
     Raises:
         GitopsError: no cluster is configured, the token is not bound to a Pod, or the journal is unusable.
@@ -191,7 +192,7 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
 def _build_apps(
     settings: DeviceWorkerSettings, plane_worker: "NetworkWorker | NodeWorker", metrics: DeviceMetrics
 ) -> Mapping[str, tuple["web.Application", str]]:
-    """Return the HTTP applications with their listen addresses."""
+    """Return, by name, the worker's health and metrics HTTP applications, each with its listen address."""
     return build_worker_apps(
         metrics,
         is_ready=lambda: plane_worker.is_ready,

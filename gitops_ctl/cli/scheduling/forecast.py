@@ -19,7 +19,10 @@ _KEPT_NOTE = "not declared here and assumed to stay (unless --sync names its Syn
 
 
 def forecast_result(forecast: Forecast, unmet: tuple[UnmetLevel, ...]) -> CommandResult:
-    """Return one table row per change or warning, and the complete forecast as JSON."""
+    """Build the output of `plan topology`: a table of the changes and warnings, and the whole forecast as JSON.
+
+    `unmet` lists the documents that require a topology level which their queue would not offer.
+    """
     rows = (
         *_source_rows(forecast),
         *_label_rows(forecast),
@@ -35,7 +38,7 @@ def forecast_result(forecast: Forecast, unmet: tuple[UnmetLevel, ...]) -> Comman
 
 
 def format_summary(forecast: Forecast) -> str:
-    """Return the summary line with the totals."""
+    """Return a sentence with the forecast's totals, such as Nodes relabelled and Workloads evicted, after a newline."""
     if not forecast.has_changes:
         return "\nNothing would change."
     preview = forecast.preview
@@ -73,7 +76,10 @@ def _source_text(source: SourceChange) -> str:
 
 
 def _label_moves(forecast: Forecast) -> Mapping[str, list[str]]:
-    """Return each Node's label changes as text. A Node whose profile changes lists no added or removed labels."""
+    """Return each Node's label changes as `key: old -> new` texts.
+
+    For a Node whose topology profile changes, added and removed labels are left out.
+    """
     reshaped = {node for node, _, _ in forecast.preview.profiles}
     moves: dict[str, list[str]] = {}
     for item in forecast.relabelled:
@@ -94,7 +100,7 @@ def _label_rows(forecast: Forecast) -> Iterator[tuple[str, ...]]:
 
 
 def _node_rows(forecast: Forecast) -> Iterator[tuple[str, ...]]:
-    """Yield one row per group of Nodes with the same profile change."""
+    """Yield a row per group of Nodes with the same change of topology profile, then one per Topology they need."""
     groups: dict[tuple[str, str], list[str]] = {}
     for node, before, after in forecast.preview.profiles:
         groups.setdefault((before, after), []).append(node)

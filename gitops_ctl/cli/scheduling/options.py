@@ -146,12 +146,12 @@ def topology_options(function: Callable[..., R]) -> Callable[..., R]:
 
 @dataclass(frozen=True, slots=True)
 class SchedulingOverrides:
-    """The flags given to a command, before they are merged with the manager's."""
+    """The scheduling flags given to a command, before they are merged with those of the cluster's manager."""
 
     given: Mapping[str, Any]
 
     def resolve(self, arguments: Sequence[str] = ()) -> SchedulingOptions:
-        """Return the options of a manager with these arguments, overridden by the given flags."""
+        """Return the scheduling options of a manager started with `arguments`, overridden by this command's flags."""
         manager = _parse_manager_args(arguments)
         return _build_options(
             {name: manager[name] if value in (None, ()) else value for name, value in self.given.items()}
@@ -177,14 +177,17 @@ def _parse_manager_args(arguments: Sequence[str]) -> Mapping[str, Any]:
 
 
 def check_options(function: Callable[..., R]) -> Callable[..., R]:
-    """Add the two flags that affect document validation, as the keyword argument `options`."""
+    """Add `--worker-namespace` and `--reference-defaults`, the scheduling flags that affect document validation.
+
+    The command receives them as `SchedulingOptions` in the keyword argument `options`.
+    """
     return _add_flags(function, (_FLAGS[0], _REFERENCE), "options", _build_options)
 
 
 def _add_flags(
     function: Callable[..., R], flags: Sequence[Callable[[Any], Any]], keyword: str, build: Callable[[Any], object]
 ) -> Callable[..., R]:
-    """Add the flags, and pass what `build` makes of their values as the one argument `keyword`."""
+    """Add the Click options `flags` to a command, which receives `build(values)` as its one argument `keyword`."""
 
     @functools.wraps(function)
     def command(*args: Any, **given: Any) -> R:
@@ -233,7 +236,7 @@ _FLAG_NAMES: Final = frozenset(
 
 
 async def read_manager_options(client: "KubeClient", overrides: SchedulingOverrides) -> SchedulingOptions:
-    """Return the options of the cluster's manager, overridden by the command's flags.
+    """Return the scheduling options of the cluster's manager, overridden by the command's flags.
 
     They are read from the arguments of the manager's Deployment. If it is missing or unreadable, print a note and use
     the defaults.

@@ -115,7 +115,11 @@ def topology(  # noqa: PLR0913  each is an option
 def _gather_inputs(
     files: Mapping[str, Path], target: ClusterTarget, overrides: SchedulingOverrides, read: _Read
 ) -> tuple[LiveCluster, CheckoutDocuments, SchedulingOptions]:
-    """Read the cluster from files or the API server, and load the checkout with that cluster's options."""
+    """Return the cluster's state, the checkout's documents, and the scheduling options that they were loaded with.
+
+    The state comes from `files` if there are any, which must then include the Nodes, and else from the API server.
+    `read` loads the documents.
+    """
     if "nodes" in files:
         options = overrides.resolve()
         return _read_files(files), read(options=options), options

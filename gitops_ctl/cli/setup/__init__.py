@@ -1,1 +1,1 @@
-"""The steps from an empty directory to a running Sync and a second person."""
+"""First-time setup: `gitops-ctl init`, signing keys, edits of the trust policy, and parts of `bootstrap`."""

@@ -62,7 +62,10 @@ def init(*, directory: Path, namespace: str, path: str, key: Path | None) -> Non
 
 
 def _build_documents(*, namespace: str, path: str) -> Mapping[str, str]:
-    """Return the Sync that `bootstrap` creates by default, so that it manages itself, and an object to apply."""
+    """Return the initial YAML files by path: the Sync that `bootstrap` creates by default, and an example ConfigMap.
+
+    With its own document in Git, the Sync manages itself.
+    """
     spec = {
         "sourceRef": {"name": "main"},
         "path": path,

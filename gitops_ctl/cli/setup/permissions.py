@@ -28,9 +28,10 @@ _MAX_SYNCS: Final = 5000
 
 
 def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources:
-    """Return the objects of a Sync, and of all Syncs below it that have the same source and account.
+    """Return the objects that the ServiceAccount of the Sync `first` must be allowed to apply at the Git tree `tree`.
 
-    It renders them, so do not call it in an event loop. What gets no permission is named in a warning.
+    That includes the objects of the Syncs that it declares, recursively, if they have the same source and account. A
+    warning names what is left out. It may render charts, so do not call it in an event loop.
     """
     sets: list[tuple[DocumentSet, str]] = []
     pending, seen = [first], set[str]()
@@ -48,9 +49,10 @@ def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources
 
 
 def _shares_account(sync: Sync, first: Sync, *, namespace: str) -> bool:
-    """Return True if a Sync has the cluster, ServiceAccount and GitSource of `first`. Warn if the last two differ.
+    """Return True if `sync` applies to the local cluster, with the same ServiceAccount and GitSource as `first`.
 
-    Nothing is granted to another account, because the authors of a Sync choose it.
+    `namespace` is used if `sync` names none. Another account or source gets a warning. Nothing is granted to another
+    account, because the authors of a Sync choose it.
     """
     spec, own = sync.spec, (first.metadata.namespace, first.spec.service_account_name, first.spec.source_ref)
     if spec.kube_config_secret_ref is not None:
@@ -88,7 +90,10 @@ def format_objects(objects: Sequence[JsonObject]) -> list[str]:
 
 
 def write_next_steps(tenant: Tenant, resources: Resources, *, is_granted: bool, status_command: str) -> None:
-    """Print the numbered steps that remain."""
+    """Print the numbered steps after `bootstrap`: grant permissions, commit the Sync if Git lacks it, watch the status.
+
+    `is_granted` says that the permissions for `resources` are granted already.
+    """
     steps = [list(_describe_permissions(tenant, resources, is_granted=is_granted))]
     if ObjectId(GROUP, "Sync", tenant.namespace, tenant.sync) not in resources:
         where = tenant.path or "the root"

@@ -18,17 +18,23 @@ from gitops_ctl.trust.policy.public_keys import NamedKey, read_git_signing_key, 
 
 
 def read_keys(person: NamedKey) -> list[JsonObject]:
-    """Return the policy's entries for a person's key file, and print the warnings; raises Refused if none is usable."""
+    """Read a person's key file as key entries for the trust policy, and print any warnings.
+
+    Raises Refused if the file has no usable key.
+    """
     return read_key_entries(person, warn=lambda text: echo(f"warning: {text}", err=True))
 
 
 def get_own_key_path() -> Path:
-    """Return the file of the key that is created for a user who has none."""
+    """Return the path of the SSH signing key that gitops-ctl creates for a user who has none. It may not exist yet."""
     return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config") / "gitops-ctl" / "signing-key"
 
 
 def require_ssh_signing(directory: Path, *, key: Path | None) -> None:
-    """Refuse a signing key that cannot be written into a new trust policy."""
+    """Refuse a signing key that is not an SSH key, since it is to be written into a new trust policy.
+
+    It checks `key` or, if that is None, the key that Git is set to sign with. Having no key passes.
+    """
     if key is not None:
         if "ssh" not in read_keys(NamedKey("", str(key)))[0]:
             raise click.UsageError("--key takes an SSH key")
@@ -41,12 +47,16 @@ def require_ssh_signing(directory: Path, *, key: Path | None) -> None:
 
 
 def has_signing_key(directory: Path) -> bool:
-    """Return True if Git has a key to sign with in `directory`."""
+    """Return True if the Git setting `user.signingKey` is set for `directory`."""
     return bool(read_git_config("user.signingkey", directory=directory))
 
 
 def configure_signing(directory: Path, *, key: Path | None) -> NamedKey:
-    """Fill in the Git settings that a signed commit needs, for this repository only, and return who signs."""
+    """Fill in the Git settings that a signed commit needs, for this repository only. Return the signer's name and key.
+
+    It signs with `key`, else with the key that Git has, else with an SSH key of gitops-ctl, which is created if
+    missing.
+    """
     require_ssh_signing(directory, key=key)
     settings = {"commit.gpgSign": "true"}
     if key is not None or not has_signing_key(directory):

@@ -59,7 +59,11 @@ class _PolicyFile:
 
 
 def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
-    """Make a command of a function that returns the new text of the policy."""
+    """Turn a function that returns the new text of the trust policy into the body of a command.
+
+    The command validates that text, writes it to the working tree, and prints the diff and who must sign. It refuses an
+    edit after which the policy could never be changed again.
+    """
 
     @policy_path_option
     @directory_option
@@ -214,7 +218,10 @@ def _list_roles(policy: TrustPolicy) -> str:
 
 
 def _qualify_kind(text: str) -> str:
-    """Add the group to a kind of ours. Without one, the rule would name a core kind and never match."""
+    """Return one of the custom kinds of gitops-ctl as `Kind.group`, ignoring case. Return other text unchanged.
+
+    Without its group, a trust rule would name a core kind and never match.
+    """
     if text.lower() == ANY_DEVICE_CONFIG.kind.lower():
         return str(ANY_DEVICE_CONFIG)
     kinds = map(get_custom_kind, ALL_KINDS)
@@ -222,7 +229,7 @@ def _qualify_kind(text: str) -> str:
 
 
 def _describe_overridden_rules(before: TrustPolicy, after: TrustPolicy) -> Iterator[str]:
-    """Name the people who lose a verb where a new rule now decides."""
+    """Yield sentences that name the people who lose a permission because a new trust rule overrides a wider one."""
     if len(after.rules) == len(before.rules):
         return
     pairs = zip(after.rules, before.rules, strict=False)
@@ -235,7 +242,7 @@ def _describe_overridden_rules(before: TrustPolicy, after: TrustPolicy) -> Itera
 
 
 def _describe_signers(directory: Path, *, policy_path: str) -> Iterator[str]:
-    """Say who must sign, by the committed policy, which is the one that verifies the change."""
+    """Yield lines that say who must sign a change of the trust policy. The policy at HEAD decides that."""
     policy = None
     with suppress(GitopsError), open_checkout(directory) as checkout:
         policy = checkout.load_policy(checkout.commit("HEAD"), policy_path)

@@ -34,10 +34,10 @@ async def wait_for_source(client: KubeClient, tenant: Tenant, *, deadline_s: flo
 
 
 async def wait_until_ready(client: KubeClient, tenant: Tenant, *, deadline_s: float) -> None:
-    """Print the status once the Sync has applied the accepted revision.
+    """Wait until the GitSource and the Sync are Ready at the accepted revision, and print the status table.
 
     Raises:
-        BlockedError: the source or the Sync needs a user's action, or the time is up. The status is printed first.
+        BlockedError: one of them stays stalled, or the time is up. The status is printed first.
     """
     clock, end_s = client.clock, deadline_s
     echo(f"waiting for Sync {tenant.namespace}/{tenant.sync} to become Ready", "", err=True)

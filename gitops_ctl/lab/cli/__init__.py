@@ -1,1 +1,1 @@
-"""`gitops-ctl lab`: simulated switches, as an example or for the rehearsal of a repository."""
+"""`gitops-ctl lab`: simulated switches, either examples or copies of a repository's devices to try changes on."""

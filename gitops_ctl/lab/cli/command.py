@@ -131,7 +131,10 @@ def _serve_switches(directory: LabDirectory, switches: tuple[LabSwitch, ...], ca
 
 
 def _report_login(directory: LabDirectory, output: OutputFormat, suggestion: str) -> None:
-    """Write the files that `onboard` takes, and print the switches with the next commands."""
+    """Write the lab's device list and password file for `onboard`, and print the switches with the next commands.
+
+    `suggestion` is one more command line to suggest.
+    """
     device_list, password_file = directory.path / "switches.csv", directory.path / "password"
     rows = (f"{name},{LAB_ADDRESS},{port},{LAB_USERNAME}\n" for name, port in directory.read_ports().items())
     device_list.write_text("".join(("name,host,port,username\n", *rows)))

@@ -1,4 +1,4 @@
-"""The subcommands of `gitops-ctl lab` that make something go wrong with a simulated switch."""
+"""The `gitops-ctl lab` subcommands that disturb a simulated switch: a manual change, power off or on, a new chassis."""
 
 import sys
 from typing import Any

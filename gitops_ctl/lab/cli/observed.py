@@ -1,4 +1,7 @@
-"""Reads what the real system last saw of each device, which Git does not record. No device is contacted."""
+"""Reads each device's release, platform and transaction mode from the real cluster, so that the lab can simulate them.
+
+Git may not record these. No device is contacted.
+"""
 
 import asyncio
 from contextlib import suppress
@@ -25,9 +28,9 @@ class ObservedDevice:
 
 
 async def fetch_observed(namespace: str) -> dict[str, ObservedDevice]:
-    """Return what the checkout's real system last saw of each device, by name.
+    """Return by device name the release, platform and transaction mode that the IOSXEConfigs' status records.
 
-    If no system answers, print a note and return an empty dict.
+    They are read from the real cluster of the current checkout. If none answers, print a note and return an empty dict.
     """
     target = ClusterTarget(None, None, namespace)
     if is_cluster_named(target):

@@ -1,6 +1,6 @@
-"""Starts a rehearsal: a clone of the repository, a simulated switch for each device, and a system that joins them.
+"""Starts a rehearsal: a clone of the repository, a simulated switch for each IOS-XE device, and a controller for them.
 
-The clone keeps the real addresses, so a commit made in it is valid for the real network. The system's worker ignores
+The clone keeps the real addresses, so a commit made in it is valid for the real network. The rehearsal's worker ignores
 them (see `devices.access.lab_clients`), and has neither the real logins nor the real host keys.
 
 The clone has no remote, and nothing is written to the user's checkout or system, so the real system sees a commit only
@@ -67,7 +67,10 @@ _GIT_SETTINGS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Rehearsal:
-    """What a rehearsal of one commit needs. `values` stand in for secrets, by Secret and key."""
+    """The plan for trying a repository on simulated switches: the switches, and the GitSource and Sync (`tenant`).
+
+    `login_secrets` names the credential Secrets to create. `values` has invented secret values, by Secret and key.
+    """
 
     plan: LabPlan
     tenant: Tenant
@@ -76,7 +79,10 @@ class Rehearsal:
 
 
 def plan_rehearsal(repository: DraftRepository, lab: LabDirectory) -> Rehearsal:
-    """Plan the rehearsal of the checked-out commit. Nothing is changed."""
+    """Plan a simulated switch for each IOS-XE device of the repository, with its configuration and invented secrets.
+
+    Releases and transaction modes are read from the real cluster, if it answers. Nothing is changed.
+    """
     contents = repository.contents
     layout = choose_layout(contents, namespace="", path=None, fallback=DEFAULT_NAMESPACE)
     tenant = Tenant(
@@ -127,7 +133,7 @@ def _plan_switches(
 
 
 def require_nothing_to_keep(lab: LabDirectory) -> None:
-    """Refuse to replace the checkout of an earlier rehearsal if it holds work that is nowhere else."""
+    """Refuse to replace an earlier rehearsal's clone if it has uncommitted edits, or commits that its source lacks."""
     if not (lab.checkout / ".git").exists() or (plan := lab.read_plan()) is None:
         return
     source, head = Path(plan.source), run_git("rev-parse", "HEAD", directory=lab.checkout)
@@ -152,7 +158,11 @@ def format_keep_command(lab: LabDirectory) -> str:
 
 
 async def start_rehearsal(rehearsal: Rehearsal, lab: LabDirectory) -> list[OnboardedDevice]:
-    """Replace any earlier rehearsal, and return the devices with their first comparison."""
+    """Clone the repository, and start the simulated switches and a local controller that follows the clone.
+
+    Any earlier rehearsal is replaced. Returns the devices with their first comparison with Git. On a failure, the lab
+    is stopped.
+    """
     clock, namespace = SystemClock(), rehearsal.tenant.namespace
     await stop_lab(lab)
     try:

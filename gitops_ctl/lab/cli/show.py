@@ -31,7 +31,10 @@ def build_login(directory: LabDirectory, plan: LabPlan) -> dict[str, bytes]:
 
 
 def print_configuration(name: str, *, form: str) -> None:
-    """Print the running configuration of a switch, without its secrets."""
+    """Print the running configuration of a simulated switch, without its secrets.
+
+    `form` is `data` for Network as Code data, `cli` for IOS-XE commands, or `xml`.
+    """
     directory, plan, switch = find_switch(name)
     if form == "cli" and switch.driver != "XE":
         raise Refused("only IOS-XE is rendered as commands", code=ErrorCode.USAGE, hint="use `-o data` or `-o xml`")

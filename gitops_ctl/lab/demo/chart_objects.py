@@ -1,4 +1,7 @@
-"""The chart objects that the demos add to a local system, pre-rendered so that Helm is not needed."""
+"""The files and Helm values of the chart objects that the demos add to a local system.
+
+They are pre-rendered, so that Helm is not needed.
+"""
 
 from pathlib import Path
 from typing import Final

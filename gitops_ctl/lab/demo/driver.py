@@ -34,7 +34,7 @@ def require(condition: object, message: str) -> None:
 
 
 async def poll_until(condition: Predicate, *, clock: Clock) -> bool:
-    """Poll with increasing intervals, and return True if the condition holds before the deadline."""
+    """Poll at increasing intervals until `condition` holds, and return True. Return False after three minutes."""
     start_s = clock.boot_s()
     while not await condition():
         waited_s = clock.boot_s() - start_s
@@ -45,7 +45,7 @@ async def poll_until(condition: Predicate, *, clock: Clock) -> bool:
 
 
 class DemoDriver:
-    """Gives the steps of a demo access to the cluster and the repository."""
+    """What a demo's steps use to run and show a user's commands, commit to the repository, and wait for the cluster."""
 
     kinds: ClassVar[str] = "gsrc,gsync"
     """Kinds to suggest for `kubectl get` after `--keep`."""
@@ -61,7 +61,7 @@ class DemoDriver:
     # User actions.
 
     def show(self, text: str) -> None:
-        """Print lines below the title of the step."""
+        """Print text indented, so that it appears below the title of the demo's current step."""
         for line in text.splitlines():
             self.write_line(f"   {line}".rstrip())
 
@@ -72,7 +72,10 @@ class DemoDriver:
         self.show(run_kubectl(Path(cluster.state.kubectl), *arguments, kubeconfig=cluster.kubeconfig))
 
     def run_cli(self, *arguments: str, code: int = 0, with_cluster: bool = True) -> None:
-        """Run `gitops-ctl` in the checkout, show the command and its output, and require exit code `code`."""
+        """Run `gitops-ctl` in the checkout, show the command and its output, and require exit code `code`.
+
+        `with_cluster` adds `--kubeconfig` for the demo's cluster.
+        """
         self.show(f"$ gitops-ctl {shlex.join(arguments)}")
         cluster = ("--kubeconfig", str(self.cluster.kubeconfig)) if with_cluster else ()
         exit_code, text = self.git.run_cli(*arguments, *cluster)
@@ -80,7 +83,7 @@ class DemoDriver:
         require(exit_code == code, f"the command exited with {exit_code}, expected {code}")
 
     async def status(self, *, everywhere: bool = False) -> None:
-        """Show the status of the team's namespace, or of the whole cluster."""
+        """Show `gitops-ctl status` for the demo's namespace or, with `everywhere`, for the whole cluster."""
         namespace = "" if everywhere else self.repository.team.namespace
         self.show(f"$ gitops-ctl status -n {namespace}" if namespace else "$ gitops-ctl status")
         await show_status(self.client, namespace=namespace)
@@ -150,7 +153,7 @@ class DemoDriver:
         await self.wait_until(description, is_applied)
 
     async def wait_until_rejected(self, commit: str, *, accepted: str) -> None:
-        """Wait until the GitSource has rejected `commit` and still accepts the earlier one."""
+        """Wait until the GitSource has rejected `commit`, and its accepted revision is still `accepted`."""
 
         async def is_rejected() -> bool:
             status = get_object(await self.get_source(), "status")

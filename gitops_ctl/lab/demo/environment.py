@@ -45,7 +45,7 @@ class DemoCluster:
         return Path(self.state.kubeconfig)
 
     async def apply(self, objects: Iterable[JsonObject], *, manager: str = DEMO_MANAGER) -> None:
-        """Apply the objects in order."""
+        """Apply the objects in order by server-side apply, forcing conflicts, as the field manager `manager`."""
         mapper = RestMapper(self.client)
         for desired in objects:
             await force_apply(self.client, mapper, obj=desired, manager=manager)
@@ -76,7 +76,10 @@ class DemoEnvironment:
         devices: str = "",
         controllers: str = "",
     ) -> DemoCluster:
-        """Start a control plane in the subdirectory `name`. The flags are those of `up`."""
+        """Start a Kubernetes control plane in the subdirectory `name`, which runs until the demo ends.
+
+        The keyword arguments are the options of `gitops-ctl up` with the same names.
+        """
         directory = SystemDirectory(self.home / name)
         self.stack.push_async_callback(stop_supervisor, directory)
         # With an owner, closing the terminal stops the control plane too.
@@ -108,7 +111,9 @@ class DemoEnvironment:
 
 @asynccontextmanager
 async def create_environment(name: str, *, write_line: Callable[[str], None]) -> AsyncIterator[DemoEnvironment]:
-    """Yield an empty environment. On exit everything is removed, except the logs of a failure.
+    """Yield a demo's environment, with an empty directory `name` under the user's state directory.
+
+    On exit its processes are stopped and the directory is removed. The logs of a failure are copied first.
 
     Raises:
         BlockedError: LOCAL_BUSY, another process is running this demo.
@@ -131,7 +136,7 @@ async def create_environment(name: str, *, write_line: Callable[[str], None]) ->
 
 @contextmanager
 def _keep_logs_on_failure(home: Path) -> Iterator[None]:
-    """On failure, copy all logs to a directory that the error names."""
+    """If the block raises GitopsError, copy the logs below `home` to a sibling directory, and name it in the error."""
     kept = home.with_name(f"{home.name}-logs")
     shutil.rmtree(kept, ignore_errors=True)
     try:

@@ -21,7 +21,7 @@ _COMMENT: Final = re.compile(r"<!--.*?-->\n?")
 
 
 class DemoForgeRepository(DemoRepository):
-    """A repository on the local Gitea. Its GitSource has a forge and a proposer."""
+    """A demo's repository on the local Gitea. Its GitSource is set up so that the controller can open pull requests."""
 
     def __init__(self, env: DemoEnvironment, cluster: DemoCluster, team: Team, api: GiteaClient) -> None:
         self._api, self._forge_url, self._directory = api, cluster.state.forge, GiteaDirectory(cluster.directory.forge)
@@ -39,9 +39,10 @@ class DemoForgeRepository(DemoRepository):
         return await self._api.call("GET", f"/repos/{self._project}/pulls/{get_int(proposal, 'status', 'number')}")
 
     async def publish(self, message: str, cluster: DemoCluster) -> None:
-        """Create the repository on Gitea, publish the checkout, and wait until Gitea has registered the push.
+        """Create the repository on Gitea, commit and push the checkout, and create its GitSource and Sync in `cluster`.
 
-        The bot may push to it, and a pushed merge closes its pull request.
+        Returns once Gitea has registered the push. The controller's bot account may push, and a pushed merge closes its
+        pull request.
         """
         api, path = self._api, f"/repos/{self._project}"
         await api.call("POST", "/user/repos", {"name": self.team.name, "default_branch": "main"})
@@ -56,7 +57,10 @@ class DemoForgeRepository(DemoRepository):
         require(is_noticed, "Gitea did not register the first push")
 
     def _build_objects(self) -> Iterator[JsonObject]:
-        """Yield the tenant's objects, with a forge and a proposer in the GitSource, and the Secrets that these need."""
+        """Yield the objects that set up the GitSource and Sync, extended so that the controller can open pull requests.
+
+        This adds the GitSource's `forge` and `proposer`, their Secrets, and permission to read those.
+        """
         namespace, token, key = self.team.namespace, f"{self.team.name}-forge", f"{self.team.name}-proposer"
         for obj in super()._build_objects():
             if get_str(obj, "kind") == "Role":
@@ -76,7 +80,7 @@ class DemoForgeRepository(DemoRepository):
 
 
 async def create_forge_repository(env: DemoEnvironment, cluster: DemoCluster, team: Team) -> DemoForgeRepository:
-    """Return the team's repository on the Gitea of `cluster`."""
+    """Return a new demo repository for the Gitea of `cluster`. It exists only locally until it is published."""
     directory = GiteaDirectory(cluster.directory.forge)
     login = (OWNER, directory.password(OWNER))
     api = GiteaClient(cluster.state.forge, login=login, ca=directory.ca_file.read_bytes(), clock=env.clock)
@@ -84,7 +88,7 @@ async def create_forge_repository(env: DemoEnvironment, cluster: DemoCluster, te
 
 
 class ForgeDriver(DemoDriver):
-    """Drives a demo with pull requests."""
+    """A demo driver whose steps can also wait for, show and merge the controller's pull requests on Gitea."""
 
     repository: DemoForgeRepository
 
@@ -94,12 +98,12 @@ class ForgeDriver(DemoDriver):
         return (await self.client.list_all(path)).items
 
     async def find_proposal(self, purpose: str) -> JsonObject:
-        """Return the open Proposal with this purpose, or an empty object."""
+        """Return the open Proposal whose `spec.reason` is `purpose`, or an empty object."""
         matches = (item for item in await self.list_proposals() if get_str(item, "spec", "reason") == purpose)
         return next((match for match in matches if get_str(match, "status", "phase") == "Open"), EMPTY)
 
     async def wait_for_pull_request(self, purpose: str) -> JsonObject:
-        """Wait until the pull request with this purpose is open, and return its Proposal."""
+        """Wait until the Proposal whose `spec.reason` is `purpose` has an open pull request. Return the Proposal."""
 
         async def is_open() -> bool:
             return bool(get_str(await self.find_proposal(purpose), "status", "url"))
@@ -108,7 +112,10 @@ class ForgeDriver(DemoDriver):
         return await self.find_proposal(purpose)
 
     async def review(self, proposal: JsonObject, *, expected: Sequence[str], with_text: bool = False) -> None:
-        """Show a pull request and its diff, and require that it changes exactly the `expected` lines."""
+        """Show a Proposal's pull request and its diff, and require that it changes exactly the `expected` lines.
+
+        Those lines start with `+` or `-`. `with_text` also shows the pull request's description.
+        """
         status, shown = get_object(proposal, "status"), await self.repository.get_pull_request(proposal)
         self.show(f"{get_str(status, 'url')}\n{get_str(shown, 'title')}")
         if with_text:
@@ -122,7 +129,10 @@ class ForgeDriver(DemoDriver):
         require(sorted(changed) == sorted(expected), "the pull request changes unexpected lines")
 
     async def merge(self, purpose: str, *, author: str) -> None:
-        """Merge a pull request with a signed merge commit from the checkout."""
+        """Merge the open pull request for `purpose` with a merge commit that `author` signs, and push it.
+
+        Waits until the commit is applied and the pull request is closed.
+        """
         proposal = await self.find_proposal(purpose)
         branch, number = get_str(proposal, "status", "branch"), get_int(proposal, "status", "number")
         self.show(f"$ git fetch origin {branch} && git merge --no-ff -S FETCH_HEAD && git push")

@@ -1,4 +1,4 @@
-"""The repository of a demo: part of the example repository, and the tenant that applies it."""
+"""The Git repository of a demo: files of the example repository, and the GitSource and Sync that apply it."""
 
 import shutil
 from collections.abc import Iterator, Mapping, Sequence
@@ -28,7 +28,7 @@ _LOGIN: Final = GitLogin("controller", "only-for-the-demo")
 
 @dataclass(frozen=True, slots=True)
 class Team:
-    """The tenant that owns a demo repository.
+    """The settings of the GitSource, Sync and RBAC objects that apply a demo's repository.
 
     Attributes:
         namespace, name: namespace and name of the GitSource and the Sync.
@@ -47,7 +47,7 @@ class Team:
 
 
 def build_apply_rule(group: str, *plurals: str, also: Sequence[str] = (), names: Sequence[str] = ()) -> JsonObject:
-    """Build the RBAC rule to apply and prune resources. `also` adds verbs, and `names` restricts the rule."""
+    """Build the RBAC rule to apply and prune resources. `also` adds verbs, and `names` limits it to those objects."""
     verbs = ["get", "create", "patch", "delete", *also]
     return {"apiGroups": [group], "resources": [*plurals], "resourceNames": [*names], "verbs": verbs}
 
@@ -61,7 +61,7 @@ def build_watch_rule(group: str, *plurals: str) -> JsonObject:
 
 
 class DemoRepository:
-    """A checkout whose root commit is the example's trust policy, with a new key for each person."""
+    """A demo's Git checkout. Its first commit is the example trust policy, with a new key for each person."""
 
     def __init__(self, team: Team, git: DemoCheckout, *, url: str, reader: GitLogin, proposer_key: str = "") -> None:
         """Start the checkout, and commit the trust policy as its root.
@@ -108,13 +108,13 @@ class DemoRepository:
         self.write(file, text)
 
     async def publish(self, message: str, cluster: DemoCluster) -> None:
-        """Commit and push as the platform author, then create the tenant and its RBAC objects."""
+        """Commit and push as the platform author, then create the GitSource, the Sync and their RBAC in `cluster`."""
         self.git.commit(message, author=PLATFORM)
         self.git.push()
         await cluster.apply(self._build_objects(), manager=TENANT_MANAGER)
 
     def _build_objects(self) -> Iterator[JsonObject]:
-        """Yield the Sync's RBAC objects and then the tenant's objects.
+        """Yield the Sync's namespaces and RBAC objects, and then the GitSource, the Sync and what they need.
 
         RBAC comes first, because a Sync that is denied backs off before it retries.
         """
@@ -132,7 +132,7 @@ class DemoRepository:
 
 
 def create_plain_repository(env: DemoEnvironment, team: Team, *, name: str) -> DemoRepository:
-    """Start a plain Git server and return a new repository on it."""
+    """Start a Git server that has no pull requests, and return a new demo repository `name` on it."""
     ca = CertificateAuthority(env.home / "certs", "git-ca", clock=env.clock)
     server = GitServer.start(env.home / "repositories", certificate=ca.issue_server("git"), login=_LOGIN)
     env.stack.callback(server.stop)

@@ -23,9 +23,10 @@ async def run_demo(
     keep: bool,
     write_line: Callable[[str], None],
 ) -> None:
-    """Set up a demo, run its scenario and remove everything.
+    """Set up a demo, run the steps of its scenario, and remove everything. With `keep`, wait for Ctrl-C before that.
 
-    A step fails if its expected result does not appear, so each demo is also a test.
+    A step fails if its expected result does not appear, so each demo is also a test. `command` is the subcommand, such
+    as `demo cni`.
 
     Raises:
         GitopsError: a tool, disk space or memory is missing, a component or step failed, or the demo is already running
@@ -38,10 +39,10 @@ async def run_demo(
 
 
 async def run_steps(steps: Iterable[Step], *, write_line: Callable[[str], None]) -> None:
-    """Run the steps in order.
+    """Run a demo's steps in order, and print the number and title of each.
 
     Raises:
-        TerminalError: a step failed. The message names it, and the subject is a directory with the logs.
+        TerminalError: a step failed. The message names it.
     """
     for number, (title, step) in enumerate(steps, start=1):
         write_line(f"\n{number}. {title}")
@@ -54,7 +55,7 @@ async def run_steps(steps: Iterable[Step], *, write_line: Callable[[str], None])
 
 
 async def finish_demo(demo: DemoDriver, *, command: str, keep: bool, write_line: Callable[[str], None]) -> None:
-    """Print the closing message. With `keep`, wait for Ctrl-C first."""
+    """Print a demo's closing message. With `keep`, print commands to explore it instead, and wait until interrupted."""
     if keep:
         commands = (
             f"export KUBECONFIG={shlex.quote(str(demo.cluster.kubeconfig))}",

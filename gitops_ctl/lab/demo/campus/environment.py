@@ -65,7 +65,10 @@ class CampusDriver(DemoDriver):
 
 
 async def start_campus(env: DemoEnvironment, *, has_forge: bool = False) -> CampusDriver:
-    """Start everything, with the inventory and the fleet policy signed and pushed."""
+    """Start the campus demo: a control plane with the manager and network worker, a Git server and three switches.
+
+    The inventory and the fleet policy are signed and pushed. With `has_forge`, the Git server is a Gitea.
+    """
     cluster = await env.start_cluster(
         "system", ControlPlaneOptions(durable=False), manager=True, forge=has_forge, devices=DEVICE_NAMESPACE
     )
@@ -89,7 +92,7 @@ async def start_campus(env: DemoEnvironment, *, has_forge: bool = False) -> Camp
 
 
 def _add_switch(server: SwitchServer, repository: DemoRepository, zone: str) -> SimulatedSwitch:
-    """Simulate the first switch of a zone of the example, and declare it at the simulator's address."""
+    """Simulate the first switch of an example zone, and write its CiscoDevice with the simulator's address."""
     file = f"{TEAM.directory}/inventory/zone-{zone}.yaml"
     device = load_example_documents(file)[0]
     spec = get_object(device, "spec")

@@ -1,4 +1,4 @@
-"""The steps of `gitops-ctl demo`. Each checks its result on the switches, not only in the status."""
+"""The steps of `gitops-ctl demo`. They check their results in the status, and most also on the switches."""
 
 from collections.abc import Iterator, Mapping
 from typing import Final
@@ -151,7 +151,7 @@ class CampusScenario:
         self._require_vlans(_ALL_VLANS)
 
     def _edit(self, file: str, old: str, new: str, *options: str) -> None:
-        """Change the raw data, show the changed lines, and resolve again."""
+        """Replace `old` with `new` in a data file, show the diff, and run `nac resolve` with `options`."""
         demo = self._demo
         demo.repository.replace(file, {old: new})
         demo.show_diff(file, context=1)
@@ -209,7 +209,7 @@ class CampusScenario:
 
 
 def summarize_config(config: JsonObject) -> str:
-    """Return InSync, RolledBack or Halted for the current generation, or "" in any other state."""
+    """Return InSync, RolledBack or Halted for an IOSXEConfig's current generation, or "" in any other state."""
     status, generation = get_object(config, "status"), get_int(config, "metadata", "generation")
     if get_int(status, "observedGeneration") != generation:
         return ""

@@ -58,16 +58,17 @@ class CniDriver(ForgeDriver):
         self.helm_pods: HelmPodRunner | None = None
 
     async def find_operation(self, target: str) -> JsonObject | None:
-        """Return the newest operation with the given target mode."""
+        """Return the newest TalosOperation whose `spec.target` is `target`, or None."""
         listed = await self.client.list_all(_OPERATIONS)
         matches = [item for item in listed.items if get_str(item, "spec", "target") == target]
         return max(matches, key=lambda item: get_str(item, "metadata", "creationTimestamp"), default=None)
 
 
 async def start_cni(env: DemoEnvironment, *, separate: bool, helm_account: str = "") -> CniDriver:
-    """Start everything. With `separate`, the migrated cluster gets its own API server.
+    """Start the CNI demo: a control plane with the manager, Gitea, simulated Talos machines and the cluster worker.
 
-    With `helm_account`, the worker may create Helm Jobs.
+    With `separate`, the migrated cluster gets its own API server. With `helm_account`, the worker may create Helm Jobs
+    that run as that ServiceAccount.
     """
     machines = TalosMachines(env.home / "talos", clock=env.clock)
     nodes = build_target_options([machine.name for machine in list_example_machines()])
@@ -103,7 +104,7 @@ def build_machines() -> list[MachineSpec]:
 async def _start_worker(
     env: DemoEnvironment, management: DemoCluster, target: DemoCluster, *, talosconfig: bytes, helm_account: str
 ) -> None:
-    """Start the worker with RBAC in both clusters, mounted credentials and a Service to probe."""
+    """Start the cluster worker process, with RBAC in both clusters, credential files, and a forwarded port to probe."""
     listed: JsonObject = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
