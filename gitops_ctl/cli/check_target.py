@@ -22,7 +22,10 @@ _NAC_INPUT_SUFFIXES: Final = (".tf", ".tftpl", ".tpl")
 
 
 def build_check_scope(paths: Sequence[str], *, changed: bool) -> CheckScope:
-    """Build the scope for `paths`. If any of them is a file, the whole repository is read.
+    """Turn the path arguments of `check` into the directories to read and the paths to report on.
+
+    If any of them is a file, the whole repository is read. `-` reads file names from stdin. With `changed`, only the
+    named files and those that `git status` shows are reported on.
 
     Raises:
         click.UsageError: a path is outside the repository, or neither exists nor ever existed in it.

@@ -12,7 +12,9 @@ from gitops_ctl.sync.inventory.store import shard_name
 
 
 async def fetch_cluster_uid(client: KubeClient, *, syncs: Sequence[Sync]) -> str:
-    """Return the UID of `kube-system`, falling back to an Inventory for users limited to one namespace.
+    """Return the cluster's ID, as owner annotations contain it. It is read from the namespace `kube-system`.
+
+    For a user who may not read that, it is taken from the Inventory of one of `syncs`.
 
     Raises:
         Forbidden: `kube-system` cannot be read, and none of the Syncs has an Inventory.

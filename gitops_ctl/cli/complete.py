@@ -16,7 +16,7 @@ _NO_FILES = ":4"
 
 
 def list_completions(words: Sequence[str]) -> list[str]:
-    """Return the completions of the last word."""
+    """Return the shell completions of the last word, each followed by a tab and its help text if it has one."""
     *before, incomplete = words or [""]
     result = ShellComplete(cli, {}, PROGRAM, "_GITOPS_CTL_COMPLETE").get_completions(before, incomplete)
     return [f"{item.value}\t{item.help}" if item.help else str(item.value) for item in result]

@@ -24,15 +24,15 @@ _STATUS_STEPS: Final = 10
 
 
 async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    """Summarise every IOSXEConfig; there are none if the kind is not installed or may not be listed."""
+    """Summarize the device configurations of all kinds. A kind that is missing or may not be listed gives none."""
     objects = [obj for kind in DEVICE_CONFIGS for obj in await list_visible_objects(client, kind.path(namespace))]
     return [summarize_config(locate_unverified(obj, Path()), now=client.clock.wall()) for obj in objects]
 
 
 def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
-    """Return the object with `location` (file and line) added to each drift entry that was refused or unverified.
+    """Return a device configuration with `location` (file and line) added to each refused or unverified drift entry.
 
-    An entry gets it only if the checkout in `directory` has that value.
+    An entry gets it only if the checkout in `directory` has that value. An outdated status is left unchanged.
     """
     config = view_config(obj)
     status, drift = config.status, config.status.drift
@@ -60,7 +60,10 @@ def format_enforcing(summary: JsonObject) -> str:
 
 
 def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
-    """Yield the first step of each device that needs a person. Devices that share one get one line."""
+    """Yield the `next:` lines of `status`: the first suggested command of each device that needs a person.
+
+    Devices with the same step share a line, and at most ten steps are listed. Paused devices are left out.
+    """
     devices: dict[tuple[str, str], list[str]] = {}
     for summary in sorted(summaries, key=lambda summary: get_str(summary, "ready") != "False"):
         # The step of a pause is printed with the pause.
@@ -75,7 +78,10 @@ def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
 
 
 def format_config_details(summary: JsonObject) -> Iterator[str]:
-    """Yield the lines below the table of `status`: the first differences between Git and the device."""
+    """Yield the lines that `status` prints for a device's notes and first differences from Git, if it has any.
+
+    Differences in secrets are always included.
+    """
     lines, notes = [get_str(change, "line") for change in get_objects(summary, "changes")], get_list(summary, "notes")
     if not lines and not notes:
         return
@@ -94,7 +100,7 @@ def format_config_details(summary: JsonObject) -> Iterator[str]:
 
 
 def format_config_verdict(explanation: JsonObject) -> Iterator[str]:
-    """Yield the first lines of `explain`: the state, the cause and the next commands. No line is cut off."""
+    """Yield the first lines of `explain` for a device: its state, the cause and the next commands, untruncated."""
     enforcing = "enforced" if get_bool(explanation, "enforced") else "not enforced"
     yield f"{get_str(explanation, 'device')}: {get_str(explanation, 'state') or 'Pending'}, {enforcing}"
     yield f"  cause: {get_str(explanation, 'message') or 'none is reported'}"
@@ -107,7 +113,7 @@ def format_config_verdict(explanation: JsonObject) -> Iterator[str]:
 
 
 def format_config_explanation(explanation: JsonObject) -> Iterator[tuple[str, str]]:
-    """Yield the result of `explain_config` as rows of a table."""
+    """Yield (label, text) table rows for a device's grant, plan, outcome, differences and writes, for `explain`."""
     for name in ("driftPolicy", "phase", "lastAppliedCommit", "lastDeviceCheck", "transactionMode"):
         if get_str(explanation, name):
             yield name, get_str(explanation, name)

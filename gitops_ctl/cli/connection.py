@@ -69,7 +69,10 @@ def _choose_namespace(context: click.Context, _option: click.Parameter, value: s
 
 
 def _find_checkout_cluster() -> CheckoutCluster | None:
-    """Return the cluster that `onboard` recorded in the command's checkout, unless KUBECONFIG names one."""
+    """Return the cluster that `onboard` recorded in the command's checkout, or None.
+
+    It is also None if KUBECONFIG is set, unless the checkout is that of a rehearsal with simulated devices.
+    """
     context = click.get_current_context(silent=True)
     directory = context.params.get("directory") if context else None
     recorded = read_checkout_cluster(directory if isinstance(directory, Path) else Path())
@@ -78,7 +81,7 @@ def _find_checkout_cluster() -> CheckoutCluster | None:
 
 
 def is_cluster_named(target: ClusterTarget) -> bool:
-    """Return True if an option, KUBECONFIG or the checkout names the cluster, so that it is no mere default."""
+    """Return True if an option, KUBECONFIG or the checkout selects the cluster, rather than the default kubeconfig."""
     return bool(target.kubeconfig or target.context or os.environ.get("KUBECONFIG") or _find_checkout_cluster())
 
 
@@ -97,7 +100,11 @@ def kubeconfig_options(function: _FunctionT) -> _FunctionT:
 
 
 async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool = True) -> "ClusterConfig":
-    """Load the user's kubeconfig without contacting the cluster. Exec plugins may run."""
+    """Load the kubeconfig that the options select, or else the checkout's recorded one or the default.
+
+    The cluster is not contacted, but exec plugins may run. Without `with_credentials`, the user's credentials are not
+    loaded.
+    """
     from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
 
     kubeconfig, context = target.kubeconfig, target.context
@@ -147,7 +154,7 @@ def suggest_offline_option(option: str) -> Iterator[None]:
 
 
 def run_with_client(target: ClusterTarget, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
-    """Connect, and run one job with the client."""
+    """Connect to the cluster in a new event loop, run the async `job` with the client, and return its result."""
 
     async def run() -> T:
         async with connect(target) as client:

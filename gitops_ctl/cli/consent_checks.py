@@ -21,7 +21,10 @@ _SKIP_HINT: Final = "--no-check writes the consent anyway"
 
 
 def require_authorized(file: Path, content: bytes) -> None:
-    """Raise Refused if the trust policy would reject this content from the key that Git signs with here."""
+    """Raise Refused if the trust policy would reject a commit that gives `file` this content, signed by this user.
+
+    It passes outside a repository, without a policy, and if the commit would only need a review.
+    """
     if find_repository(file.parent) is None:
         return
     with open_checkout(file.parent) as checkout:
@@ -43,7 +46,10 @@ def require_authorized(file: Path, content: bytes) -> None:
 
 
 def require_effective(document: DocumentLocation, annotation: str, digest: str, target: ClusterTarget) -> None:
-    """Raise Refused if this consent would not let the config be written. Print a note if the cluster is unknown."""
+    """Raise Refused if consenting to `digest` with this annotation would not let a device configuration be written.
+
+    The digest is compared with the plan or halt in the cluster. If that cannot be read, a note is printed instead.
+    """
     problem = _check_policy(get_str(document.obj, "spec", "driftPolicy", default="revert"))
     if not problem and (live := _fetch_config(document, target)) is not None:
         problem = _find_problem(live, annotation, digest)

@@ -4,7 +4,7 @@ import click
 
 
 class DefaultGroup(click.Group):
-    """Passes arguments that name no subcommand to the subcommand `default`."""
+    """A Click group that runs the subcommand named by the attribute `default` if the arguments name no subcommand."""
 
     default = ""
     runs_without_arguments = True

@@ -57,7 +57,7 @@ def _suggest(word: str, names: dict[str, str]) -> str:
 def _write_reason(
     name: str, codes: Sequence[ErrorCode], meanings: Collection[ReasonMeaning], *, form: OutputFormat
 ) -> None:
-    """Write the codes that have the reason, followed by its other meanings."""
+    """Print the explanation of a name: the error codes that it stands for, followed by its other meanings."""
     if not codes:
         result = CommandResult("Reason", {"reason": name}, Table((), ()), (name,))
     else:

@@ -18,7 +18,7 @@ _COMMAND: Final = re.compile(r"^\s*:(?=:)|##(?=\[)")
 
 @dataclass(frozen=True, slots=True)
 class CheckResult:
-    """The result of a check.
+    """The result of `gitops-ctl check`: its diagnostics, and how many files and documents it read.
 
     Attributes:
         problems: diagnostics in reading order, with display paths.
@@ -56,7 +56,7 @@ class CheckResult:
 
 
 def write_findings(findings: CheckResult, *, form: str, stream: TextIO) -> None:
-    """Write the result in one of `OUTPUT_FORMATS`."""
+    """Write the result of `check` to `stream` in the format `form`: `table`, `json`, `sarif` or `github`."""
     stream.write(_WRITERS[form](findings))
 
 
@@ -72,7 +72,7 @@ def _format_text(findings: CheckResult) -> str:
 
 
 def _neutralize(text: str) -> str:
-    """Prevent text from a document from starting a new line or a workflow command."""
+    """Return untrusted text changed so that it cannot start a new line or a GitHub Actions workflow command."""
     return _COMMAND.sub(r"\g<0> ", sanitize(text))
 
 

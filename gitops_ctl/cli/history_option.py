@@ -25,7 +25,7 @@ def _validate(_context: click.Context, _option: click.Parameter, value: str) -> 
 
 
 def history_option(function: _FunctionT) -> _FunctionT:
-    """Add `--history`."""
+    """Add the option `--history`, which says where the devices' running configurations are kept, to a command."""
     help_text = (
         "Keep every running configuration of the devices in Git, on the worker's volume. With a URL, also push it "
         f"there, with the credentials in the Secret {HISTORY_SECRET}. Default: `local` for a new `up` or server, and `off` "
@@ -35,7 +35,7 @@ def history_option(function: _FunctionT) -> _FunctionT:
 
 
 def history_sessions_option(function: _FunctionT) -> _FunctionT:
-    """Add `--history-sessions`."""
+    """Add the option `--history-sessions`, the number of devices that a worker subscribes to, to a command."""
     return click.option(
         "--history-sessions",
         type=click.IntRange(0, 1000),

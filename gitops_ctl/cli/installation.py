@@ -30,10 +30,12 @@ def installation_options(function: _FunctionT) -> _FunctionT:
 
 
 def choose_system(system: Path | None, target: ClusterTarget) -> SystemDirectory | None:
-    """Return the system on this machine, or None if a cluster is meant.
+    """Return the state directory of the local system that a command acts on, or None if it acts on a cluster.
+
+    `system` is `--directory`. Without it, the system on this machine is used if there is one and no cluster is named.
 
     Raises:
-        Refused: USAGE, the options contradict each other.
+        Refused: USAGE, `--directory` is combined with `--kubeconfig` or `--context`.
     """
     if system is None:
         found = find_system()
@@ -66,9 +68,9 @@ async def load_installation(system: Path | None, kubeconfig: Path | None, contex
 
 
 def guess_system(checkout: Path, kubeconfig: Path | None) -> SystemDirectory:
-    """Return the directory of the kubeconfig in use as a state directory, or the default one if none is named.
+    """Guess a local system's state directory: the directory of the kubeconfig in use, or else the default one.
 
-    It is a guess: only a local system keeps its kubeconfig in its state directory.
+    The guess holds only for a local system, which keeps its kubeconfig in its state directory.
     """
     recorded = read_checkout_cluster(checkout)
     named = Path(variable) if (variable := os.environ.get("KUBECONFIG")) else None
@@ -77,7 +79,10 @@ def guess_system(checkout: Path, kubeconfig: Path | None) -> SystemDirectory:
 
 
 def find_system_at(url: str, system: Path | None, kubeconfig: Path | None) -> SystemDirectory | None:
-    """Return the system on this machine that runs the API server at `url`, if the user may read its directory."""
+    """Return the state directory of the local system that runs the API server at `url` as a process, or None.
+
+    Only `system` is tried if it is given; otherwise the directory of the kubeconfig, and then this machine's system.
+    """
     candidates = [SystemDirectory(system.absolute())] if system else [guess_system(Path(), kubeconfig), find_system()]
     states = ((directory, directory.state()) for directory in candidates)
     return next(

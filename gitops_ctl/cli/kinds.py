@@ -73,7 +73,7 @@ class ObjectRef:
 
 
 def parse_object_ref(text: str, *, namespace: str, kinds: tuple[CliKind, ...] = (GIT_SOURCE, SYNC)) -> ObjectRef:
-    """Parse `<kind>/<name>`.
+    """Parse a command-line reference `<kind>/<name>`, where the kind is an alias of one of `kinds`.
 
     Raises:
         Refused: the form, kind or name is invalid, or the namespace is missing.
@@ -88,7 +88,7 @@ def parse_object_ref(text: str, *, namespace: str, kinds: tuple[CliKind, ...] = 
 
 
 def parse_sync_name(text: str, *, namespace: str) -> ObjectRef:
-    """Parse `<name>` or `gsync/<name>`. Raises the same errors as `parse_object_ref`."""
+    """Parse a reference to a Sync: `<name>` or `gsync/<name>`. Raises Refused for a bad name or no namespace."""
     word, slash, name = text.partition("/")
     require_namespace(namespace)
     return ObjectRef(SYNC, namespace, validate_name(name if slash and word.lower() in SYNC.aliases else text))
@@ -96,7 +96,7 @@ def parse_sync_name(text: str, *, namespace: str) -> ObjectRef:
 
 @asynccontextmanager
 async def suggest_existing_names(client: "KubeClient", ref: ObjectRef) -> AsyncIterator[None]:
-    """On NotFound, list the existing objects of the same kind in the hint."""
+    """If the block raises NotFound, re-raise it with a hint that lists the existing objects of the kind of `ref`."""
     try:
         yield
     except NotFound as error:

@@ -1,7 +1,7 @@
 """The entry point: imports only the requested command and maps every failure to one error format.
 
 Exit codes: 0 for success or no difference, 1 for an error, 2 for differences (as in `diff`), 130 when interrupted.
-Usage errors exit with 1, so that 2 has only one meaning.
+Usage errors exit with 1, so that they cannot be taken for differences.
 """
 
 import gc

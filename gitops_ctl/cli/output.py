@@ -151,7 +151,7 @@ def _measure_columns(lines: Sequence[Sequence[str]]) -> list[int]:
 
 
 def _fits(lines: Sequence[Sequence[str]], limit: int) -> bool:
-    """Return True if enough of the last column is visible."""
+    """Return True if a table's rows fit into `limit` characters, counting at most 20 for the last column."""
     *before, last = _measure_columns(lines)
     return sum(before) + len(_GAP) * len(before) + min(last, _MIN_LAST_WIDTH) <= limit
 

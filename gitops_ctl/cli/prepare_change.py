@@ -41,7 +41,10 @@ def apply_edits(
     unchanged_message: str,
     check: Callable[[bytes], None] = lambda _content: None,
 ) -> int:
-    """Write the edits, print the diff and what it means, and return the exit code. `check` may refuse the result.
+    """Apply YAML edits to a document's file, and print the diff, `meaning` and how to sign it. Return exit code 2.
+
+    Without edits, print `unchanged_message` and return 0. `check` gets the new content before it is written, and may
+    raise.
 
     Raises:
         SpliceRefused: the text cannot be edited in place. Nothing was written.
@@ -60,7 +63,10 @@ def apply_edits(
 
 
 def write_document(document: DocumentLocation, changed: bytes, *, meaning: str) -> int:
-    """Replace the file of a document, print the diff and how to sign it, and return the exit code."""
+    """Replace a document's file with `changed`, print the diff, `meaning` and how to sign it, and return 2.
+
+    That is the exit code for a changed checkout.
+    """
     replace_file(document.file, changed, before=document.text)
     print_change(document.file, before=document.text, after=changed)
     print_signing_steps(document.file, meaning=meaning)

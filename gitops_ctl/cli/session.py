@@ -1,4 +1,4 @@
-"""One connection to the cluster for a command that asks the user between its requests."""
+"""One connection to the cluster for a command that prompts the user between its requests."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
@@ -15,9 +15,9 @@ T = TypeVar("T")
 
 
 class ClusterSession:
-    """Runs several jobs with one client, which the first job connects.
+    """Runs several async jobs from synchronous code with one Kubernetes client, which the first job connects.
 
-    No event loop runs between the jobs, because a question inside one could not be interrupted with Ctrl-C.
+    No event loop runs between the jobs, because a prompt inside one could not be interrupted with Ctrl-C.
     """
 
     def __init__(self, target: ClusterTarget, runner: asyncio.Runner, stack: AsyncExitStack) -> None:
@@ -41,7 +41,7 @@ class ClusterSession:
 
 @contextmanager
 def open_cluster_session(target: ClusterTarget) -> Iterator[ClusterSession]:
-    """Yield a session, and close its connection afterwards."""
+    """Yield a session that runs async jobs against the cluster over one connection, and close that afterwards."""
     stack = AsyncExitStack()
     with asyncio.Runner() as runner:
         try:

@@ -19,7 +19,7 @@ _PORTS: Final = range(1024, 65536)
 
 
 def validate_optional_namespace(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
-    """Return the namespace of an option, or "" if it is not given."""
+    """Validate a namespace option as a Click callback, and return it, or "" if it is not given."""
     if value is not None and not is_dns_label(value):
         raise click.BadParameter(f"{value!r} is not a namespace: use up to 63 lower-case letters, digits and inner '-'")
     return value or ""
@@ -79,7 +79,10 @@ def system_options(function: _FunctionT) -> _FunctionT:
 
 
 def override_options(base: SystemOptions, given: Mapping[str, Any]) -> SystemOptions:
-    """Return `base` with the options that are on the command line."""
+    """Return a local system's options `base`, overridden by the non-empty command-line values in `given`.
+
+    Raises click.UsageError if `--listen` on all addresses lacks `--name`, or `--name` lacks `--listen`.
+    """
     changes = {name: value for name, value in given.items() if value}
     if listen := changes.pop("listen", None):
         changes["address"], changes["port"] = listen

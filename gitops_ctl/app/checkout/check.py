@@ -23,9 +23,10 @@ from gitops_ctl.documents.files.selection import is_document_name
 
 
 def check_checkout(request: CheckRequest, scope: CheckScope, *, use_cache: bool, runs_rules: bool) -> CheckReport:
-    """Validate the documents and the raw Network as Code data. The report has only the problems that `scope` shows.
+    """Validate a checkout's documents and raw Network as Code data, and return the problems relevant to `scope`.
 
-    With `runs_rules`, the repository's nac-validate rules run too.
+    A Network as Code project with a file in scope is reported whole. With `runs_rules`, the repository's nac-validate
+    rules run too.
     """
     cache = CheckCache(scope.root, scope="\0".join(scope.directories)) if use_cache else None
     report = check_repository(request, cache=cache)
@@ -46,7 +47,7 @@ def check_checkout(request: CheckRequest, scope: CheckScope, *, use_cache: bool,
 
 
 def _list_upper_case_data(scope: CheckScope) -> tuple[str, ...]:
-    """Return files such as `data/vlans.YAML`, which the resolver reads although they are not documents."""
+    """Return data files with an upper-case suffix, such as `data/vlans.YAML`, which only the resolver reads."""
     files = (file for directory in scope.directories for file in (scope.root / directory).glob("data/**/*.[yY]*"))
     return tuple(
         name
@@ -60,10 +61,10 @@ def _list_upper_case_data(scope: CheckScope) -> tuple[str, ...]:
 
 
 def list_holds(scope: CheckScope, against: str | None) -> list[Diagnostic]:
-    """Return a diagnostic for each document that the manager will hold because a commit's signer lacks authority.
+    """Return a diagnostic for each document that the manager will not apply because a commit's signer lacks authority.
 
-    The commits above `against` are judged. Without it, the unpushed commits are, and their holds are only warnings,
-    because reviewers may still adopt them.
+    The commits after the revision `against` are judged. Without it, the unpushed commits are, and the results are only
+    warnings, because a pull request's reviewers may still authorize them.
     """
     if against:
         return _list_held(scope, against)
@@ -76,7 +77,11 @@ def list_holds(scope: CheckScope, against: str | None) -> list[Diagnostic]:
 
 
 def _list_held(scope: CheckScope, against: str | None) -> list[Diagnostic]:
-    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
+    """Return a diagnostic for each document in scope that is held back because a commit's signer lacks authority.
+
+    The commits after `against` are judged, or without it the unpushed ones. Uncommitted edits have no signer, so they
+    do not count.
+    """
     from gitops_ctl.trust.authority.held import list_held_documents  # noqa: PLC0415 - these load the cryptography
     from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415
 

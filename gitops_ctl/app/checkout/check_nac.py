@@ -32,7 +32,7 @@ _FAILED: Final = "failed"
 
 @dataclass(frozen=True, slots=True)
 class _StoredProjects:
-    """The cached result of checking all projects.
+    """The cached result of checking all Network as Code projects of a checkout.
 
     Attributes:
         answers: (method, path, digest of the result) of each file system read.
@@ -84,7 +84,10 @@ class _RecordingFiles:
 
 
 def find_nac_files(scope: CheckScope) -> tuple[list[str], list[str]]:
-    """Return the whole repository's raw data files, and its files that may be resolved ones or declare cabling."""
+    """Return two lists of paths for the whole repository: raw Network as Code data, and related documents.
+
+    The second has the files that may be resolved configurations or declare cabling, judging by words in them.
+    """
     root = scope.root
     chosen = select_files(
         scan_worktree(root, excluded=scope.excluded), path="", read=lambda entry: read_entry(entry, root=root)
@@ -100,7 +103,11 @@ def find_nac_files(scope: CheckScope) -> tuple[list[str], list[str]]:
 
 
 def check_raw_data(scope: CheckScope, report: CheckReport, *, use_cache: bool) -> list[Diagnostic]:
-    """Return all diagnostics of every project that has at least one file in scope."""
+    """Validate the Network as Code projects, and return all diagnostics of those that have a file in scope.
+
+    If the scope names a deleted file, every project is reported. `report` supplies the files that the document check
+    found. The result also warns of encryption types that were changed without effect.
+    """
     data_files, config_files = list(report.data_files), sorted({*report.config_files, *report.cabling_files})
     if "" not in scope.directories:
         # Raw data and its resolved files are in different directories.
@@ -148,7 +155,7 @@ def _check_projects(
 
 
 def _check_kept_types(root: Path, config_files: Collection[str]) -> Iterator[Diagnostic]:
-    """Warn where an encryption type was changed although its secret is `(on device)`, so that the change has no effect.
+    """Warn where an encryption type was changed without effect, because its secret is marked `(on device)`.
 
     Only changes that are not pushed yet count. Without an upstream branch, only those that are not committed yet.
     """
@@ -159,7 +166,10 @@ def _check_kept_types(root: Path, config_files: Collection[str]) -> Iterator[Dia
 
 
 def _list_files_with_changed_types(root: Path) -> tuple[str, list[str]]:
-    """Return the commit to compare with, and the files in which a line about a type differs from it."""
+    """Return the base commit, and the files in which a line containing `encryption` or `type` changed since then.
+
+    The base is the merge base with the upstream branch, or else HEAD. Returns `("", [])` without Git history.
+    """
     for revision in ("@{upstream}", "HEAD") if (root / ".git").exists() else ():
         with suppress(Refused):  # there is no upstream branch, or no commit yet
             base = run_git("merge-base", revision, "HEAD", directory=root)

@@ -30,9 +30,11 @@ def check_renders(
     renderer: CheckoutRenderer,
     against: str | None = None,
 ) -> RenderReport:
-    """Render the Syncs in `sync_files`, validate their objects, and predict which of them would be held.
+    """Render the Syncs in `sync_files`, validate their objects, and predict which of them the manager would hold.
 
-    A diagnostic is reported if the file of its Sync, or one of the Sync's inputs, is in scope.
+    A diagnostic is reported if its file, or an input of its Sync, is in scope; the errors of a failed render always
+    are. `crd_files` supply schemas. Holds caused by the commits after the revision `against` are errors, and others
+    warnings.
     """
     documents = [item for file in sync_files for item in load((request.root / file).read_bytes(), file=file).documents]
     declared = list(list_declared_syncs(documents))

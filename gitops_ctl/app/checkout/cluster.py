@@ -51,14 +51,17 @@ def read_checkout_cluster(directory: Path) -> CheckoutCluster | None:
 
 
 def require_no_rehearsal(directory: Path) -> None:
-    """Refuse, in the checkout of a rehearsal, a command that would itself connect to the declared address of a device."""
+    """Raise Refused if `directory` is in the checkout of a rehearsal, whose devices `gitops-ctl lab` simulates.
+
+    It guards the commands that would themselves connect to the real address of a device.
+    """
     if (recorded := read_checkout_cluster(directory)) and recorded.is_rehearsal:
         hint = "run it in your own checkout; `gitops-ctl lab show NAME` reads a simulated switch"
         raise Refused("this command reads real devices, and this is a rehearsal", code=ErrorCode.USAGE, hint=hint)
 
 
 def record_checkout_cluster(directory: Path, cluster: CheckoutCluster) -> None:
-    """Record the cluster in the checkout that contains `directory`."""
+    """Save the cluster in the local Git configuration of the checkout that contains `directory`."""
     values = {"kubeconfig": str(cluster.kubeconfig), "context": cluster.context, "namespace": cluster.namespace}
     values |= {"rehearsal": "true"} if cluster.is_rehearsal else {}
     for name, value in values.items():

@@ -18,10 +18,12 @@ _HINT: Final = "pass a checkout of the repository, or a directory inside one"
 
 
 def read_checkout_files(root: Path) -> dict[str, bytes]:
-    """Return the editable regular files of a checkout by path. Symbolic links are skipped.
+    """Return the content of a checkout's regular files by relative path.
+
+    Symbolic links, files too large to edit, and directories such as `.git` and `node_modules` are skipped.
 
     Raises:
-        Refused: USAGE, the directory exceeds the limits.
+        Refused: USAGE, the directory has too many entries or too many bytes.
         OSError: a file cannot be read.
     """
     require_checkout(root)
@@ -64,7 +66,7 @@ def normalize_repository_path(text: str) -> str:
 
 
 def _walk(root: Path) -> Iterator[os.DirEntry[str]]:
-    """Yield all files and directories in a stable order, except the directories of other tools."""
+    """Yield the files and directories below `root` in a stable order, skipping `.git`, `node_modules` and the like."""
     stack = [str(root)]
     while stack:
         try:

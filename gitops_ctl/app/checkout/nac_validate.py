@@ -56,7 +56,11 @@ def check_rules(scope: CheckScope) -> list[Diagnostic]:
 
 
 def _find_home(root: Path, path: str) -> Path | None:
-    """Return the directory to run in: the current one if variables name the rules, or else the nearest that has some."""
+    """Return the directory in which to run nac-validate for a data file, or None if no rules apply to it.
+
+    It is the current one if an environment variable names the rules or the schema. Otherwise it is the nearest one
+    above the file that has `.rules` or `.schema.yaml`.
+    """
     if any(map(os.environ.get, _VARIABLES)):
         return Path.cwd()
     above = (root / parent for parent in Path(path).parents)

@@ -1,4 +1,4 @@
-"""Run the manager's audits on the history of a checkout, to predict the holds that an author causes.
+"""Run the manager's audits of who changed a Sync's inputs on a checkout, to predict which objects it would hold.
 
 Uncommitted edits, unsigned commits and squashes by a forge have no known author here, so they cause no hold.
 """
@@ -55,12 +55,15 @@ class CheckoutAudit:
         )
 
     def find_parent(self, step: int) -> str:
-        """Return the commit before a step of the history."""
+        """Return the commit that precedes the first-parent commit with the index `step` in the audited history."""
         with self._open_store(self.revision) as store:
             return self._open_history(store).get_step(step)[0]
 
     def find_earlier_sync(self, sync: Sync, commit: str) -> Sync | None:
-        """Return a Sync as an earlier commit declares it."""
+        """Return the Sync with the same name and source as an earlier commit declares it, or None.
+
+        Among several, one with the same path is preferred.
+        """
         with self._open_store(self.revision) as store:
             earlier = replace(self.revision, commit=commit, tree=store.links(commit).tree)
         declared = (item.sync for item in self.auditor.list_syncs(earlier))
@@ -85,7 +88,10 @@ class CheckoutAudit:
 
 
 def open_source_audit(directory: Path, source: GitSource, *, tip: str, now: datetime) -> CheckoutAudit | None:
-    """Return the audit of a checkout under the trust root of a GitSource, or None if it has none."""
+    """Return an audit of who changed the Syncs' inputs in a checkout, from a GitSource's trust root to `tip`.
+
+    Returns None if the source has no `spec.trust`.
+    """
     trust, accepted = source.spec.trust, source.status.accepted
     if trust is None:
         return None

@@ -36,10 +36,11 @@ _ANY_KIND: Final = GroupKind("", "")
 def predict_holds(
     root: Path, outputs: Sequence[SyncOutput], *, renderer: CheckoutRenderer, against: str | None
 ) -> list[tuple[SyncOutput, Diagnostic]]:
-    """Return a diagnostic for each object that the manager would hold, with the output of its Sync.
+    """Return (Sync output, diagnostic) for each object that the manager would hold for its authors' lack of authority.
 
-    A hold that the commits above `against` cause is an error, and any other a warning. A Sync that only decrypts has
-    an output without a render. Without the Git history, nothing is predicted.
+    A hold caused by the commits after the revision `against` is an error, and any other a warning. A Sync that only
+    decrypts has an output without a render. Nothing is predicted unless `root` is the top of a checkout with its Git
+    history.
     """
     with suppress(GitopsError), open_checkout(root) as checkout:
         if checkout.path.resolve() == root:
@@ -125,7 +126,7 @@ class _Prediction:
 
 
 def _is_written(document: Document, output: DocumentSet, applied: Mapping[ObjectId, Document]) -> bool:
-    """Return True if the Sync would write an object: it has changed, or it is a hook and any object has."""
+    """Return True if a Sync would write a document: it differs from `applied`, or it is a hook and any other does."""
     compared = output.documents if parse_hook(document.tree) else [document]
     return any(item.id not in applied or applied[item.id].digest != item.digest for item in compared)
 

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class CheckScope:
-    """The scope of a check. All paths are relative to `root`.
+    """The paths that `gitops-ctl check` reads, and those that it reports on. All are relative to `root`.
 
     Attributes:
         directories: directories to read.
@@ -33,7 +33,7 @@ class CheckScope:
 
 
 def is_within(path: str, directory: str) -> bool:
-    """Return True if `path` is `directory` or below it. The empty directory is the repository."""
+    """Return True if `path` is `directory` or below it. An empty `directory` is the root, and contains every path."""
     return not directory or path == directory or path.startswith(f"{directory}/")
 
 

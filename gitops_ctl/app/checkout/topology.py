@@ -1,7 +1,7 @@
 """Evaluate a checkout's TopologySources against the live cluster, for `gitops-ctl diff`.
 
-The rules that need Nodes, the drop guard and ownership conflicts never hold a document, because Nodes change
-independently of Git. `diff` reports them instead.
+The checks that need Nodes, such as those for dropped Nodes and ownership conflicts, never keep a document from being
+applied, because Nodes change independently of Git. `diff` reports them instead.
 """
 
 from collections.abc import Mapping, Sequence
@@ -56,9 +56,11 @@ def evaluate_sources(  # noqa: PLR0913  what a cluster holds
     namespace: str,
     now: datetime,
 ) -> tuple[LiveDiagnostic, ...]:
-    """Return a finding for each declared TopologySource that would be invalid or conflict with another.
+    """Return a finding for each declared TopologySource that would be invalid or in conflict on a cluster. No I/O.
 
-    The cluster's objects are passed in. `namespace` is the default for ConfigMaps.
+    `nodes` has the labels by Node name, `live` the existing sources by name, and `features` the NodeFeatures.
+    `namespace` is the default for ConfigMaps. Sources that fail the static checks, or whose snapshot is not among the
+    documents, are skipped.
     """
     valid = [item for item in documents if item.id.group_kind == SOURCE]
     valid = [item for item in valid if not source_problems(item.tree, options=options)]
@@ -86,7 +88,7 @@ def evaluate_sources(  # noqa: PLR0913  what a cluster holds
 
 
 def _as_stored(obj: JsonObject, live: JsonObject | None) -> JsonObject:
-    """Return the source as stored after the apply, with its live UID and status. A new one uses its name as UID."""
+    """Return a declared TopologySource with the UID and status of the `live` one. A new one uses its name as UID."""
     metadata = get_object(obj, "metadata")
     uid = get_str(live or {}, "metadata", "uid") or get_str(metadata, "name")
     return {**obj, "metadata": {**metadata, "uid": uid}, "status": get_object(live or {}, "status")}

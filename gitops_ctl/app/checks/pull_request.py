@@ -36,7 +36,10 @@ ROLLOUT: Final = GroupKind(OPERATIONS_GROUP, ROLLOUT_KIND)
 
 
 def prepare(settings: str) -> None:
-    """Register all rules and previews. `settings` is the JSON of the scheduling options, or empty for the defaults."""
+    """Register the validation rules, previews and device checks that the check of a pull request uses.
+
+    `settings` is the JSON of the scheduling options, or empty for the defaults.
+    """
     register_domains(msgspec.json.decode(settings, type=SchedulingOptions) if settings else None)
     register_previews()
     register_device_checks()
@@ -88,13 +91,13 @@ def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, no
 
 
 def register_previews() -> None:
-    """Register the rollout and scheduling previews."""
+    """Register the previews of software rollouts and of TopologySource changes for the check of a pull request."""
     register_plan(ROLLOUT, _build_preview)
     register_comparison("topology", preview_topology)
 
 
 def _build_preview(rollout: JsonObject, documents: tuple[JsonObject, ...], now: datetime) -> PlanPreview:
-    """Return the devices and the plan of a rollout, as `plan rollout --offline` would on the merge.
+    """Return the devices and the plan of a rollout, computed offline from the documents after the merge.
 
     Raises:
         Refused: there is not exactly one fleet policy, or a document violates its schema.

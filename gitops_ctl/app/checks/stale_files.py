@@ -1,4 +1,4 @@
-"""The child process in which the manager compares the resolved files of one commit with its data."""
+"""The child process in which the manager checks that a commit's resolved files match its Network as Code data."""
 
 import os
 import sys
@@ -19,7 +19,10 @@ from gitops_ctl.git.source.resolved_files import MAX_CACHE_BYTES, StaleReport, S
 
 
 def check_commit(request: StaleRequest) -> StaleReport:
-    """Compare the resolved files of a commit with its data."""
+    """Report the resolved files of a commit that no longer match the Network as Code data they are generated from.
+
+    The report also carries the resolver's cache for the next request, unless that is too large.
+    """
     cache = msgspec.json.decode(request.cache, type=ResolveCache) if request.cache else ResolveCache()
     with ObjectStore.open(Path(request.repository)) as store:
         stale = find_stale_in_tree(open_commit_tree(store, request.commit), cache)

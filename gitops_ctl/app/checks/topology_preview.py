@@ -1,4 +1,4 @@
-"""Preview the topology changes of a pull request from its documents: levels and snapshot Nodes."""
+"""Preview a pull request's changes of TopologySources from its documents: their levels and the Nodes they label."""
 
 from collections.abc import Iterator, Mapping
 from typing import Final
@@ -21,7 +21,10 @@ _Nodes = Mapping[str, Mapping[str, str]]
 
 
 def preview_topology(base: DocumentSet, head: DocumentSet) -> Iterator[PullPlan]:
-    """Yield a preview for each TopologySource whose spec or snapshot changed."""
+    """Yield a preview for each TopologySource whose spec or Node snapshot differs between `base` and `head`.
+
+    A source that `head` declares but that cannot be loaded is skipped.
+    """
     for name in sorted(item for item in base.by_id.keys() | head.by_id.keys() if item.group_kind == SOURCE):
         old, new = _get_object(base, name), _get_object(head, name)
         before, after = _get_snapshot_text(base, old), _get_snapshot_text(head, new)
@@ -50,7 +53,10 @@ def _get_snapshot_text(documents: DocumentSet, source: JsonObject) -> str:
 
 
 def _parse_nodes(source: JsonObject, text: str) -> _Nodes | None:
-    """Return the labels by Node, or None if the documents do not determine them."""
+    """Return the labels by Node from the snapshot `text` of a TopologySource, or None if it cannot be decoded.
+
+    An empty `source`, which does not exist, has no Nodes.
+    """
     if not source:
         return {}
     snapshot = decode(text).snapshot

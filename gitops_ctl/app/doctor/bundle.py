@@ -48,7 +48,7 @@ class TranscriptFetcher(Protocol):
 
 @dataclass(slots=True)
 class SupportBundle:
-    """Collects the parts as they are. Only `write` anonymizes them.
+    """Collects the data of `doctor --bundle` for a bug report. It stays unmodified until `write` anonymizes it.
 
     Attributes:
         gaps: what could not be collected.
@@ -71,7 +71,10 @@ class SupportBundle:
             self.gaps.append(f"{what}: {describe_os_error(error)}")
 
     async def read_cluster(self, client: KubeClient, namespace: str, fetch_transcript: TranscriptFetcher) -> None:
-        """Read the statuses, the Events, the transcripts and the logs of Pods. No Secret is read."""
+        """Collect the statuses of gitops-ctl's objects, the Events, transcripts of failed writes, and Pod logs.
+
+        No Secret is read. What cannot be read is noted in `gaps`. An empty `namespace` means all.
+        """
         installation = CheckedInstallation(client, namespace, "", None)
         with self._note_failure("the version of Kubernetes"):
             self.versions["kubernetes"] = get_str(await client.get("/version"), "gitVersion")
@@ -130,7 +133,7 @@ class SupportBundle:
                 self.logs[f"{namespace}/{name}"] = text.splitlines()
 
     def read_local_logs(self, directory: Path) -> None:
-        """Read the end of each log of a local system. The audit log is no part of it."""
+        """Collect the last lines of each `.log` file in a local system's log directory, except `audit.log`."""
         with self._note_failure("the logs of the system"):
             for path in sorted(directory.iterdir()):
                 if path.suffix == ".log" and path.name != "audit.log":
@@ -140,7 +143,10 @@ class SupportBundle:
                     self.logs[path.stem] = lines[-MAX_LOG_LINES:]
 
     def write(self, path: Path, checks: JsonValue) -> list[str]:
-        """Write the file, and return the lines that tell the user what it holds. Raises Refused."""
+        """Write the anonymized bundle, with the results `checks`, and return lines that tell the user what it holds.
+
+        Raises Refused.
+        """
         content, counts = anonymize(partial(self._build_content, checks))
         held = (
             f"the versions, the checks, {len(self.objects)} statuses, {len(self.events)} Events, "
@@ -195,10 +201,10 @@ def _is_ready(obj: JsonObject) -> bool:
 
 
 def _summarize(obj: JsonObject) -> JsonObject:
-    """Return the name and the status, with only the length of each packed record and of a command's output.
+    """Return an object's kind, name and status for the bundle, with only the length of packed records and outputs.
 
-    Nobody can read those once they are anonymized. Each line of an output would also count as a name, and so be
-    replaced in every message of the file.
+    Nobody can read those once they are anonymized. Each line of a command's output would also count as a name, and so
+    be replaced in every message of the file.
     """
     metadata = get_object(obj, "metadata")
     kept = {key: metadata[key] for key in ("namespace", "name", "generation", "deletionTimestamp") if key in metadata}
@@ -214,7 +220,7 @@ def _summarize(obj: JsonObject) -> JsonObject:
 
 
 def _list_texts(value: JsonValue, key: str = "") -> Iterator[tuple[str, str]]:
-    """Yield each text below a value, with the nearest key above it."""
+    """Yield (key, string) for each string in a JSON value, recursively. The key is the nearest one above it."""
     if isinstance(value, Mapping):
         for name, item in value.items():
             yield from _list_texts(item, name)

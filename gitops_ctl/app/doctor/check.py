@@ -37,12 +37,12 @@ class DoctorFinding:
 
 @dataclass(frozen=True, slots=True)
 class CheckedInstallation:
-    """The installation that is checked.
+    """The installation that `doctor` checks, and the client that reads it.
 
     Attributes:
-        namespace: that of the sources and devices to check; empty for all.
-        system_namespace: that of the manager.
-        deployment: that of the manager. The embedded system has none, because it runs the manager as a process.
+        namespace: the namespace of the sources and devices to check; empty for all.
+        system_namespace: the manager's namespace.
+        deployment: the manager's Deployment. The embedded system has none, because it runs the manager as a process.
     """
 
     client: KubeClient

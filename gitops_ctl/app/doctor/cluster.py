@@ -25,7 +25,10 @@ CLUSTER_CHECKS: Final[Mapping[str, Callable[[CheckedInstallation], AsyncIterator
 
 
 async def check_cluster(client: KubeClient, *, namespace: str, is_local: bool = True) -> Findings:
-    """Run every check. One that the user may not run stays unchecked. `is_local`: the server's own checks run too.
+    """Run every `doctor` check that reads the cluster, and return the findings by check name.
+
+    A check that the user may not run is reported as unchecked. `is_local` tells that the caller also checks the
+    machine; if not, a manager without a Deployment gets a warning.
 
     Raises:
         GitopsError: the API server is unreachable, or rejects the credentials.

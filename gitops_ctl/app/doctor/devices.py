@@ -26,7 +26,10 @@ DEVICE_WORKERS: Final = ",".join(f"{key}={value}" for key, value in OWNED.items(
 
 
 async def check_workers(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check that the workers exist and run, with their fleet policy and their volumes."""
+    """Yield a finding for each missing or failing worker, unbound worker volume, and missing or invalid fleet policy.
+
+    Pods and volumes are checked only if the manager runs as a Deployment.
+    """
     device_workers = await installation.list_objects(resources.DEPLOYMENT, labels=DEVICE_WORKERS)
     controller_workers = await installation.list_objects(resources.DEPLOYMENT, labels=WORKER_SELECTOR)
     namespaces = {get_namespace(device) for device in await installation.list_objects(resources.DEVICE)}

@@ -1,4 +1,4 @@
-"""Checks of what the chart installs: the CRDs, the admission policies, the manager and its Pods."""
+"""The `doctor` checks of Kubernetes and of what the chart installs: CRDs, admission policies, manager and Pods."""
 
 import re
 from collections.abc import AsyncIterator, Iterator
@@ -39,7 +39,7 @@ async def check_kubernetes(installation: CheckedInstallation) -> AsyncIterator[D
 
 
 async def check_crds(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check that each CRD has every field of this release."""
+    """Yield a finding for each CRD of this release that is missing or lacks a field. A missing optional one warns."""
     apply = "run `kubectl apply --server-side --force-conflicts -f schemas/crds/`"
     fix = _SAME_RELEASE + installation.choose_fix(cluster=apply, embedded=_RESTART)
     for name, shipped in _find_shipped("CustomResourceDefinition").items():
@@ -57,7 +57,10 @@ async def check_crds(installation: CheckedInstallation) -> AsyncIterator[DoctorF
 
 
 async def check_admission(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check that the policies are those of this release, and are enforced."""
+    """Yield a finding for each admission policy that is missing, differs from this release's, or is not enforced.
+
+    A missing ConfigMap of the policies' parameters is a finding too.
+    """
     client = installation.client
     upgrade = "run `helm upgrade` with `admission.enabled: true`, or `gitops-ctl bootstrap` if that installed it"
     fix = _SAME_RELEASE + installation.choose_fix(cluster=upgrade, embedded=_RESTART)
@@ -87,7 +90,7 @@ async def check_admission(installation: CheckedInstallation) -> AsyncIterator[Do
 
 
 async def check_manager(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check that a manager holds the Lease, and that its Pods run."""
+    """Yield a finding if no manager holds the Lease, if its clock is ahead of this machine's, or if its Pods fail."""
     client, namespace = installation.client, installation.system_namespace
     lease = await client.find(resources.LEASE.path(namespace, MANAGER_LEASE)) or EMPTY
     if absence := describe_manager_absence(lease, now=client.clock.wall()):
@@ -127,7 +130,7 @@ async def check_deployment(installation: CheckedInstallation, deployment: JsonOb
 
 
 def diagnose_pod(pod: JsonObject) -> Iterator[DoctorFinding]:
-    """Yield what keeps a Pod from running."""
+    """Yield a finding if a Pod is unschedulable, and for each container that is stuck waiting or was OOM-killed."""
     subject, status = format_subject(pod), get_object(pod, "status")
     namespace, name = get_str(pod, "metadata", "namespace"), get_str(pod, "metadata", "name")
     scheduled = get_condition(status, "PodScheduled") or EMPTY

@@ -17,7 +17,7 @@ from gitops_ctl.kube.reviews import is_allowed
 
 
 async def check_sources(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check that each repository is fetched and accepted."""
+    """Yield a finding for each GitSource that is not Ready, or a warning if there is no GitSource."""
     sources = await installation.list_objects(resources.GIT_SOURCE)
     if not sources:
         fix = "run `gitops-ctl onboard` for switches, or `gitops-ctl bootstrap` for a repository"
@@ -28,7 +28,11 @@ async def check_sources(installation: CheckedInstallation) -> AsyncIterator[Doct
 
 
 async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Check that the manager may act as the ServiceAccount of each Sync, and that the Sync is Ready."""
+    """Yield a finding for each Sync that is not Ready, or whose ServiceAccount is not set up.
+
+    For a Sync of this cluster, the manager must be allowed to impersonate the account, and the admission policies must
+    list it.
+    """
     client = installation.client
     admission = await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) or EMPTY
     listed = get_sync_accounts(admission)

@@ -44,9 +44,9 @@ def register() -> None:
 
 
 def assess_health(obj: JsonObject) -> ObjectHealth:
-    """Return the health of a NetworkController or its config, as a Sync that waits for it sees it.
+    """Return the health of a NetworkController or its config from its phase, for a Sync that waits for it.
 
-    A paused object counts as healthy, and so does drift outside the mode `apply`.
+    A paused object counts as healthy. Outside the mode `apply`, so does one that has drifted or is `Unsupported`.
     """
     status = get_object(obj, "status")
     ready = get_condition(status, "Ready") or EMPTY
@@ -68,7 +68,7 @@ def _check_document(document: Document) -> Iterable[ObjectDiagnostic]:
 
 
 def end_restore_hold(obj: JsonObject, live: JsonObject) -> JsonObject:
-    """Return `obj` with an empty restored-at annotation if the live object has one.
+    """Return `obj` with an empty restored-at annotation if the live object has that annotation; else unchanged.
 
     The first apply that is allowed after a restore thus ends the hold on the object.
     """

@@ -33,9 +33,10 @@ def register() -> None:
 
 
 def assess_config_health(obj: JsonObject) -> ObjectHealth:
-    """Return the health of a device configuration, as a Sync that waits for it sees it.
+    """Return the health of a device configuration, for a Sync that waits for it.
 
-    A configuration that is not enforced is always healthy. A denied or halted grant is a failure.
+    One whose `driftPolicy` is not `revert` is always healthy. Otherwise it fails if the manager has denied or halted
+    the write of its current generation, and else its conditions decide.
     """
     if get_str(obj, "spec", "driftPolicy") != "revert":
         return CURRENT

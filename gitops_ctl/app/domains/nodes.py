@@ -1,4 +1,4 @@
-"""Register the document rules of managed topology."""
+"""Register the validation of a CiscoDevice's handoff request, and the rejection of DeviceOperations in Git."""
 
 from functools import cache
 

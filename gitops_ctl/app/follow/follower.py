@@ -1,11 +1,11 @@
-"""Read the objects that a commit passes through, until it has landed or stopped.
+"""Poll the objects that a commit passes through, until it has reached its devices or stopped.
 
-The follower first asks each GitSource to fetch, and polls until it has accepted the commit. It then finds the Syncs
-and the configurations that the commit changes, asks those Syncs to apply, and polls them and the configurations.
+The follower first asks each GitSource to fetch, and polls until it has accepted the commit. It then finds the Syncs and
+the configurations that the commit changes, asks those Syncs to apply, and polls them and the configurations.
 
-A status can be older than the commit, so a failure does not count at once. That of a GitSource or Sync counts when
-the object has handled our request ("fresh"), or when it is known to be about this commit. A device is not asked,
-because a request would repeat a failed write. Its blocked stage ("doubtful") counts once it has lasted a few seconds.
+A status can be older than the commit, so a failure does not count at once. That of a GitSource or Sync counts when the
+object has handled our request ("fresh"), or when it is known to be about this commit. A device is not asked, because a
+request would repeat a failed write. Its blocked stage ("doubtful") counts once it has lasted a few seconds.
 """
 
 import asyncio
@@ -82,11 +82,11 @@ class FollowRequest:
 
 @dataclass(frozen=True, slots=True)
 class _Scope:
-    """What the commit changed for one source.
+    """The files, Syncs and device configurations of one GitSource that the followed commit affects.
 
     Attributes:
-        configs: for each IOSXEConfig, whether it keeps the spec of an earlier commit.
-        unread: steps for the changed IOSXEConfigs, if no Sync reads any of them.
+        configs: for each configuration, whether it keeps the spec of an earlier commit.
+        unread: blocked steps for the changed configurations, if no Sync reads any of them.
     """
 
     source: NamespacedName
@@ -98,10 +98,10 @@ class _Scope:
 
 
 class CommitFollower:
-    """Follows one commit.
+    """Tracks one commit through its GitSources and Syncs to the devices, by polling the cluster.
 
-    `report` is called for each new stage of an object, and for a wait that lasts. `report_progress` gets a line for
-    the whole commit now and then. `warn` is told what the estimate of the time left cannot read.
+    `report` is called for each new stage of an object, and for a wait that lasts. `report_progress` gets a line for the
+    whole commit now and then. `warn` is told what the estimate of the time left cannot read.
     """
 
     def __init__(
@@ -130,7 +130,10 @@ class CommitFollower:
         self._tokens: dict[str, str] = {}
 
     async def follow(self) -> list[FollowStep]:
-        """Return the last step of every object, when all are final or the time is up.
+        """Ask the GitSources and Syncs to reconcile, poll them and the devices, and return each object's last step.
+
+        It returns when nothing more can happen without a person, or at the timeout. Unless every source accepts the
+        commit, only the sources' steps are returned.
 
         Raises:
             NotFound: no GitSource reads this repository, or the checkout lacks history.
@@ -192,7 +195,11 @@ class CommitFollower:
     def _show(
         self, steps: Sequence[FollowStep], is_doubtful: Callable[[FollowStep], bool], *, is_last: bool = False
     ) -> bool:
-        """Report new stages. A wait or a doubtful stage is reported only if it lasts. Return True if any object has moved."""
+        """Report each step whose stage or reason is new. Return True if any step changed since the previous call.
+
+        A waiting step, or one that `is_doubtful` finds possibly outdated, is reported only once it lasts, or if
+        `is_last`.
+        """
         now_s, has_moved = self._client.clock.boot_s(), False
         for step in steps:
             # A write passes through many reasons in a few seconds.
@@ -239,7 +246,7 @@ class CommitFollower:
         return all(commit and self._store.contains(commit) for commit in (old, new)) and self._compare_commits(old, new)
 
     async def _read_source(self, key: NamespacedName) -> GitSource:
-        """Read a source, and fetch the commits that others have pushed since."""
+        """Read a GitSource, and try `git fetch` once if the checkout lacks the commit that it has observed."""
         source = view_as(GitSource, await self._client.get(GIT_SOURCE.path(*key)))
         tip = source.status.observed.revision if source.status.observed else ""
         if tip and tip not in self._fetched and not self._store.contains(tip):
@@ -299,7 +306,10 @@ class CommitFollower:
     async def _find_configs_of_devices(
         self, files: Sequence[PathChange], syncs: Sequence[Sync]
     ) -> dict[ObjectId, bool]:
-        """Return the enforced IOSXEConfigs of changed CiscoDevices, whose write may have waited for that change."""
+        """Return the enforced configurations of the CiscoDevices in modified files, whose write may have waited.
+
+        Each maps to True, which means that it keeps the spec of an earlier commit.
+        """
         devices = {
             NamespacedName(document.id.namespace or _get_target_namespace(sync), document.id.name)
             for file in files
@@ -342,7 +352,7 @@ class CommitFollower:
         return [*(mark_window_waits(steps) if self._opens_too_late(syncs) else steps), *scope.unread]
 
     def _opens_too_late(self, syncs: Sequence[Sync]) -> bool:
-        """Return True if some of the Syncs are outside their windows, and none of those opens before the time is up."""
+        """Return True if some Syncs are outside their maintenance windows, and none of those opens by the timeout."""
         now = self._client.clock.wall()
         end = now + timedelta(seconds=min(self._deadline_s - self._client.clock.boot_s(), _LONGEST_WAIT_S))
         states = (evaluate_windows(list(map(get_json, sync.spec.windows)), now=now) for sync in syncs)
@@ -350,7 +360,7 @@ class CommitFollower:
         return bool(closed) and all(state.opens_at is None or state.opens_at > end for state in closed)
 
     async def _find_unsent_secrets(self, scopes: Sequence[_Scope]) -> list[ObjectId]:
-        """Return the configurations that the commit does not change, and whose device lacks a new secret."""
+        """Return the configurations that the commit does not change, but whose changed secret is not yet written."""
         keys: set[ObjectId] = set()
         for namespace in {self._request.namespace or scope.source.namespace for scope in scopes}:
             for resource in DEVICE_CONFIGS.values():
@@ -421,7 +431,7 @@ class ProgressEstimator:
 
 
 def _get_settle_s(*steps: FollowStep) -> float:
-    """Return for how many seconds a blocked step must stay unchanged before it counts as the result."""
+    """Return for how many seconds the steps must stay unchanged to count as final: longer if a device is missing."""
     is_missing = any(step.reason == GrantReason.DEVICE_NOT_FOUND for step in steps)
     return _MISSING_DEVICE_SETTLE_S if is_missing else _SETTLE_S
 

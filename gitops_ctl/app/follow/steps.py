@@ -30,7 +30,7 @@ class FollowReason(enum.StrEnum):
 
 
 class FollowResult(enum.StrEnum):
-    """What became of a commit."""
+    """The overall outcome of following a commit to its devices, which determines the command's exit code."""
 
     LANDED = "Landed"
     NOT_WRITTEN = "NotWritten"
@@ -46,11 +46,11 @@ class FollowResult(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FollowStep:
-    """The stage of a commit in one object. For a GitSource, `APPLIED` means accepted.
+    """How far a followed commit got in one GitSource, Sync or device. For a GitSource, `APPLIED` means accepted.
 
     Attributes:
         is_reached: False for a device whose Sync has not applied the commit yet.
-        awaits_window: it waits for a window that opens only after the time is up.
+        awaits_window: it waits for a maintenance window that opens only after the timeout.
         other_steps: what the user can do instead of `next_step`.
     """
 
@@ -94,7 +94,7 @@ class FollowedCommit:
 
 
 def _build_step(kind: str, obj: GitSource | Sync) -> FollowStep:
-    """Return a waiting step with the reason and message of the object's Ready condition, unless that is true."""
+    """Return a waiting step for an object, with its Ready condition's reason and message unless it is Ready."""
     ready = view_as(ConditionEntry, get_ready_condition(get_json(obj)))
     reason, message = ("", "") if ready.status == "True" else (ready.reason, ready.message)
     return FollowStep(kind, obj.metadata.namespace, obj.metadata.name, CommitStage.WAITING, reason, message)
@@ -132,7 +132,10 @@ def assess_source(source: GitSource, commit: FollowedCommit, *, is_fresh: bool) 
 
 
 def _find_recovery(recoveries: Sequence[Recovery], commit: FollowedCommit, step: FollowStep) -> FollowStep | None:
-    """Return a blocked step if a recovery skipped the commit. Such a commit is in the accepted history all the same."""
+    """Return `step` as blocked if a recovery commit skipped the followed commit, or else None.
+
+    A skipped commit is an ancestor of the accepted one although it was never accepted.
+    """
     for recovery in recoveries:
         if recovery.commit != commit.id and commit.is_in(recovery.commit) and not commit.is_in(recovery.base):
             message = f"the commit was never accepted; the recovery {recovery.commit[:12]} took its place"
@@ -148,7 +151,11 @@ def reads_file(sync: Sync, file: str) -> bool:
 
 
 def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> FollowStep:
-    """Return the stage in a Sync of the commit that changed `files`. Held objects of other files do not count."""
+    """Return how far a Sync got with the commit that changed `files`: applied, waiting or blocked.
+
+    Held objects of other files do not count, unless the Sync renders. `is_fresh` means that it has reconciled since we
+    asked it to; without that, only a suspended Sync is blocked.
+    """
     status, step = sync.status, _build_step("Sync", sync)
     applied = replace(step, stage=CommitStage.APPLIED, reason="", message="")
     if commit.is_in(status.last_applied_revision or ""):
@@ -197,9 +204,10 @@ def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:
 
 
 def is_finished(steps: Collection[FollowStep]) -> bool:
-    """Return True if nothing more happens without a person, or before the time is up.
+    """Return True if no step can advance without a person, or before the timeout.
 
-    What is behind a Sync that has stopped would wait forever. The devices that it did apply are still written.
+    Once a GitSource or Sync has failed or waits for a late window, only the devices that the commit has already reached
+    are waited for.
     """
     has_stopped = any(not step.is_device and (step.stage.is_failure or step.awaits_window) for step in steps)
     return all(
@@ -209,7 +217,11 @@ def is_finished(steps: Collection[FollowStep]) -> bool:
 
 
 def decide_result(steps: Iterable[FollowStep], *, is_stale: bool, has_proposal: bool = False) -> FollowResult:
-    """Return the result for the last steps that were seen. `has_proposal`: the user's change waits for approval."""
+    """Return the overall result of following a commit, from the last step of each object.
+
+    A failed step takes precedence, then `is_stale` (resolved files do not match their data), then `has_proposal` (the
+    user's change waits for approval), then a timeout.
+    """
     stages = {step.stage for step in steps}
     if any(stage.is_failure for stage in stages):
         return FollowResult.STOPPED

@@ -1,4 +1,4 @@
-"""Plans the edit of the data that gives a local user a new password. It writes no file.
+"""Plan the edit of Network as Code data that gives a device's local user a new password. It writes no file.
 
 The password becomes `!env KEY` in the place where the data declares the user, which other devices may share. A user
 that the data lacks is added to the device's own entry.
@@ -24,12 +24,12 @@ from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 
 @dataclass(frozen=True, slots=True)
 class PasswordEdit:
-    """A planned edit of the data that gives the user `name` on one device a new password.
+    """A planned edit of the Network as Code data that gives the user `name` on one device a new password.
 
     Attributes:
         model: that user, or the one that a new user is a copy of.
         is_declared: `model` is from the data, and not from the device.
-        key: under which the password is stored.
+        key: the Secret key under which the password is stored.
     """
 
     device: ResolvedDevice
@@ -47,7 +47,7 @@ class PasswordEdit:
 
 
 def resolve_devices(tree: RepositoryTree) -> dict[str, ResolvedDevice]:
-    """Return the devices of all data that has resolved files, by the name of that file's object."""
+    """Resolve each Network as Code project that has resolved files, and return its devices by object name."""
     roots = {target.root for target in find_resolved_files(tree).devices}
     return {device.object_name: device for root in sorted(roots) for device in resolve_files(tree.files, root).devices}
 
@@ -61,7 +61,7 @@ def find_password_key(device: ResolvedDevice, name: str) -> str:
 def plan_password_edits(
     tree: RepositoryTree, wanted: Sequence[PasswordEdit]
 ) -> tuple[dict[str, bytes], dict[str, ResolvedDevice]]:
-    """Return the new content of the files that change, and all devices as they resolve then.
+    """Apply password edits in memory. Return the changed files' content by path, and all devices resolved from it.
 
     Raises:
         Refused: the data cannot be edited in place, for example because a template has the user.
@@ -82,7 +82,7 @@ def plan_password_edits(
 
 
 def _find_origin(edit: PasswordEdit) -> Origin:
-    """Return the place of the declared password or name, or else that of the device's own entry."""
+    """Return the file and line to edit: the declared user's password or name, or else the device's own entry."""
     if not edit.is_declared:
         return edit.device.origin
     key = edit.model.password_key if edit.model.password_key in edit.model.entry else "name"
@@ -109,7 +109,10 @@ def _edit_file(path: str, text: bytes, by_line: Mapping[int, PasswordEdit]) -> b
 
 
 def _list_places(reader: YamlReader) -> Iterator[tuple[int, tuple[int, str]]]:
-    """Yield the lines on which a user or a device may have its origin, each with the document and pointer of the entry."""
+    """Yield (line, (document index, entry pointer)) for the user and device entries of a YAML file.
+
+    Each entry is yielded for its own line and for those of its name, secret and password.
+    """
 
     def walk(value: Any, path: tuple[str, ...]) -> Iterator[str]:
         if isinstance(value, dict) and path[-2:-1] in (("usernames",), ("devices",)):
@@ -136,7 +139,7 @@ def _build_changes(reader: YamlReader, document: int, pointer: str, edit: Passwo
 
 
 def _build_addition(reader: YamlReader, document: int, users: str, edit: PasswordEdit) -> YamlEdit:
-    """Return the edit that adds a user to the list at the pointer `users`, and any missing mappings above it."""
+    """Return the edit that adds a user to the list at the pointer `users`, creating the list and parents if missing."""
     entry = build_raw_value(dict(edit.model.entry)) | {"name": edit.name} | edit.fields
     if "order" in entry and str(edit.model.entry["name"]) != edit.name:
         entry["order"] = edit.model.last_order + 1

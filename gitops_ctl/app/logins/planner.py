@@ -1,4 +1,4 @@
-"""Decides for each device whether its password is written, or only the stored one changes."""
+"""Plan a password change: which devices get it written through their data, and which only get it stored."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -25,7 +25,10 @@ _KEY_PREFIX: Final = "DEVICE_LOGIN_"
 
 @dataclass(frozen=True, slots=True)
 class NewLogin:
-    """The login that the devices are to get. An empty `username` keeps the name that each device has."""
+    """The login that the devices are to get. An empty `username` keeps the name that each device has.
+
+    With `is_stored_only`, no data is edited. With `enforces`, devices that are only compared are written to as well.
+    """
 
     username: str
     password: str = field(repr=False)
@@ -38,14 +41,14 @@ class NewLogin:
 
 @dataclass(slots=True)
 class RotationPlan:
-    """What to do for each device, by its name.
+    """The plan of a password change: what to do for each device, by its name.
 
     Attributes:
-        written: the devices whose data has the new password, with its key.
-        elsewhere: those whose password is changed by someone else.
+        written: the devices that get the password through their data, each with its `!env` key.
+        elsewhere: those whose password is changed by someone else, as on an authentication server.
         left: those that get no new password now, with the cause.
         files: the new content of the data files.
-        values: the forms of the password by key, which belong in each Secret of `value_secrets`.
+        values: the encoded password by key, to be stored in each Secret of `value_secrets`.
     """
 
     written: dict[str, str] = field(default_factory=dict)
@@ -69,7 +72,9 @@ class RotationPlanner:
         """By encryption type."""
 
     async def plan(self, selected: Sequence[StoredLogin]) -> RotationPlan:
-        """Return the plan. A device is read only if its data does not show who checks the login.
+        """Plan the password change for the selected devices, without writing anything.
+
+        A device is contacted only if its data shows neither the local user nor that a server checks logins first.
 
         Raises:
             Refused: the data cannot be edited, or the edit would also change a device that is not selected.
@@ -95,7 +100,11 @@ class RotationPlanner:
         return declared is None and not asks_server_first(device.kind, device.configuration)
 
     def _plan_device(self, stored: StoredLogin, running: JsonObject | GitopsError) -> PasswordEdit | None:
-        """Return the edit for a device that gets the password through its data, or note what happens instead."""
+        """Return the edit for a device that gets the password through its data, or None.
+
+        With None, the plan records it as `left` or `elsewhere`. `running` is the configuration read from the device, or
+        the error of that read.
+        """
         name, device, plan = stored.device, self._find_data(stored), self._plan
         if isinstance(running, TransientError):
             plan.left[name] = LoginState(LoginResult.UNREACHABLE, running.message)
@@ -140,8 +149,7 @@ class RotationPlanner:
         """Return the `!env` key for the new password in this encryption type, and add its value to the plan.
 
         A key from an earlier run that has this password is used again; otherwise a free one is taken. A stored value is
-        never
-        changed, so nothing reaches a device before the commit that names its key.
+        never changed, so nothing reaches a device before the commit that names its key.
         """
         if encryption not in self._keys:
             stored, password = dict(self._list_stored_values()), self._new.password
@@ -161,8 +169,7 @@ class RotationPlanner:
         """Record in the plan which devices the edited data gives the new password.
 
         An edit of shared data reaches more devices than it was made for. If one of them is not selected, it would not
-        have the
-        new login stored, so that raises Refused.
+        have the new login stored, so that raises Refused.
         """
         plan, by_name, others = self._plan, {item.device: item for item in selected}, []
         for name, config in self._configs.items():

@@ -21,9 +21,10 @@ _PARALLEL: Final = 16
 async def try_logins(
     endpoints: Sequence[SshEndpoint], action: Callable[[NetconfSession], Awaitable[T]]
 ) -> dict[str, T | GitopsError]:
-    """Log in to each device and run `action`. Return its result or the error for each device that was tried.
+    """Log in to each device and run `action`. Return its result or the error, by name, for each device that was tried.
 
-    The devices are tried one by one until one answers. If that one rejects the login, no other is tried.
+    To avoid locking the account, the devices are tried one by one until one accepts the login, and then the rest in
+    parallel. If one before that rejects the login or leaves it unanswered, no other is tried.
     """
     gate, results, waiting = LoginGate(_PARALLEL), dict[str, T | GitopsError](), list(endpoints)
 
@@ -50,6 +51,6 @@ async def confirm_access(session: NetconfSession) -> None:
 
 
 async def read_data(session: NetconfSession) -> JsonObject:
-    """Return the running configuration as data, without its secrets."""
+    """Read a device's running configuration, and return it as Network as Code data, without its secrets."""
     read = await read_whole_device(session)
     return import_resolvable(load_importer(read.driver).parse(read.running, read.profile), read.profile).configuration

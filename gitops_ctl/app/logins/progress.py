@@ -1,4 +1,4 @@
-"""Says how far a device is with its new password, and what the user does next. No I/O."""
+"""Judge from a configuration's status how far its device is with a password change. No I/O."""
 
 import re
 from dataclasses import dataclass
@@ -60,7 +60,10 @@ _PASSING_BLOCKS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class LiveConfig:
-    """What the controller has of a device's configuration, without the configuration itself."""
+    """The settings and status of a device configuration object that a password change needs, without its data.
+
+    `keys` are the Secret keys that it reads, `secret` is its first Secret, and `request` its reconcile request.
+    """
 
     name: str
     kind: str
@@ -95,7 +98,7 @@ class LiveConfig:
 
     @property
     def is_settled(self) -> bool:
-        """True if this generation has been applied to the device, and no write or undo is under way."""
+        """True if this generation has been applied to the device and not undone, and no write is under way."""
         status, outcome = self.status, self.status.outcome
         is_undone = (status.undo and status.undo.generation == self.generation) or self.is_being_undone
         is_applied = outcome and outcome.generation == self.generation and outcome.result in ("Applied", "Unchanged")
@@ -107,7 +110,10 @@ class LiveConfig:
 
     @property
     def may_be_written(self) -> bool:
-        """True if the worker has written this generation, or needs nothing from the user to do so."""
+        """True if the worker is writing or has written this generation, or has the management consent to do so.
+
+        A consent does not count if the configuration has failed or is halted.
+        """
         plan, grant = self.status.plan, self.status.grant
         has_consent = plan and grant and grant.has_consent("ManagementChange", plan.digest)
         is_stopped = self.status.phase == "Failed" or (grant and grant.state == "Halted")
@@ -117,11 +123,12 @@ class LiveConfig:
 def judge_write(
     config: LiveConfig, *, user: str, key: str, consented: str, is_opted_in: bool, is_new_user: bool = False
 ) -> LoginState:
-    """Return how far a device is with getting the password that is stored under `key`.
+    """Return how far a device is with getting the password of `user` that is stored under the Secret key `key`.
 
     Args:
         consented: the plan digest that the checkout has a consent for.
         is_opted_in: the checkout allows writes without a rollback, which the controller may not know yet.
+        is_new_user: the change creates the user.
     """
     status, grant = config.status, config.status.grant
     is_current = key in config.keys and config.drift_policy == "revert"
@@ -139,7 +146,7 @@ def judge_write(
 
 
 def _judge_save(config: LiveConfig) -> LoginState:
-    """Return the state of a device that has the new password. It is done only if a reload would keep that."""
+    """Return the state of a device that has the new password: `WRITTEN` only once it is saved for a reload."""
     if not config.writes_startup:
         return LoginState(LoginResult.UNSAVED, "a reload would bring the old password back")
     if config.status.unsaved:
@@ -181,7 +188,10 @@ def _judge_plan(config: LiveConfig, user: str, consented: str, *, is_new_user: b
 
 
 def _changes_only_password(status: IOSXEConfigStatus, user: str, *, is_new_user: bool) -> bool:
-    """Return True if the plan only sets the password of the user, or creates that user."""
+    """Return True if the planned write only sets the password of `user` or, with `is_new_user`, creates that user.
+
+    It is False if the plan has CLI blocks, or if the status does not list all differences.
+    """
     drift, plan = status.drift, status.plan
     if drift is None or plan is None or plan.counts.cli or drift.total != len(drift.entries):
         return False

@@ -30,11 +30,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class StoredLogin:
-    """The login of one device. Devices may share a `secret`.
+    """The login that the controller stores for one device, in the Secret `secret`, which devices may share.
 
     Attributes:
         endpoint: None if the login is unusable, which `problem` then explains.
-        has_fixed_username: the device's file sets the user name, which overrides the stored one.
+        has_fixed_username: the CiscoDevice sets the user name, which overrides the stored one.
     """
 
     device: str
@@ -49,7 +49,11 @@ class StoredLogin:
         return self.endpoint.login
 
     def is_cut_off_by(self, user: LocalUser, value: str) -> bool:
-        """Return True if no stored login would work once a local user has this value as its password."""
+        """Return True if giving the local `user` the encoded password `value` would lock the controller out.
+
+        That is so if the controller logs in as that user without a key, and neither its current nor its next password
+        matches.
+        """
         if self.endpoint is None or self.login.private_key or str(user.entry["name"]) != self.login.username:
             return False
         passwords = [login.password for login in (self.login, self.login.next) if login]
@@ -70,16 +74,16 @@ class LoginStore:
     logins: dict[str, StoredLogin]
 
     async def stage(self, client: "KubeClient", secret: str, *, username: str, password: str) -> None:
-        """Store the next login beside the present one. An empty `username` keeps the name."""
+        """Store the next login in a Secret beside the present one. An empty `username` keeps the name."""
         await self._patch(client, secret, {NEXT_USERNAME_KEY: username, NEXT_PASSWORD_KEY: password})
 
     async def replace(self, client: "KubeClient", secret: str, *, username: str, password: str) -> None:
-        """Make a login that is known to work the only one. An empty `username` keeps the name."""
+        """Replace the login in a Secret, and remove the staged next one. An empty `username` keeps the name."""
         values = {"password": password, NEXT_USERNAME_KEY: "", NEXT_PASSWORD_KEY: ""}
         await self._patch(client, secret, values | ({"username": username} if username else {}))
 
     async def _patch(self, client: "KubeClient", name: str, values: Mapping[str, str]) -> None:
-        """Set some keys in one request. An empty value removes its key."""
+        """Set keys of the Secret `name` in one request, unless it has those values. An empty value removes its key."""
         secret = self.secrets[name]
         if any(secret.data.get(key, b"") != value.encode() for key, value in values.items()):
             data = {key: b64encode(value.encode()).decode() or None for key, value in values.items()}

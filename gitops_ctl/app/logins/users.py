@@ -1,4 +1,4 @@
-"""Finds the user of a login in a device's configuration, whatever the product. No I/O."""
+"""Find local users and login methods in the Network as Code data of an IOS XE or IOS XR device. No I/O."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -8,7 +8,7 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_st
 
 
 class _Layout(NamedTuple):
-    """Where the data of a product has its users and its login methods.
+    """Where a device type's Network as Code data has its local users and its login methods.
 
     `type_keys` maps each key that holds a password to the key with its encryption type.
     """
@@ -84,7 +84,10 @@ def find_user(kind: str, configuration: JsonObject, name: str) -> LocalUser | No
 
 
 def find_login_password(kind: str, configuration: JsonObject, pointer: str) -> LocalUser | None:
-    """Return the user whose password is at a pointer, if the device checks a login against it."""
+    """Return the local user whose password is at a JSON pointer in the configuration, or None.
+
+    It is also None if a TACACS+ or RADIUS server checks logins first.
+    """
     if (layout := _LAYOUTS.get(kind)) is None or asks_server_first(kind, configuration):
         return None
     users = (

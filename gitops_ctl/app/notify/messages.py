@@ -66,14 +66,14 @@ def get_message_id(notifications: Sequence[Notification]) -> str:
 
 
 def sign_payload(payload: str, *, message_id: str, key: bytes, now: datetime) -> dict[str, str]:
-    """Return the headers that the Standard Webhooks specification defines."""
+    """Sign a webhook body with HMAC-SHA256, and return the ID, timestamp and signature headers of Standard Webhooks."""
     timestamp = str(int(now.timestamp()))
     signature = base64.b64encode(hmac.digest(key, f"{message_id}.{timestamp}.{payload}".encode(), "sha256")).decode()
     return {"webhook-id": message_id, "webhook-timestamp": timestamp, "webhook-signature": f"v1,{signature}"}
 
 
 def build_chat_text(notifications: Sequence[Notification], *, cluster: str) -> str:
-    """Return one message: a line for each of the most urgent notifications, and the numbers of the rest."""
+    """Return one chat message: a line for each of the five most urgent notifications, and counts of the rest."""
     ordered = sorted(notifications, key=lambda item: list(Topic).index(item.problem.topic))
     listed, rest = ordered[:CHAT_LINES], Counter(item.problem.topic for item in ordered[CHAT_LINES:])
     lines = [neutralize(f"gitops-ctl {cluster}")]
@@ -91,9 +91,10 @@ def _format_line(notification: Notification, *, limit: int) -> str:
 
 
 def neutralize(text: str) -> str:
-    """Return one line in which no chat service finds a mention or markup.
+    """Return the text as one line in which no chat service finds a mention or markup.
 
-    The services share no way of escaping, so the characters are replaced with their fullwidth forms.
+    The services share no way of escaping, so such characters are replaced with their fullwidth forms, and backticks
+    with apostrophes.
     """
     line = " ".join("".join(char if char.isprintable() else " " for char in text).split())
     return _MARKUP.sub(lambda match: chr(ord(match[0]) + _FULLWIDTH_OFFSET), line.replace("`", "'"))

@@ -9,7 +9,7 @@ from gitops_ctl.core.ids import NamespacedName
 
 
 class Topic(enum.StrEnum):
-    """Why a person is needed, most urgent first."""
+    """The category of a notification: why a person is needed. The members are ordered most urgent first."""
 
     ROLLOUT_FAILED = "RolloutFailed"
     COMMIT_REFUSED = "CommitRefused"
@@ -20,10 +20,10 @@ class Topic(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class NotifiedProblem:
-    """Something about one object that needs a person.
+    """A problem of one object that needs a person, and so is worth a notification.
 
     Attributes:
-        instance: tells it from other problems with this topic and reason, such as by a commit.
+        instance: distinguishes it from other problems with this topic and reason, for example by a commit.
         url: a page on which to act.
         is_shared: many objects have it for one cause, so it is announced once for their namespace.
     """
@@ -61,7 +61,7 @@ class NotificationSubject:
 
 @dataclass(frozen=True, slots=True)
 class Notification:
-    """A problem, and when it was noticed."""
+    """A notification to deliver: a problem, the object that has it, and when it was noticed."""
 
     subject: NotificationSubject
     problem: NotifiedProblem

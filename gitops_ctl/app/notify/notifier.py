@@ -2,8 +2,8 @@
 
 Nothing here blocks or fails a reconcile. Invalid settings are reported, and the last valid ones stay in use.
 
-A problem is new if the record does not know it. It becomes known in the same write that stores its notification, so a
-crash at any point repeats a notification at worst.
+A problem is new if the stored delivery record does not list it. It is listed in the same write that stores its
+notification, so a crash at any point repeats a notification at worst.
 """
 
 import asyncio
@@ -34,7 +34,10 @@ log = get_logger(__name__)
 
 
 class Notifier:
-    """Queues notifications from its creation on, and sends them while `run` runs."""
+    """Turns new problems of objects into notifications, and queues them for the endpoints in a settings file.
+
+    It queues from its creation on, and sends while `run` runs.
+    """
 
     def __init__(self, path: Path, deps: NotifyDependencies) -> None:
         self._path, self._deps = path, deps
@@ -60,7 +63,7 @@ class Notifier:
         self._store = store
 
     def observe_change(self, subject: NotificationSubject, old: ObjectSummary | None, new: ObjectSummary) -> None:
-        """Announce the new problems of an object. `old` is None if this manager has not seen it before."""
+        """Queue a notification for each new problem of an object. `old` is None if this manager has not seen it."""
         if old is None and subject.kind in self._known:
             problems = list(list_problems(subject.kind, new))
         else:
@@ -69,7 +72,7 @@ class Notifier:
             self._announce(subject, problem)
 
     def observe_kind(self, kind: str, objects: Iterable[tuple[NotificationSubject, ObjectSummary]]) -> None:
-        """Given all objects of a kind, announce the problems that are not known, and forget those that have cleared."""
+        """Given all objects of a kind, queue notifications for new problems, and forget those that have cleared."""
         current, known, now = set(), self._known.get(kind), self._deps.clock.wall()
         for subject, summary in objects:
             found = {Notification(subject, problem, now).fingerprint for problem in list_problems(kind, summary)}
@@ -81,14 +84,14 @@ class Notifier:
             self._saving.trigger()
 
     def observe_event(self, obj: JsonObject, reason: str, note: str) -> None:
-        """Announce the problem that an Event is about, if any."""
+        """Queue a notification if an Event reports drift that a Sync repaired. Other Events are ignored."""
         kind = get_str(obj, "kind")
         if (problem := plan_for_event(kind, reason=reason, note=note)) is not None:
             key, uid = NamespacedName.from_object(obj), get_str(obj, "metadata", "uid")
             self._announce(NotificationSubject(get_str(obj, "apiVersion"), kind, key, uid), problem)
 
     async def run(self) -> None:
-        """Send notifications, write the record and follow the settings file until cancelled."""
+        """Send notifications, save the delivery record, and reload the settings file periodically, until cancelled."""
         tasks: dict[Outbox, asyncio.Task[None]] = {}
         async with asyncio.TaskGroup() as group:
             group.create_task(self._saving.run(), name="notification record")

@@ -1,4 +1,4 @@
-"""The file of notification endpoints. Its URLs and keys are secrets, so no error quotes a value."""
+"""Load the settings file that lists the notification endpoints. URLs and keys are secrets, so errors omit values."""
 
 import base64
 import binascii
@@ -83,7 +83,7 @@ class Endpoint(StrictModel):
 
 
 class NotificationSettings(StrictModel):
-    """The whole file. `cluster` names the sender in each message."""
+    """The settings file for notifications: the endpoints, and the `cluster` name that each message carries."""
 
     cluster: Annotated[str, Field(max_length=63)] = ""
     endpoints: Annotated[tuple[Endpoint, ...], Field(max_length=MAX_ENDPOINTS)]
@@ -97,7 +97,7 @@ class NotificationSettings(StrictModel):
 
 
 def load_settings(path: Path) -> NotificationSettings:
-    """Read and validate the file.
+    """Read and validate the settings file that lists the notification endpoints.
 
     Raises:
         Refused: NOTIFICATIONS_INVALID.

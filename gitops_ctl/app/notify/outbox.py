@@ -1,4 +1,4 @@
-"""The queue of one endpoint. Adding never waits; one task sends what is queued, within the rate limit."""
+"""The notification queue of one endpoint. Adding never waits; one task sends what is queued, within a rate limit."""
 
 import asyncio
 from collections import deque
@@ -47,7 +47,10 @@ class NotifyDependencies:
 
 
 class Outbox:
-    """Delivers notifications in order. `endpoint` and `cluster` may be replaced while it runs."""
+    """Queues the notifications of one endpoint, and sends them in batches, with a rate limit and retries.
+
+    `endpoint` and `cluster` may be replaced while it runs.
+    """
 
     def __init__(self, endpoint: Endpoint, cluster: str, deps: NotifyDependencies, on_done: Callable[[], None]) -> None:
         """Create an empty outbox. `on_done` is called whenever notifications have left the queue."""
@@ -77,7 +80,7 @@ class Outbox:
         self._has_overflowed = True
 
     async def run(self) -> None:
-        """Send until cancelled."""
+        """Send queued notifications in batches until cancelled, retrying with backoff and dropping expired ones."""
         clock = self._deps.clock
         while True:
             await self._is_filled.wait()
@@ -119,8 +122,9 @@ class Outbox:
     def _make_way(self, count: int) -> None:
         """After a failed send of `count` notifications, keep an old one from blocking the queue.
 
-        Once the first has waited an hour, the message itself may be the cause, and failures never expire. The next
-        message is then half as large. A single notification moves to the end of the queue.
+        Once the first has waited an hour, the message itself may be the cause, and notifications of failures never
+        expire. The next batch is then half as large. If it was a single notification, that moves to the end of the
+        queue.
         """
         if self._queue[0][0] < self._deps.clock.boot_s() - MAX_AGE_S:
             self._batch_size = max(1, count // 2)

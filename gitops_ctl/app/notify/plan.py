@@ -17,14 +17,18 @@ FAILURE_CATCH_UP: Final = timedelta(days=1)
 
 
 def list_problems(kind: str, summary: ObjectSummary) -> tuple[NotifiedProblem, ...]:
-    """Return what needs a person now. A suspended object needs nobody."""
+    """Return the current problems of an object that need a person. A suspended object has none."""
     return () if summary.is_suspended else tuple(_RULES[kind](summary))
 
 
 def plan_notifications(
     kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime
 ) -> list[NotifiedProblem]:
-    """Return the problems to announce after a change. `old` is None if nothing is known of the object's past."""
+    """Return the problems that `new` has and `old` had not, plus one if drift was repaired in between.
+
+    If `old` is None, all current problems are returned if the object changed recently: within ten minutes, or within a
+    day for failures.
+    """
     if old is None:
         return [
             problem
@@ -97,7 +101,7 @@ def _check_rollout(rollout: ObjectSummary) -> Iterator[NotifiedProblem]:
 
 
 def _is_halted(rollout: ObjectSummary) -> bool:
-    """Return True if a rollout has stopped although nobody paused it."""
+    """Return True if a rollout stopped by itself: for a refused revision, revoked approver, or changed inputs."""
     is_fenced = any(rollout.get_condition(kind).status == "True" for kind in ("PolicyChanged", "SourceChanged"))
     return rollout.ready.reason in ("RevisionRefused", "ApproverRevoked") or (is_fenced and rollout.phase == "Paused")
 

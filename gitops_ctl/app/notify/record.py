@@ -1,4 +1,4 @@
-"""What the next manager needs in order to lose no notification and repeat none. It is stored in one ConfigMap."""
+"""Store the notifier's state in a ConfigMap, so that the next manager neither loses nor repeats notifications."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -25,7 +25,7 @@ log = get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class DeliveryRecord:
-    """The state of the notifier.
+    """The notifier's stored state: which problems are already known, and which notifications are undelivered.
 
     Attributes:
         known: by kind, the fingerprints of the current problems that are queued, were sent, or are older than the
@@ -38,7 +38,7 @@ class DeliveryRecord:
 
 
 def encode_record(record: DeliveryRecord) -> str:
-    """Return the record as JSON, cut to the size of a ConfigMap.
+    """Return the notifier's delivery record as JSON, dropping entries so that it fits into a ConfigMap.
 
     Queued failures are kept first. The next manager does not know a problem that was left out, and so announces it
     again.
@@ -57,7 +57,10 @@ def encode_record(record: DeliveryRecord) -> str:
 
 
 class RecordStore:
-    """Reads and writes the ConfigMap, which the chart creates. Only one manager at a time may use it."""
+    """Loads and saves the notifier's delivery record in a ConfigMap. Only one manager at a time may use it.
+
+    The chart creates the ConfigMap.
+    """
 
     def __init__(self, client: KubeClient, namespace: str) -> None:
         self._client, self._path = client, CONFIG_MAP.path(namespace, RECORD_NAME)

@@ -1,4 +1,4 @@
-"""The child process that sends one message.
+"""The child process that sends one notification message to a webhook or a chat service.
 
 It reads a request from stdin, and writes `{}` or `{"problem": ...}` to stdout. A problem is made of our own words,
 status codes and names of exception types only, because libraries and servers quote the URL.
@@ -30,7 +30,7 @@ _SECONDS: Final = re.compile(r"[0-9]{1,6}")
 
 
 def main() -> None:
-    """Serve one request."""
+    """Read one request from stdin, send its webhook or chat message, and write `{}` or the problem to stdout."""
     die_with_parent()
     forbid_core_dumps()
     request: JsonObject = json.load(sys.stdin.buffer)

@@ -25,7 +25,7 @@ _MAX_RESPONSE_BYTES: Final = 4096
 
 @dataclass(frozen=True, slots=True)
 class ChildSender:
-    """The production sender."""
+    """Sends notifications to a webhook or chat endpoint from a child process, which is killed after `timeout_s`."""
 
     clock: Clock
     timeout_s: float = 20.0

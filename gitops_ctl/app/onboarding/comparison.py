@@ -50,7 +50,8 @@ async def wait_for_comparisons(
 ) -> None:
     """Wait for the worker to compare each device with the commit `head`, and store the result in its `comparison`.
 
-    After `limit_s` without progress, each remaining device gets the reason why it has no result.
+    It first asks the GitSource to fetch, and waits for the Sync to apply the commit. After `limit_s` without progress,
+    each remaining device gets the reason why it has no result.
     """
     clock = client.clock
     token = make_request_token(clock)
@@ -95,10 +96,11 @@ async def _wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, lim
 async def _request_comparisons(
     client: KubeClient, namespace: str, devices: Sequence[OnboardedDevice], request: JsonObject
 ) -> dict[str, tuple[OnboardedDevice, bool]]:
-    """Ask for a new comparison of each device in report mode that has an earlier result.
+    """Ask for a new comparison of each device in report mode that has an earlier result, by patching in `request`.
 
-    Return the devices to wait for by the path of their configuration, each with True if it got the request. An enforced
-    device gets none, since that would also retry a failed write.
+    Return the devices to wait for by the API path of their configuration, each with True if it got the request. An
+    enforced device gets none, since that would also retry a failed write. A device without a configuration gets a
+    problem as its `comparison` instead.
     """
     drivers = {device.facts.driver if device.facts else DEFAULT_DRIVER for device in devices}
     configs: dict[str, tuple[str, bool]] = {}

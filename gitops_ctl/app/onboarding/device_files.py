@@ -1,4 +1,4 @@
-"""Writes the data, the CiscoDevices, the Sync and the resolved files into the draft."""
+"""Write the Network as Code data, CiscoDevices, Sync and resolved files of onboarded devices into a draft commit."""
 
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Sequence
@@ -39,7 +39,7 @@ from gitops_ctl.trust.committing import write_files
 
 @dataclass(frozen=True, slots=True)
 class DraftEditor:
-    """Reads the Network as Code data of a draft, and adds the files of devices to it.
+    """Reads the Network as Code data of the commit that `onboard` prepares, and adds the files of devices to it.
 
     Attributes:
         report_problems: shows diagnostics to the user. It must raise if one is an error.
@@ -71,12 +71,12 @@ class DraftEditor:
         sync: JsonObject,
         groups: Sequence[str] = (),
     ) -> None:
-        """Write the missing data, CiscoDevices and Sync for the devices that were read, and then their resolved files.
+        """Write into the draft the missing data, CiscoDevices and Sync for these devices, then their resolved files.
 
         Imported devices join `groups`, even if their values differ from those of a group.
 
         Raises:
-            Refused: USAGE, the commit would change a device that is enforced.
+            Refused: the commit would change an enforced device or remove a resolved file, or a needed path is taken.
         """
         roots = self.repository.contents.list_roots()
         if not roots:
@@ -138,9 +138,10 @@ class DraftEditor:
 
 
 def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevice]) -> list[str]:
-    """Set `driftPolicy: report` for each enforced device that has no CiscoDevice yet, and return their names.
+    """Set `driftPolicy: report` in the draft for each enforced device without a CiscoDevice, and return their names.
 
-    Its configuration was enforced on whatever device had the name before, and onboarding changes no device.
+    Its configuration was enforced on whatever device had the name before, and onboarding changes no device. Files in
+    `repository.adopted` are left alone.
     """
     enforced = repository.contents.list_enforced()
     names = [device.listed.object_name for device in devices if not device.declared]

@@ -27,7 +27,7 @@ from gitops_ctl.trust.checkout import Checkout
 
 @dataclass(frozen=True, slots=True)
 class LiveState:
-    """What a system has in the namespace of the devices. It is empty for one that is not running yet."""
+    """What a cluster already has in the namespace that devices are onboarded to. Empty if it is not running yet."""
 
     host: str = ""
     existing: ExistingObjects = field(default_factory=lambda: ExistingObjects(EMPTY, EMPTY, EMPTY))
@@ -45,10 +45,10 @@ async def follow_repository(
     *,
     kinds: Iterable[str] = (),
 ) -> None:
-    """Apply the GitSource, the Sync, its permissions and `secrets`, where they are missing or differ.
+    """Make the cluster follow a checkout's repository: apply the GitSource, the Sync, its permissions and `secrets`.
 
     A new GitSource trusts HEAD. An existing one keeps its trust root, so every later commit is verified. The Sync may
-    apply CiscoDevices, IOSXEConfigs and the configurations of `kinds`.
+    apply CiscoDevices, IOSXEConfigs and the configurations of `kinds`; with a new GitSource, also what HEAD declares.
     """
     existing, head = live.existing, checkout.commit("HEAD")
     resources: Resources = {

@@ -1,4 +1,4 @@
-"""Decides where the files of the devices go. What the repository already has wins over the defaults. No I/O."""
+"""Decide where `onboard` puts the devices' files. What the repository already has wins over the defaults. No I/O."""
 
 import posixpath
 import re
@@ -22,7 +22,11 @@ DEFAULT_NAMESPACE: Final = "network"
 
 @dataclass(frozen=True, slots=True)
 class RepositoryLayout:
-    """The namespace, the Sync and the directories of the devices. `has_sync` is True if the Sync is in Git."""
+    """Where `onboard` puts devices: their namespace, their Sync and their directories.
+
+    `path` is the Sync's directory, `inventory` that of the CiscoDevices, and `configs` that of the resolved files.
+    `has_sync` is True if the Sync is in Git already.
+    """
 
     namespace: str
     path: str

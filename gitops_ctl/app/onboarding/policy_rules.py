@@ -12,9 +12,10 @@ from gitops_ctl.trust.policy.template import DEVICE_RULES
 
 
 def list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> Iterator[tuple[PolicyRule, GroupKind]]:
-    """Yield each rule for IOSXEConfig with a kind to add to it, unless that kind has a rule for one of its verbs.
+    """Yield (rule, kind) for each trust rule that names IOSXEConfig and should also get one of `kinds`.
 
-    Extending a rule keeps its position and its conditions.
+    A pair is skipped if a rule already names that kind for one of the rule's verbs. Extending a rule keeps its position
+    and its conditions.
     """
     for kind in kinds:
         decided = {verb for rule in policy.rules if kind in (rule.kinds or ()) for verb in rule.verbs}
@@ -28,7 +29,8 @@ def list_missing_rules(
 ) -> Iterator[JsonObject]:
     """Yield new trust rules for the verbs on devices and configurations that no rule covers yet.
 
-    A further kind gets a copy of the rule for IOSXEConfig. Other verbs go to the roles that may change the policy.
+    Each of `more_kinds` gets a copy of the rule for IOSXEConfig. Other verbs go to the roles that may change the
+    policy. `directories` has the directory of each kind's files, by kind name.
     """
 
     def find_rule(verb: object, kind: GroupKind) -> PolicyRule | None:

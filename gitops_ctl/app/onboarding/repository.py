@@ -39,7 +39,10 @@ _VARIABLE_FILES: Final = (".tfvars", ".tfvars.json")
 
 @dataclass(frozen=True, slots=True)
 class RepositoryContents:
-    """The documents that matter to onboarding. `roots` has the path of the project of each product that has data."""
+    """The CiscoDevices (by name), device configurations and Syncs that `onboard` found in a repository.
+
+    `roots` has the directory of the Network as Code project of each product, such as `iosxe`, that has data.
+    """
 
     roots: Mapping[str, str]
     devices: Mapping[str, Document]
@@ -51,7 +54,7 @@ class RepositoryContents:
         return list(dict.fromkeys(self.roots.values()))
 
     def choose_root(self, product: str) -> str:
-        """Return the project for new data of a product: its own, else that of another product, else ""."""
+        """Return the project directory for new data of a product: its own, else another product's, else ""."""
         return self.roots.get(product, next(iter(self.roots.values()), ""))
 
     def list_enforced(self) -> dict[str, Document]:
@@ -62,11 +65,12 @@ class RepositoryContents:
 
 @dataclass(frozen=True, slots=True)
 class DraftRepository:
-    """A checkout, which may not be a Git repository yet, and its draft.
+    """A user's checkout, which may not be a Git repository yet, and the temporary clone that `onboard` edits.
 
     Attributes:
+        draft: the directory of that clone.
         head: the checked-out commit; empty if there is none.
-        adopted: uncommitted files of the user that the draft has.
+        adopted: uncommitted files of the user that were copied into the draft.
     """
 
     checkout: Path
@@ -77,10 +81,10 @@ class DraftRepository:
     adopted: frozenset[str]
 
     def list_changes(self) -> dict[str, bytes]:
-        """Return the files in which the draft differs from `head`.
+        """Return the content of the draft's new and modified files by path, except Terraform variable files.
 
         Raises:
-            Refused: USAGE, writing one would overwrite an uncommitted edit.
+            Refused: USAGE, writing one to the checkout would overwrite an uncommitted edit.
         """
         names = _list_names(self.draft, "ls-files", "-z", "--others", "--modified")
         changes = {
@@ -106,14 +110,17 @@ class DraftRepository:
         return (self.checkout / ".git").exists() and bool(run_git("remote", directory=self.checkout))
 
     def list_secret_users(self, directory: str) -> list[JsonObject]:
-        """Return the draft's configurations in a directory that refer to Secrets."""
+        """Return the documents of the draft's YAML files in `directory` that contain `secretRefs`."""
         contents = ((file.name, file.read_bytes()) for file in (self.draft / directory).glob("*.yaml"))
         return [
             item.tree for name, data in contents if b"secretRefs:" in data for item in load(data, file=name).documents
         ]
 
     def require_committed_data(self, names: Collection[str]) -> None:
-        """Refuse to import a device that only uncommitted data has, since it would then be defined twice."""
+        """Raise Refused if the checkout's uncommitted data defines one of the devices to import, `names`.
+
+        It would otherwise be defined twice. Nothing is checked while the repository has no CiscoDevice.
+        """
         if not self.contents.devices or not run_git("status", "--porcelain", directory=self.checkout):
             return
         projects = (resolve_files(DirectoryFiles(self.checkout), root) for root in self.contents.list_roots())
@@ -130,9 +137,10 @@ class DraftRepository:
 
 @contextmanager
 def open_draft(directory: Path) -> Iterator[DraftRepository]:
-    """Yield the repository that contains `directory`, with a temporary draft of its next commit.
+    """Yield the repository that contains `directory`, with a temporary clone in which to prepare its next commit.
 
-    An empty directory is a new repository of its own.
+    An empty directory is a new repository of its own. If no CiscoDevice is committed yet, the uncommitted data and
+    documents are copied into the clone.
     """
     directory = directory.resolve()
     checkout = find_repository_root(directory) if any(directory.iterdir()) else directory
@@ -179,7 +187,7 @@ def _adopt_working_tree(checkout: Path, draft: Path) -> Iterator[str]:
 
 
 def read_contents(root: Path) -> RepositoryContents:
-    """Find the data, CiscoDevices, resolved files and Syncs below a directory."""
+    """Find the Network as Code projects, CiscoDevices, device configurations and Syncs below a directory."""
     entries = scan_worktree(root, excluded=frozenset(list_git_ignored(root)))
     data_files: list[str] = []
     documents: list[Document] = []

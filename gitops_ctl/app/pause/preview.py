@@ -1,8 +1,8 @@
-"""Show what is written once a pause or a suspended Sync no longer holds it.
+"""Preview what will be written once a pause or a Sync's suspension ends.
 
-A status may be minutes old, and a commit or a change by hand may be newer. So the preview works in the order in which
-a change travels: it has the GitSource fetch, the Sync apply, and the worker compare each released device. It waits
-for each answer before it asks the next. What does not answer in time is named, because its writes are then unknown.
+A status may be minutes old, and a commit or a change by hand may be newer. So the preview works in the order in which a
+change travels: it has the GitSource fetch, the Sync apply, and the worker compare each released device. It waits for
+each answer before it asks the next. What does not answer in time is named, because its writes are then unknown.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -58,7 +58,11 @@ async def preview_resume(
     before: Mapping[NamespacedName, SyncHolds],
     change: Callable[[SyncHolds], SyncHolds],
 ) -> ResumePreview:
-    """Return what would be written if `change` were applied to the holds that the Syncs have now, `before`."""
+    """Return what would be written to devices if `change` were applied to the Syncs' pauses and suspensions.
+
+    `before` has those by Sync. To be current, the preview asks the manager to fetch and apply, and the worker to
+    compare the released devices.
+    """
     device_syncs = scope.targets
     after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
 
@@ -104,9 +108,9 @@ async def _build_preview(
 
 
 async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str:
-    """Ask the source to fetch and the Sync to apply. Return a warning if the Sync may still lack a commit, else "".
+    """Ask a Sync's source to fetch and the Sync to apply, and wait. Return a warning if it may lack a commit, else "".
 
-    Such a commit may keep a change by hand that the preview shows as reverted.
+    The missing commit may keep a manual change that the preview shows as reverted.
     """
     sync, token = await client.get(SYNC.path(*key)), REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
     source = GIT_SOURCE.path(key.namespace, view_as(Sync, sync).spec.source_ref.name)
@@ -169,7 +173,10 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
 
 
 async def _add_others(client: "KubeClient", preview: ResumePreview, namespace: str, is_released: IsReleased) -> None:
-    """Add a line for each network controller and rollout that is released. Their own commands show the details."""
+    """Add a preview line for each enforced controller config and running rollout that the resume releases.
+
+    Their own commands show the details.
+    """
     for config in await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace)):
         key, view = NamespacedName.from_object(config), view_as(NetworkControllerConfig, config)
         controller = NamespacedName(key.namespace, view.spec.controller_ref.name)

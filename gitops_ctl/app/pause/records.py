@@ -20,7 +20,11 @@ _TRIES: Final = 20
 
 
 def end_pauses(pauses: Iterable[Pause], *, namespace: str, names: Collection[str]) -> Iterator[Pause]:
-    """Yield what remains after the named targets of a namespace are resumed. Without names, all of them are."""
+    """Yield the pauses that remain after the targets `names` in a namespace are resumed. No names means all targets.
+
+    A pause of all targets stays, and records the names as resumed. Pauses of other namespaces are unchanged; an empty
+    `namespace` matches every pause.
+    """
     for pause in pauses:
         if namespace and pause.namespace not in ("", namespace):
             yield pause

@@ -22,7 +22,7 @@ _WRITERS: Final = (*resources.DEVICE_CONFIGS.values(), resources.NETWORK_CONTROL
 
 @dataclass(frozen=True, slots=True)
 class PauseScope:
-    """The devices, network controllers and Talos clusters of a namespace, or of all.
+    """What can be paused in one namespace or in all: the devices, network controllers and Talos clusters.
 
     Attributes:
         targets: each with the Sync that owns it.
@@ -37,10 +37,13 @@ class PauseScope:
     hidden: Sequence[str]
 
     def select(self, names: Sequence[str], *, also: Iterable[NamespacedName] = ()) -> list[NamespacedName]:
-        """Return the targets with these names, which may be spelt as in the data. `also` has further known names.
+        """Return the targets with these names, each an object name or a name as the data spells it.
+
+        `also` has further targets that count as known.
 
         Raises:
-            NotFound, Refused: a name is unknown, or is in several namespaces.
+            NotFound: a name is unknown.
+            Refused: the selected targets are in several namespaces.
         """
         wanted = {build_object_name(name): name for name in names}
         selected = sorted(target for target in {*self.targets, *also} if target.name in wanted)
@@ -56,7 +59,11 @@ class PauseScope:
 async def list_owners(
     client: "KubeClient", resource: resources.Resource, namespace: str, hidden: list[str] | None = None
 ) -> dict[NamespacedName, NamespacedName | None]:
-    """Return the Sync of each object of a kind. A kind that the user may not list is added to `hidden`."""
+    """Map each object of a kind to the Sync that owns it, or to None.
+
+    The result is empty if the kind is not installed or the user may not list it. In the latter case, the kind is
+    appended to `hidden`.
+    """
     try:
         listed = await client.collect(
             resource.path(namespace),

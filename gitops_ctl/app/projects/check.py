@@ -18,9 +18,9 @@ from gitops_ctl.documents.nac.model import ProjectReport
 def check_all_projects(
     files: ProjectFiles, *, documents: Sequence[Document], data_files: Collection[str], needs_resolved_files: bool
 ) -> list[ProjectReport]:
-    """Validate every project of devices or controllers, and return a report for each.
+    """Validate every Network as Code project of devices or controllers, and return a report for each.
 
-    `documents` must include every resolved file.
+    `documents` must include every resolved file. With `needs_resolved_files`, a project without any is an error.
     """
     files = RecordingFiles(files)
     controllers = check_controller_projects(
@@ -37,7 +37,10 @@ def check_all_projects(
 
 
 def check_controller_file(files: ProjectFiles, document: Document, root: str) -> tuple[Sequence[Diagnostic], str]:
-    """Return the diagnostics of a resolved NetworkControllerConfig and its data, and the command that writes it."""
+    """Check a resolved NetworkControllerConfig against the data of the project at `root`.
+
+    Return the diagnostics, and the command that regenerates the file.
+    """
     report, product = check_resolved_file(files, document, root, ADAPTERS)
     command = format_resolve_command(root, posixpath.dirname(document.file))
     return report.problems, f"{command} --product {product}" if product else command

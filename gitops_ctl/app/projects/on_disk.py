@@ -1,4 +1,4 @@
-"""Finds the checkout of a project on disk, and plans and writes its directory of resolved files."""
+"""Find the checkout of a Network as Code project on disk, and plan and write its directory of resolved files."""
 
 import os
 import tempfile
@@ -13,7 +13,7 @@ from gitops_ctl.documents.nac.model import ResolvedProject
 
 
 class OutputFiles(DirectoryFiles):
-    """The files of the output directory, by paths that are relative to the checkout."""
+    """Reads the directory of resolved files, which may be outside the checkout, by checkout-relative paths."""
 
     def __init__(self, checkout: Path, directory: Path) -> None:
         super().__init__(checkout)
@@ -29,7 +29,10 @@ class OutputFiles(DirectoryFiles):
 
 
 def plan_resolved_files(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
-    """Return the changes that would bring `directory` up to date with the project at `path`, which has no errors."""
+    """Return the changes that would update the resolved files in `directory` from the project at `path`.
+
+    `project` is the result of resolving it, and must have no errors. Nothing is written.
+    """
     checkout, directory = find_checkout(path), directory.resolve()
     # Paths in the plan are relative to the checkout, like those of the data, even if DIR is outside of it.
     return plan_export(
@@ -43,7 +46,10 @@ def plan_resolved_files(project: ResolvedProject, path: Path, directory: Path, o
 
 
 def write_resolved_files(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
-    """Bring the files in `directory` up to date with the project at `path`, unless the returned plan has problems."""
+    """Update the resolved files in `directory` from the Network as Code project at `path`, and return the plan.
+
+    Nothing is written if the plan has problems.
+    """
     plan = plan_resolved_files(project, path, directory, options)
     if not plan.problems:
         write_plan(plan, find_checkout(path), directory.resolve())
@@ -51,7 +57,10 @@ def write_resolved_files(project: ResolvedProject, path: Path, directory: Path, 
 
 
 def write_plan(plan: ExportPlan, checkout: Path, directory: Path) -> None:
-    """Write and remove the files of a plan that has no problems."""
+    """Write a plan's new and changed resolved files into `directory`, and delete its removed ones.
+
+    The plan must have no problems. A file system error is raised as BlockedError.
+    """
     try:
         _write_files(directory, {Path(name).name: data for name, data in (plan.created | plan.changed).items()})
         for name in plan.removed:
@@ -75,12 +84,15 @@ def _write_files(directory: Path, contents: dict[str, bytes]) -> None:
 
 
 def find_checkout(path: Path) -> Path:
-    """Return the directory that the resolver may read: the repository, or outside of one, the project itself."""
+    """Return the top directory that the resolver may read for the project at `path`.
+
+    That is the repository's root. Outside a repository it is the project itself, or the parent of a `data` directory.
+    """
     checkout = find_repository_root(path)
     return checkout.parent if checkout.name == "data" and not is_root(checkout) else checkout
 
 
 def find_root(path: Path) -> str:
-    """Return PATH relative to its checkout; empty for the checkout itself."""
+    """Return a project's `path` relative to its checkout; empty for the checkout itself."""
     root = path.resolve().relative_to(find_checkout(path)).as_posix()
     return "" if root == "." else root

@@ -1,4 +1,4 @@
-"""Resolves a project, and plans the update of its resolved files.
+"""Resolve a Network as Code project into one configuration per device, and plan the update of its resolved files.
 
 An update first tries to resolve only some devices: those whose inputs changed since the cached result, and those whose
 file is no longer as it was written. If that cannot give the result of a full resolve, for example because a file would
@@ -29,7 +29,10 @@ _SECRET_REFS: Final = b"\n  secretRefs:\n"
 
 
 def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection | None = None) -> ResolvedProject:
-    """Resolve a project against the models of its drivers. Every command uses this, so that all agree on the result."""
+    """Resolve the Network as Code project at `root` into a configuration per device, using the drivers' models.
+
+    `selection` limits it to some devices. All commands share this function, so that they agree on the result.
+    """
     # The nodes form no cycles, and looking for some takes a third of the time of a large project.
     with pause_gc():
         return resolve_project(files, root, load_model=load_product_model, selection=selection)
@@ -56,7 +59,11 @@ class KnownResult:
 
 @dataclass(slots=True)
 class ResolveCache:
-    """Earlier results by project and directory. An entry holds for any commit, because it is keyed by content."""
+    """Earlier results of resolving Network as Code data, by project and output directory.
+
+    An entry can be used with any commit, because it records the digests of its inputs. `program` identifies the code
+    that wrote it.
+    """
 
     program: str = ""
     results: dict[str, KnownResult] = field(default_factory=dict)
@@ -82,7 +89,10 @@ class DirectoryUpdate:
 
 @contextmanager
 def open_resolve_cache(checkout: Path) -> Iterator[ResolveCache]:
-    """Yield the cache of a checkout, and store it afterwards."""
+    """Yield a checkout's cache of resolved Network as Code results, and save it afterwards if it changed.
+
+    A cache that other code of gitops-ctl wrote is discarded.
+    """
     file, program = CheckCache(checkout.resolve(), scope="\0resolve"), compute_program_key()
     stored = file.load_as(ResolveCache)
     cache = stored if stored is not None and stored.program == program else ResolveCache(program)

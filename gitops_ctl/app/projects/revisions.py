@@ -24,7 +24,10 @@ from gitops_ctl.trust.checkout import Checkout
 
 
 def load_commit(checkout: Checkout, revision: str) -> tuple[list[DeviceSpec], list[Diagnostic]]:
-    """Return the devices of a commit, and its errors. Its raw data is used only if it has no resolved files."""
+    """Return the desired configuration of each device in a commit, and the errors in its files.
+
+    The commit's raw Network as Code data is used only if it has no configuration objects.
+    """
     store = checkout.store
     tree = store.links(checkout.commit(revision)).tree
     documents = load_per_sync(store, tree=tree, root="")
@@ -46,7 +49,7 @@ def load_documents(root: Path) -> DocumentSet:
 
 
 def load_work_tree(root: Path) -> tuple[list[DeviceSpec], list[Diagnostic]]:
-    """Return the devices of the working tree as it would be after `nac resolve`, and its errors."""
+    """Return each device's desired configuration in the working tree, as after `nac resolve`, and the errors."""
     return _read_specs(load_documents(root), DirectoryFiles(root), prefers_resolved=False)
 
 

@@ -21,9 +21,10 @@ if TYPE_CHECKING:
 async def fetch_origins(
     client: "KubeClient", namespace: str, device: str = ""
 ) -> tuple[dict[str, SecretOrigins], list[str]]:
-    """Read from the cluster which values come from Secrets, for one device or for all of a namespace.
+    """Read from the cluster which configuration values come from Secrets, for one device or, without one, for all.
 
-    Return the values and their places by device, and the Secret keys that could not be read.
+    Return the secret values and their places by device name, and a description of each Secret key that could not be
+    read.
     """
     # The Kubernetes libraries take longer to import than a file takes to convert.
     from gitops_ctl.devices.config.worker.secret_refs import read_secret_values  # noqa: PLC0415

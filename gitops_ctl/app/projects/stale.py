@@ -1,4 +1,4 @@
-"""Finds resolved files that are not what the data next to them resolves to."""
+"""Find stale resolved files: those that differ from what their Network as Code data now resolves to."""
 
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
@@ -53,19 +53,22 @@ class StaleDirectory:
 
 
 def find_stale_in_checkout(checkout: Path) -> list[StaleDirectory]:
-    """Return the directories of the working tree whose resolved files are stale. `checkout` is its top."""
+    """Return the directories of a working tree whose resolved files do not match their data. `checkout` is its top."""
     with open_resolve_cache(checkout) as cache:
         return find_stale_in_tree(open_work_tree(checkout), cache)
 
 
 def find_stale_in_commit(checkout: Path, revision: str) -> list[StaleDirectory]:
-    """Return the directories whose resolved files are stale in one commit of the repository at `checkout`."""
+    """Return the directories whose resolved files do not match their data in one commit of a checkout."""
     with open_checkout(checkout) as opened, open_resolve_cache(opened.path) as cache:
         return find_stale_in_tree(open_commit_tree(opened.store, opened.commit(revision)), cache)
 
 
 def find_stale_in_tree(tree: RepositoryTree, cache: ResolveCache) -> list[StaleDirectory]:
-    """Return the stale directories. Files that were resolved from outside the repository cannot be checked."""
+    """Return the directories of a tree whose resolved files do not match their Network as Code data.
+
+    Files that were resolved from data outside the repository cannot be checked, and are skipped.
+    """
     resolved = find_resolved_files(tree)
     devices = (
         _check_devices(tree.files, target, paths, cache)
@@ -76,7 +79,7 @@ def find_stale_in_tree(tree: RepositoryTree, cache: ResolveCache) -> list[StaleD
 
 
 def is_in_repository(root: str) -> bool:
-    """Return True unless the path of a project leads out of the checkout."""
+    """Return True unless a project's normalized path, relative to the checkout, is absolute or leads out of it."""
     return not f"{root}/".startswith(("../", "/")) or not root
 
 
@@ -93,7 +96,7 @@ def _check_devices(
 
 
 def check_controllers(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[StaleDirectory]:
-    """Yield an entry for each stale NetworkControllerConfig."""
+    """Yield an entry for each resolved NetworkControllerConfig that does not match its data, or has errors."""
     for document in documents:
         root = find_source(document.file, document.tree, kinds=(document.id.kind,))
         if root is None or not is_in_repository(root):

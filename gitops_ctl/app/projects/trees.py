@@ -43,7 +43,7 @@ class ResolveTarget:
 
 @dataclass(frozen=True, slots=True)
 class RepositoryTree:
-    """One state of a repository. `manifests` are the paths of the files that a Sync would read."""
+    """The files of a commit or a working tree. `manifests` are the paths of those that a Sync would read."""
 
     files: ProjectFiles
     manifests: tuple[str, ...]
@@ -58,7 +58,7 @@ class ResolvedFiles:
 
 
 def open_work_tree(checkout: Path) -> RepositoryTree:
-    """Open the files on disk. Each is read once, so that an edit in the meantime cannot mix two states."""
+    """Open the files of a checkout on disk. Each read is cached, so that a later edit cannot mix two states."""
     entries = scan_worktree(checkout, excluded=frozenset(list_git_ignored(checkout)))
     manifests = _list_manifests(entries, lambda entry: read_entry(entry, root=checkout))
     return RepositoryTree(RecordingFiles(DirectoryFiles(checkout)), manifests)
@@ -99,7 +99,10 @@ def _list_manifests(entries: Iterable[EntryT], read: Callable[[EntryT], bytes]) 
 
 
 def find_resolved_files(tree: RepositoryTree) -> ResolvedFiles:
-    """Find the resolved files. Of those in one directory that name the same data, only the first is parsed."""
+    """Find the files of a tree that were generated from Network as Code data, by their source annotation.
+
+    Of the device files in one directory that name the same data, only the first is parsed.
+    """
     found = ResolvedFiles({}, [])
     groups: dict[tuple[str, bytes], list[str]] = {}
     for path in tree.manifests:

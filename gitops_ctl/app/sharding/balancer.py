@@ -32,13 +32,13 @@ log = structlog.get_logger(__name__)
 
 
 class ShardListener(Protocol):
-    """The controllers that work on shards."""
+    """Receives the changes of a replica's shards, and the requests to poll a source, on behalf of the controllers."""
 
     def start_shard(self, shard: int) -> None:
         """Prepare for a shard that is about to become active."""
 
     def drain_shard(self, shard: int) -> None:
-        """Wind down the work on a shard in which no more reconciles start."""
+        """Interrupt or finish the work on a shard that is being given up. No new reconciles start in it."""
 
     async def forget_shard(self, shard: int) -> None:
         """Drop what is remembered about a drained shard, before another replica can acquire it."""
@@ -48,7 +48,9 @@ class ShardListener(Protocol):
 
 
 class ShardBalancer:
-    """One replica's view of the Leases. Call `observe` first; the other methods act on what it read.
+    """Acquires and releases the shard Leases of one manager replica, and exchanges poll requests through them.
+
+    Call `observe` first; the other methods act on what it read.
 
     Attributes:
         alive: the replicas that may still write.
@@ -64,7 +66,7 @@ class ShardBalancer:
         self.alive: frozenset[str] = frozenset()
 
     async def observe(self) -> None:
-        """List the Leases.
+        """List the Leases, and update the known shard holders and the set of replicas that are alive.
 
         Raises:
             GitopsError: they cannot be listed.
@@ -131,9 +133,10 @@ class ShardBalancer:
             await self._release(shard)
 
     async def send_polls(self, sources: Collection[NamespacedName]) -> set[NamespacedName]:
-        """Ask the holders to poll these sources, and return those to try again.
+        """Ask the replicas that hold these GitSources to poll them, by noting them in their shards' Leases.
 
-        The requests must be older than the last `observe`: one that a Lease already has is not written again.
+        Return the sources whose write conflicted, to try again. The requests must be older than the last `observe`: one
+        that a Lease already has is not written again.
 
         Raises:
             GitopsError: a Lease cannot be written.
@@ -148,7 +151,7 @@ class ShardBalancer:
         return unsent
 
     async def receive_polls(self, listener: ShardListener) -> None:
-        """Poll the sources that other replicas asked for.
+        """Clear the poll requests in this replica's active shard Leases, and pass their sources to `listener`.
 
         Raises:
             GitopsError: a Lease cannot be written.

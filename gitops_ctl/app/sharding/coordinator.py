@@ -34,7 +34,9 @@ log = structlog.get_logger(__name__)
 
 
 class ShardCoordinator:
-    """The counterpart of `LeaderElector` for a sharded manager. Set `listener` before calling `run`.
+    """Acquires and keeps the Leases of one replica of a sharded manager, and decides whether it may write.
+
+    Set `listener` before calling `run`.
 
     Attributes:
         leading: set once no manager with other settings can be active.
@@ -77,7 +79,7 @@ class ShardCoordinator:
         """Check that this replica still has every Lease that it acquired. Call before each write.
 
         Raises:
-            LeadershipLost: it has not, or the running reconcile is no longer this replica's.
+            LeadershipLost: it has lost one, or the running reconcile's shard is no longer this replica's.
         """
         if self.lost.is_set():
             raise LeadershipLost(f"this process has lost a lease in {self._namespace}")
@@ -111,9 +113,9 @@ class ShardCoordinator:
                     task.cancel()
 
     async def release(self) -> None:
-        """Release the Leases after the last write, once `run` has ended.
+        """Release the shard, fleet and replica Leases after the last write, once `run` has ended.
 
-        The manager Lease is left to expire, because other replicas may rely on it.
+        It does nothing if a Lease was lost. The manager Lease is left to expire, because other replicas may rely on it.
         """
         if self._replica is None or self.lost.is_set():
             return

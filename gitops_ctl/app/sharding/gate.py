@@ -22,7 +22,7 @@ CACHE_RETRY_S: Final = 0.5
 
 @dataclass(frozen=True, slots=True)
 class ShardedKind:
-    """A kind whose objects each belong to one GitSource.
+    """A kind whose objects are assigned to shards by the GitSource that each belongs to, with its informer.
 
     Attributes:
         get_source: returns the GitSource of an object.
@@ -35,7 +35,7 @@ class ShardedKind:
 
 
 class ShardGate:
-    """Wraps the reconcile function of one controller.
+    """Wraps a controller's reconcile function, so that it runs only for objects in this replica's active shards.
 
     An object that changes its source can change its replica without any Lease being written. The old replica stops
     writing when it sees the change, and the new one waits for `handover_s` before it starts.
@@ -49,19 +49,21 @@ class ShardGate:
         kind.informer.add_handler(self._on_change)
 
     def list_keys(self, shard: int) -> list[NamespacedName]:
-        """Return the cached objects of a shard."""
+        """Return the keys of the cached objects that belong to a shard."""
         cached = self._kind.informer.cache.items()
         return [key for key, obj in cached if self._held.get_shard(self._kind.get_source(obj)) == shard]
 
     async def forget_shard(self, shard: int) -> None:
-        """Forget the keys of a shard in which no reconcile is running."""
+        """Make the reconciler drop its state for each key of a shard. No reconcile may be running in that shard."""
         for key in [key for key, number in self._started.items() if number == shard]:
             await self._forget(key)
 
     async def reconcile(self, inner: Reconcile[NamespacedName], key: NamespacedName) -> float | None:
         """Reconcile a key of an active shard with `inner`, and return the delay until a retry, if any.
 
-        Keys of other shards are skipped. A deleted object always goes to `inner`, which then only frees memory.
+        Keys of other shards are skipped. A newly acquired key is delayed until the cache is current, and one that
+        changed shards for the handover time. A deleted object goes to `inner` whatever its shard, which then only frees
+        memory.
         """
         if key in self._moved_s:
             await self._forget(key)
@@ -93,7 +95,7 @@ class ShardGate:
             await self._kind.forget(key)
 
     async def _is_cache_current(self, key: NamespacedName) -> bool:
-        """Return True if the cache has the last write of the previous holder."""
+        """Return True if the cached object is as new as the stored one, so it has the previous replica's last write."""
         informer = self._kind.informer
         stored = await self._client.find(informer.resource.path(key.namespace, key.name))
         cached = informer.cache.get_entry(key)

@@ -43,7 +43,10 @@ class HeldShards:
 
     @contextmanager
     def track_reconcile(self, source: NamespacedName) -> Iterator[None]:
-        """Keep the source's shard from being released. Enter this only while the source `is_active`."""
+        """Count a running reconcile during the block, so that the source's shard is not released meanwhile.
+
+        Enter this only while the source `is_active`.
+        """
         shard = self.get_shard(source)
         self._running[shard] += 1
         try:

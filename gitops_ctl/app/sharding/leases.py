@@ -29,9 +29,10 @@ MAX_POLLS: Final = 500
 
 
 def format_group_identity(count: int, timing: LeaseTiming, *, has_devices: bool = False) -> str:
-    """Return the shared holder of the manager Lease. It has every setting on which the replicas must agree.
+    """Return the holder identity that all replicas of a sharded manager share on the manager Lease.
 
-    `has_devices` also keeps out the releases in which the holder of the fleet Lease reconciles every device.
+    It encodes every setting on which the replicas must agree. `has_devices` also keeps out the releases in which the
+    holder of the fleet Lease reconciles every device.
     """
     return f"shards-{count}/{timing.whole_duration_s}s{'/devices' if has_devices else ''}"
 
@@ -78,7 +79,10 @@ def parse_listing(leases: Iterable[JsonObject], *, count: int) -> LeaseListing:
 
 
 def build_shard_lease(number: int, stored: JsonObject, *, holder: str, now: datetime) -> JsonObject:
-    """Return the Lease with another holder, or none. It keeps the stored version, so the write is conditional."""
+    """Return shard `number`'s Lease with a new `holder`; "" frees it. `stored` is the current Lease, or empty.
+
+    The result keeps the stored resource version, so the write is conditional.
+    """
     transitions = get_int(stored, "spec", "leaseTransitions") + bool(holder and stored)
     return {
         "apiVersion": "coordination.k8s.io/v1",
@@ -89,15 +93,15 @@ def build_shard_lease(number: int, stored: JsonObject, *, holder: str, now: date
 
 
 def parse_polls(lease: JsonObject) -> set[NamespacedName]:
-    """Return the sources that the holder of a shard is asked to poll."""
+    """Return the GitSources that a shard Lease's annotation asks its holder to poll."""
     lines = get_str(lease, "metadata", "annotations", ANNOTATION_POLL).split()
     return {NamespacedName(*line.split("/")) for line in lines if line.count("/") == 1}
 
 
 def set_polls(lease: JsonObject, sources: Collection[NamespacedName]) -> JsonObject:
-    """Return the Lease with requests to poll exactly these sources.
+    """Return a shard Lease whose annotation asks its holder to poll these GitSources, replacing earlier requests.
 
-    Those beyond the limit wait for their regular poll.
+    Those beyond `MAX_POLLS` wait for their regular poll.
     """
     annotations: dict[str, JsonValue] = dict(get_object(lease, "metadata", "annotations"))
     annotations.pop(ANNOTATION_POLL, None)

@@ -12,7 +12,10 @@ MAX_SHARDS: Final = 64
 
 
 def get_shard(source: NamespacedName, *, count: int) -> int:
-    """Return the shard of a GitSource or a device. Replicas of different releases run together: never change this."""
+    """Return the shard number of a GitSource or a device, from a hash of its key modulo `count`.
+
+    Never change this function: replicas of different releases run together.
+    """
     return int.from_bytes(hashlib.sha256(str(source).encode()).digest()[:8]) % count
 
 
@@ -27,7 +30,7 @@ class Heartbeat:
 def observe_heartbeats(
     before: Mapping[str, Heartbeat], versions: Mapping[str, tuple[str, ...]], *, now_s: float
 ) -> dict[str, Heartbeat]:
-    """Return the heartbeat of each replica in `versions`.
+    """Return each replica's Lease versions with the time since which they are unchanged; `now_s` if they changed.
 
     A replica whose Lease has disappeared has no versions. That counts as a change, because it may have renewed the
     Lease just before.
@@ -39,12 +42,18 @@ def observe_heartbeats(
 
 
 def list_alive(heartbeats: Mapping[str, Heartbeat], *, duration_s: float, read_s: float) -> frozenset[str]:
-    """Return the replicas that may still write. `read_s` is when the request for the Leases was sent."""
+    """Return the replicas that may still write: those whose Leases changed less than `duration_s` before `read_s`.
+
+    `read_s` is when the request for the Leases was sent.
+    """
     return frozenset(identity for identity, item in heartbeats.items() if read_s - item.since_s < duration_s)
 
 
 def compute_quota(identity: str, *, members: Collection[str], holders: Mapping[int, str], count: int) -> int:
-    """Return how many shards a replica should hold. The remainder stays with those that hold most, so little moves."""
+    """Return how many of `count` shards the replica `identity` should hold: an even share among the `members`.
+
+    The remainder goes to the replicas that already hold most, so that few shards move.
+    """
     held = Counter(holders.values())
     ranked = sorted({identity, *members}, key=lambda member: (-held[member], member))
     share, remainder = divmod(count, len(ranked))

@@ -71,7 +71,10 @@ def _describe_write(obj: JsonObject) -> JsonObject:
 
 
 def is_config_pending(summary: JsonObject) -> bool:
-    """Return True for the summary of a configuration that is paused, or whose change proceeds without a person."""
+    """Return True for the summary of a device configuration whose readiness is Unknown, unless it is Stale.
+
+    Such a configuration is paused, or its change proceeds without a person.
+    """
     is_unknown = get_str(summary, "kind") in DRIVER_BY_CONFIG_KIND and get_str(summary, "ready") == "Unknown"
     return is_unknown and get_str(summary, "reason") != DerivedReason.STALE
 

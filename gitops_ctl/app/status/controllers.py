@@ -29,7 +29,7 @@ _NO_STATUS: Final = "no status yet; set networkControllers.namespaces in the cha
 
 
 async def list_controller_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    """Summarize every object of both kinds; there are none if a kind is not installed or may not be listed."""
+    """Summarize the NetworkControllers and their configs. A kind that is missing or may not be listed gives none."""
     controllers = await list_visible_objects(client, NETWORK_CONTROLLER.path(namespace))
     configs = await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace))
     by_key = {NamespacedName.from_object(obj): obj for obj in controllers}
@@ -69,13 +69,16 @@ def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) 
 
 
 def is_controller_pending(summary: JsonObject) -> bool:
-    """Return True for the summary of a controller or its config that is paused, or proceeds without a person."""
+    """Return True for the summary of a NetworkController or its config whose readiness is Unknown, unless Pending.
+
+    Such an object is paused, or proceeds without a person. A Pending one has no status yet.
+    """
     is_ours = any(get_str(summary, "kind") == kind.gvk.kind for kind in _KINDS)
     return is_ours and get_str(summary, "ready") == "Unknown" and get_str(summary, "reason") != "Pending"
 
 
 def format_controller_details(summary: JsonObject) -> Iterator[str]:
-    """Yield the lines below the table of `status`: the first differences between Git and the controller."""
+    """Yield the lines that `status` prints for a NetworkControllerConfig's first five differences from Git, if any."""
     total, shown = get_int(summary, "changeCount"), get_objects(summary, "changes")[:_STATUS_DRIFT_ENTRIES]
     if not total:
         return
@@ -93,7 +96,7 @@ def explain_controller_object(obj: JsonObject) -> JsonObject:
 
 
 def format_controller_explanation(explanation: JsonObject) -> Iterator[tuple[str, str]]:
-    """Yield the result of `explain_controller_object` as rows of a table."""
+    """Yield (label, text) table rows for the status fields of a NetworkController or its config, for `explain`."""
     yield from ((name, get_str(explanation, name)) for name in _SCALAR_FIELDS if get_str(explanation, name))
     for item in get_objects(explanation, "conditions"):
         yield get_str(item, "type"), _add_message(f"{get_str(item, 'status')} {get_str(item, 'reason')}", item)

@@ -18,7 +18,10 @@ _REMEDY: Final = "start a local system with `gitops-ctl up`, or find the cause w
 
 
 async def fetch_manager_hint(client: "KubeClient", summaries: Sequence[JsonObject]) -> str:
-    """Return a warning if no manager seems to be running, or an empty string."""
+    """Return a warning if the manager's Lease shows that no manager is running, or an empty string.
+
+    If the Lease is missing or unreadable, a note is returned when one of `summaries` has no status.
+    """
     try:
         lease = await client.find(_LEASE_PATH)
     except GitopsError:  # a tenant may not read it, and a hint must not fail the command
@@ -27,7 +30,10 @@ async def fetch_manager_hint(client: "KubeClient", summaries: Sequence[JsonObjec
 
 
 def build_manager_hint(lease: JsonObject | None, summaries: Sequence[JsonObject], *, now: datetime) -> str:
-    """Build the warning from the manager's Lease or, if that is unreadable, from objects without a status."""
+    """Return a warning if the Lease shows that no manager is running, or an empty string.
+
+    If `lease` is None, because it is missing or unreadable, a note is returned when one of `summaries` has no status.
+    """
     if lease is None:
         if any(get_str(item, "ready") == "Unknown" and not get_str(item, "reason") for item in summaries):
             return f"note: some rows have no status yet. If this persists, no manager is running; {_REMEDY}"

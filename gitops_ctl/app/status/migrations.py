@@ -1,4 +1,4 @@
-"""Summarize kube-proxy migrations and proposals for `status` and `explain`.
+"""Summarize TalosOperations, such as kube-proxy migrations, and Proposals for `status` and `explain`.
 
 Counts are computed here from the cluster worker's last observation; conditions do not contain them.
 """
@@ -22,7 +22,7 @@ _SHOWN_PROPOSALS: Final = ("", "Pending", "Open")
 
 
 async def list_migration_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    """Return `status` summaries of unfinished operations, each cluster's newest one, and waiting proposals."""
+    """Return `status` summaries of the unfinished TalosOperations, each cluster's newest one, and waiting Proposals."""
     operations = await list_visible_objects(client, TALOS_OPERATION.path(namespace))
     proposals = await list_visible_objects(client, PROPOSAL.path(namespace))
     waiting = [item for item in proposals if get_str(item, "status", "phase") in _SHOWN_PROPOSALS]
@@ -30,7 +30,7 @@ async def list_migration_summaries(client: "KubeClient", *, namespace: str) -> l
 
 
 def select_operations(operations: Iterable[JsonObject]) -> list[JsonObject]:
-    """Return the unfinished operations and the newest one of each cluster."""
+    """Return the TalosOperations that have not succeeded or been cancelled, and the newest one of each cluster."""
     newest: dict[tuple[str, str], JsonObject] = {}
     for item in operations:
         key = (get_str(item, "metadata", "namespace"), get_str(item, "spec", "clusterRef", "name"))
@@ -45,7 +45,7 @@ def select_operations(operations: Iterable[JsonObject]) -> list[JsonObject]:
 
 
 def is_acceptable(item: JsonObject) -> bool:
-    """Return True if a summary is Ready, or is a running migration or a waiting proposal."""
+    """Return True if a status summary is Ready. A TalosOperation or Proposal also passes while that is Unknown."""
     if get_str(item, "kind") in ("TalosOperation", "Proposal"):
         return get_str(item, "ready") != "False"
     return get_str(item, "ready") == "True"
@@ -102,7 +102,7 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
 
 
 def explain_operation(obj: JsonObject) -> dict[str, JsonValue]:
-    """Return the step of an operation, what it waits for, and its progress."""
+    """Return the facts that `explain` shows for a TalosOperation, by label: its step, wait and progress."""
     summary, status = summarize_operation(obj), get_object(obj, "status")
     observed = get_object(status, "observed")
     cilium, proxy = get_object(observed, "cilium"), get_object(observed, "kubeProxy")
@@ -146,6 +146,6 @@ def format_rollout_counts(obj: JsonObject) -> str:
 
 
 def format_machines_done(rows: Iterable[JsonObject]) -> str:
-    """Format progress such as `2 of 5 done`, or return "" before the machines are reconfigured."""
+    """Count the machines of a TalosOperation's status that are done, as `2 of 5 done`; "" if there are none."""
     states = [get_str(row, "state") for row in rows]
     return f"{states.count('Done')} of {len(states)} done" if states else ""

@@ -82,5 +82,5 @@ def describe_targets(pause: Pause) -> str:
 
 
 def list_resume_words(pause: JsonObject) -> list[str]:
-    """Return the arguments of `gitops-ctl` that end a pause of `summarize_pauses`, without its namespace."""
+    """Return the `gitops-ctl` arguments that end a pause, given its summary: `resume` and its devices."""
     return ["resume", *map(str, get_list(pause, "devices"))]

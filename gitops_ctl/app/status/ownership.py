@@ -24,7 +24,10 @@ _RENDER_STEPS: Final = ("helm", "jsonnet", "kustomize", "plugin", "substitute")
 
 
 async def find_owning_sync(client: KubeClient, live: JsonObject, *, object_id: ObjectId, namespace: str) -> JsonObject:
-    """Return the Sync in the owner annotation, or else one that lists the object as held or drifted; empty if none."""
+    """Return the Sync in a live object's owner annotation; empty if it does not exist.
+
+    Without that annotation, return a Sync in `namespace` that lists the object as held or drifted, if there is one.
+    """
     if owner := parse_owner(live):
         return await client.find(SYNC.path(owner.namespace, owner.sync)) or EMPTY
     try:
@@ -65,7 +68,7 @@ def describe_ownership(
 
 
 def get_last_apply_time(live: JsonObject) -> str:
-    """Return the server time of the manager's last apply."""
+    """Return the time of gitops-ctl's last server-side apply of an object, from `managedFields`; "" if none."""
     times = [
         get_str(entry, "time")
         for entry in get_objects(live, "metadata", "managedFields")

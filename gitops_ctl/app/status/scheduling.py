@@ -20,7 +20,7 @@ _RUNNING: Final = ((QUEUE_KIND, "Migrating"), (_MODEL_KIND, "Starting"), (_MODEL
 
 
 async def topology_summaries(client: "KubeClient") -> list[JsonObject]:
-    """Return summaries of the sources, then the managed queues. Skip kinds that are not installed or readable."""
+    """Return summaries of the TopologySources, then the managed ClusterQueues. Unreadable kinds are skipped."""
     now = client.clock.wall()
     sources = [source_summary(obj) for obj in await list_visible_objects(client, TOPOLOGY_SOURCE.path())]
     queues = [
@@ -37,7 +37,10 @@ async def list_model_summaries(client: "KubeClient", *, namespace: str) -> list[
 
 
 def is_running(item: JsonObject) -> bool:
-    """Return True for a queue that drains or a ModelDeployment whose Pods start. Neither is a failure."""
+    """Return True for the summary of a migrating ClusterQueue, or of a starting or updating ModelDeployment.
+
+    Neither is a failure.
+    """
     return (get_str(item, "kind"), get_str(item, "reason")) in _RUNNING
 
 
@@ -82,7 +85,7 @@ def source_summary(obj: JsonObject) -> JsonObject:
 
 
 def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
-    """Return the stable JSON summary of one managed queue. During a drain, the message starts with its age."""
+    """Return the stable JSON summary of a managed ClusterQueue. During a drain, the message starts with its age."""
     status, queue = get_object(obj, "status"), ManagedQueue.from_json(obj)
     ready = get_condition(status, CONDITION) or EMPTY
     age = drain_age_s(queue, now=now) if is_draining(queue) else None

@@ -1,4 +1,4 @@
-"""Build the controller of Talos clusters."""
+"""Build the controller of TalosClusters, which runs kube-proxy migrations and Talos maintenance."""
 
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.clusters.kube_proxy.controller import CniController, CniOptions
@@ -6,7 +6,7 @@ from gitops_ctl.clusters.kube_proxy.values_lookup import ValuesLookup
 
 
 def build_cni(shared: SharedDependencies) -> CniController:
-    """Build the controller."""
+    """Build the controller of TalosClusters from the manager's shared dependencies."""
     options = CniOptions(
         emit=shared.build_emitter("Switch"),
         require_leader=shared.require_leader,

@@ -23,7 +23,7 @@ from gitops_ctl.kube.runtime.controller import Reconcile
 
 
 class ShardedDevices:
-    """Runs the managed topology controller for the devices of this replica's shards only.
+    """Runs the CiscoDevice controller (`topology`) for the devices of this replica's shards only.
 
     Its fleet-wide reconciles, such as that of the workers, wait until `lead` is called.
     """

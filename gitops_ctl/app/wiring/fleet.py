@@ -60,7 +60,10 @@ def build_fleet(
     *,
     is_sharded: bool = False,
 ) -> FleetControllers:
-    """Build the controllers that decide from the caches of `topology`."""
+    """Build the rollout and device configuration controllers on the caches of `topology`, and group all three.
+
+    `is_sharded` means that `topology` is already running, so the group does not start or stop it.
+    """
     configs = _build_configs(shared, topology)
     return FleetControllers(topology, _build_rollouts(shared, topology, configs, intervals), configs, is_sharded)
 
@@ -110,7 +113,7 @@ def _build_rollouts(
 
 
 def _build_configs(shared: SharedDependencies, topology: ManagedTopologyController) -> ConfigController:
-    """Build the IOSXEConfig controller, and tell `topology` which Secrets its workers need."""
+    """Build the controller of device configurations, and tell `topology` which Secrets its workers need."""
     deps = ConfigDependencies(
         client=shared.client,
         revisions=shared.revisions,

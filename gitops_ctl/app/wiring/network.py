@@ -11,7 +11,7 @@ from gitops_ctl.controllers.options import NetworkOptions
 
 
 def build_network(shared: SharedDependencies, options: NetworkOptions) -> NetworkControllerManager:
-    """Build the controller."""
+    """Build the controller that runs the workers of NetworkControllers, with the adapters of this build."""
 
     async def require_crds() -> None:
         for kind in (NetworkController, NetworkControllerConfig):

@@ -6,7 +6,7 @@ from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 
 
 def build_scheduling(shared: SharedDependencies, options: SchedulingOptions) -> SchedulingController:
-    """Build the controller."""
+    """Build the controller of topology-aware scheduling from the manager's shared dependencies."""
     return SchedulingController(
         shared.client,
         options=options,

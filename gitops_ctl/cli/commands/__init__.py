@@ -1,1 +1,1 @@
-"""One module for each top-level command."""
+"""The smaller top-level commands, with one module for each command or group of related commands."""

@@ -45,7 +45,10 @@ def approve(file: Path, values: tuple[str, ...], *, verb: str, block_name: str, 
 
 
 def _select_block(document: DocumentLocation, *, verb: str, block_name: str) -> ApprovalBlock:
-    """Return the approval block with the given name, or else the one for `verb`."""
+    """Return the approval block of the document's kind with the given name or, without a name, the one for `verb`.
+
+    Raises Refused unless exactly one matches.
+    """
     blocks = get_approvals(document.id.group_kind)
     matches = [block for block in blocks.values() if (block.name == block_name if block_name else block.verb == verb)]
     if len(matches) == 1:

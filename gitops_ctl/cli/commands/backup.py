@@ -146,7 +146,10 @@ async def _collect(config: ClusterConfig, *, move: bool, yes: bool) -> Backup:
 
 
 def _describe_saved_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
-    """Yield a line that says whose history the backup has, or why it has none."""
+    """Yield a line with the number of devices whose configuration history a backup has, or why it is missing.
+
+    Nothing is yielded for a backup without history if the system is on this machine or has no devices.
+    """
     if count := count_devices(backup):
         yield f"  the history of {count} devices"
     elif system is None and backup.list_kind("CiscoDevice"):
@@ -235,9 +238,9 @@ def _choose_decryption_key(
 
 
 def _describe_backup(request: _RestoreRequest) -> Iterator[str]:
-    """Yield the origin of a backup, and the root and accepted commit of each GitSource in it.
+    """Yield lines with the origin of a backup, and the trust root and accepted commit of each GitSource in it.
 
-    Anyone with a public key can make a file, so the user must see what the restored installation would trust.
+    Anyone with the public key can make a backup file, so the user must see what the restored installation would trust.
     """
     backup = request.backup
     yield f"Backup of {backup.server}, made at {backup.created} by gitops-ctl {backup.version}"
@@ -297,7 +300,10 @@ async def _confirm_and_apply(client: KubeClient, request: _RestoreRequest, plan:
 
 
 def _describe_restored_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
-    """Yield the lines that say whether the backup's history is restored."""
+    """Yield lines that say whether a backup's configuration history is restored; none if it has no history.
+
+    It is restored only into a `system` on this machine.
+    """
     if not (count := count_devices(backup)):
         return
     if system is None:

@@ -144,7 +144,10 @@ def bootstrap(**options: object) -> None:
 
 
 def _expand_local(options: Mapping[str, object]) -> Mapping[str, object]:
-    """Return the options that --local stands for. KUBECONFIG is ignored, since it may name a real cluster."""
+    """Return the options with what `--local` implies: the local system's kubeconfig, no install, and file URLs.
+
+    A directory becomes a `file://` URL. KUBECONFIG is ignored, since it may name a real cluster.
+    """
     url, kubeconfig = _get_option(options, "url"), options["kubeconfig"]
     if options["image"]:
         raise Refused("--image and --local are mutually exclusive", code=ErrorCode.USAGE, hint="pass only one of them")
@@ -217,7 +220,10 @@ def _build_remote(tenant: Tenant, *, allow_file: bool) -> RemoteBranch:
 
 
 def parse_tenant(options: Mapping[str, object]) -> Tenant:
-    """Build the Tenant from the options of `bootstrap`. Its root and policy digest stay empty until the fetch."""
+    """Build the settings of a GitSource and its Sync from the options of `bootstrap`, reading the credential files.
+
+    The root and the policy digest stay empty until the fetch. Raises Refused for an invalid option.
+    """
     secret = _build_secret_data(options)
     require_namespace(_get_option(options, "namespace"))
     path = patterns.normalize_directory(_get_option(options, "path"))
@@ -325,7 +331,7 @@ async def _set_up(client: KubeClient, settings: BootstrapOptions, *, tenant: Ten
 
 
 def _build_future_sync(tenant: Tenant, existing: ExistingObjects) -> Sync:
-    """Return the Sync as this run leaves it. `tenant` already has the settings that an existing one keeps."""
+    """Return the Sync as it will be after this `bootstrap`: the existing spec with the tenant's path and account."""
     new = build_sync(tenant)
     spec = {**get_object(new, "spec"), **get_object(existing.sync, "spec")}
     return parse_sync({**new, "spec": {**spec, "path": tenant.path, "serviceAccountName": tenant.service_account}})
@@ -354,7 +360,7 @@ async def _add_grant(
 
 
 async def _is_managed_by_helm(client: KubeClient, *, image: str) -> bool:
-    """Return True if Helm owns the manager.
+    """Return True, and print a note, if the manager belongs to a Helm release. With an `image`, raise Refused instead.
 
     Overwriting a release would reset its values, and the next `helm upgrade` would conflict.
     """
@@ -368,7 +374,10 @@ async def _is_managed_by_helm(client: KubeClient, *, image: str) -> bool:
 
 
 async def _build_product_objects(client: KubeClient, *, image: str) -> list[JsonObject]:
-    """Return the manifests of this release with `image`, or else with the installed image."""
+    """Return the manifests that install this release, with `image`, or else the installed or the shipped image.
+
+    Without `image`, a note on stderr says which one is used.
+    """
     shipped = load_product_objects()
     if not image:
         placeholder = next(filter(None, map(get_manager_image, shipped)))
@@ -421,7 +430,10 @@ def _confirm(settings: BootstrapOptions, question: str) -> None:
 async def _install(
     client: KubeClient, mapper: RestMapper, *, settings: BootstrapOptions, objects: Iterable[JsonObject], manager: str
 ) -> None:
-    """Print the changes, ask once if any would replace a value, and apply them."""
+    """Apply those of `objects` that are missing or differ, as the field manager `manager`.
+
+    It prints the changes first, and asks once for confirmation if any would replace a value.
+    """
     changes = [await _plan_object(client, mapper, desired=desired, manager=manager) for desired in objects]
     pending = [item for item in changes if item.is_pending]
     for item in pending:

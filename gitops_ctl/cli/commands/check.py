@@ -189,7 +189,7 @@ def _check_renders(
 
 
 def _build_result(report: CheckReport, root: Path) -> CheckResult:
-    """Return the result to print. If `root` is below the current directory, its paths start from there."""
+    """Return the result of `check` to print. If `root` is below the current directory, paths are relative to that."""
     here = Path.cwd()
     prefix = f"{root.relative_to(here).as_posix()}/" if here in root.parents else ""
     return CheckResult(
@@ -244,7 +244,11 @@ def _read_nodes(file: Path | None) -> Nodes | None:
 
 
 def _fetch_from_cluster(kubeconfig: Path | None, context: str | None) -> tuple[Nodes | None, tuple[JsonObject, ...]]:
-    """Return the cluster's Nodes and CRDs. A user who may list only one of them gets a warning."""
+    """Return the labels of the cluster's Nodes by name, and its CRDs.
+
+    A user who may list only one of the two gets a warning, and None for the Nodes or no CRDs. Forbidden is raised if
+    neither can be listed.
+    """
     # Only --cluster needs the client, which takes longer to import than a cached run takes.
     from gitops_ctl.cli.connection import ClusterTarget, connect, run_async  # noqa: PLC0415
     from gitops_ctl.cli.output import echo  # noqa: PLC0415

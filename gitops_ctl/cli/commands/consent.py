@@ -70,7 +70,9 @@ _NO_CHECK = click.option("--no-check", is_flag=True, help="Write the consent eve
 def consent() -> None:
     """Write a consent annotation or a Consent document, for you to sign.
 
-    Nothing is committed or sent. An annotation that your key may not sign, or that would have no effect, is refused.
+    Nothing is committed or sent. An annotation that your key may not sign is refused, and so is a consent to a device's
+    plan or halt that would have no effect.
+
     Exit code: 2 if the checkout was changed, 0 if the consent already exists, 1 on error.
     """
 
@@ -109,10 +111,10 @@ def allow_outside_window(file: Path, *, name: str, no_check: bool) -> int:
 def _annotate(
     document: DocumentLocation, annotation: str, value: str, meaning: str, *, no_check: bool, advice: str = ""
 ) -> int:
-    """Write a consent annotation, print how to sign it, and return the exit code.
+    """Write a consent annotation into a document's file, print `meaning` and how to sign it, and return the exit code.
 
-    Unless `no_check` is set, a consent that the user may not sign is refused. `advice` follows the message that it
-    exists.
+    Unless `no_check` is set, a consent that the user may not sign is refused. If the annotation already has this value,
+    that is printed, followed by `advice`.
     """
 
     def check(content: bytes) -> None:
@@ -128,7 +130,7 @@ def _annotate(
 
 @dataclass(frozen=True, slots=True)
 class _AnnotationConsent:
-    """A command that takes one value, such as a digest, and writes it into a consent annotation.
+    """Describes a `consent` subcommand that takes one value, such as a digest, and writes it into an annotation.
 
     Attributes:
         kind: the kind of the document; empty for any. The commands for a `subject` take any device configuration.
@@ -244,7 +246,7 @@ _ANNOTATION_CONSENTS: Final = (
 
 
 def _add_command(row: _AnnotationConsent) -> None:
-    """Add the command for one row of the table to `consent`."""
+    """Add to the `consent` group the subcommand that `row` describes, which writes one consent annotation."""
 
     def write(file: Path, *, name: str, no_check: bool, target: ClusterTarget | None = None, **arguments: str) -> int:
         value = arguments[row.argument]
@@ -316,7 +318,9 @@ def change(*, verb: str, path: str, result: Path | None, is_gone: bool, days: in
 
 
 def write_consent(root: Path, *, verb: str, path: str, blob: str, days: int) -> int:
-    """Write the Consent document for one change, print what to sign, and return the exit code.
+    """Write a Consent document for one change of `path` into the checkout at `root`, and print how to sign it.
+
+    Returns the exit code: 2, or 0 if an unexpired Consent for the same change exists.
 
     Args:
         blob: Git blob id of the new content, or DELETED_BLOB.

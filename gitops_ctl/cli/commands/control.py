@@ -80,7 +80,10 @@ def reconcile(*, what: str, wait: bool, timeout: float, with_source: bool, targe
 
 
 def _find_device(target: ClusterTarget, given: str) -> ObjectRef:
-    """Return the configuration of a device, whose name may be spelt as in the data."""
+    """Return a reference to a device's configuration object. `given` is its object name or its name in the data.
+
+    Raises NotFound if the device has no configuration, and Refused if it has several.
+    """
     from gitops_ctl.devices.config.objects import find_device_configs  # noqa: PLC0415 - slow to import
     from gitops_ctl.documents.nac.device import build_object_name  # noqa: PLC0415
 
@@ -101,7 +104,10 @@ def _format_name(ref: ObjectRef) -> str:
 
 
 async def _list_sources(target: ClusterTarget, ref: ObjectRef) -> list[ObjectRef]:
-    """Return the objects that bring a commit to `ref`, starting with the GitSource."""
+    """Return the objects that bring a commit to `ref`, in order: the GitSource, and for a configuration its Sync.
+
+    The list is empty if `ref` is a GitSource. Raises Refused for a configuration that no Sync applied.
+    """
     if ref.kind is GIT_SOURCE:
         return []
     async with connect(target) as client, suggest_existing_names(client, ref):
@@ -121,7 +127,7 @@ async def _list_sources(target: ClusterTarget, ref: ObjectRef) -> list[ObjectRef
 
 
 async def set_suspend_and_report(target: ClusterTarget, *, ref: ObjectRef, value: bool) -> None:
-    """Suspend or resume an object, and say so."""
+    """Suspend (`value` is True) or resume a GitSource or Sync and print that, with a note if Git declares it."""
     async with connect(target) as client, suggest_existing_names(client, ref):
         obj = await set_suspend(client, ref=ref, value=value)
     echo(f"{ref} {'suspended' if value else 'resumed'}")
@@ -133,7 +139,7 @@ async def set_suspend_and_report(target: ClusterTarget, *, ref: ObjectRef, value
 
 
 async def set_suspend(client: "KubeClient", *, ref: ObjectRef, value: bool) -> JsonObject:
-    """Set `spec.suspend` and release ownership of it.
+    """Set `spec.suspend` on an object, give up this client's field ownership of it, and return the object.
 
     If this client kept the field, every later commit that sets another value would be held with a conflict.
 
@@ -161,7 +167,11 @@ async def set_suspend(client: "KubeClient", *, ref: ObjectRef, value: bool) -> J
 
 
 def _report_outcome(obj: JsonObject, ref: ObjectRef) -> int:
-    """Print why the object is not Ready, if it is not, and return the exit code."""
+    """Print why a reconciled object is suspended or not Ready, if it is, and return the exit code.
+
+    The code is 1 if Ready is False, unless the object is suspended or is a controller config with drift in report mode.
+    Otherwise it is 0.
+    """
     ready = get_ready_condition(obj)
     if get_bool(obj, "spec", "suspend"):
         command = f"gitops-ctl resume {ref.kind.aliases[2]}/{ref.name} -n {ref.namespace}"

@@ -73,7 +73,11 @@ def diagnose(*, device: str, words: tuple[str, ...], timeout: int, target: Clust
 async def run_operation(
     client: "KubeClient", *, ref: ObjectRef, command: str, limit_s: float, kind: str = "ShowCommand"
 ) -> JsonObject:
-    """Create a DeviceOperation, and return it once it has ended."""
+    """Have the network worker run `command` on the device `ref`, and return the DeviceOperation once it has ended.
+
+    `kind` is the type of the operation. Reasons for waiting are printed to stderr. Raises TransientError if it has not
+    ended after `limit_s`.
+    """
     async with suggest_existing_names(client, ref):
         await client.get(ref.path)
     operation, clock = await _create_operation(client, ref, kind, command), client.clock

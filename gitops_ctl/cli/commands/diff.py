@@ -114,7 +114,9 @@ def diff(  # noqa: PLR0913 - one parameter per option
 
 
 async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> CheckoutComparison:
-    """Compute the diff of a checkout and the cluster.
+    """Compare one Sync's documents in a checkout with the cluster, by server-side dry runs.
+
+    If the checkout also changes a Sync's own spec, the comparison takes that into account.
 
     Raises:
         GitopsError: the Sync, its Inventory or the documents cannot be read.
@@ -159,7 +161,10 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Che
 
 
 async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOptions) -> "CheckoutAudit | None":
-    """Return the audit of the checkout's commits; None without the GitSource or the history since its root."""
+    """Return the audit of who changed the Syncs' inputs in the checkout, under the GitSource `name`'s trust root.
+
+    Returns None if that source is unreadable or has no trust root, or if the checkout lacks the history since the root.
+    """
     from gitops_ctl.app.checkout.render_audit import open_source_audit  # noqa: PLC0415 - it loads the cryptography
 
     try:
@@ -240,7 +245,10 @@ def build_checkout_loader(directory: Path, *, revision: str, decrypts: bool = Fa
 
 
 def build_checkout_render(directory: Path, *, revision: str, audit: "CheckoutAudit | None" = None) -> RenderLoader:
-    """Return a loader that renders or decrypts a Sync's documents from the work tree, or from `revision`."""
+    """Return a loader that renders or decrypts a Sync's documents from the work tree, or from `revision`.
+
+    The loader validates them. With `audit`, it also marks what would be held because of who changed an input.
+    """
     validator, load_plain = DocumentValidator(), build_checkout_loader(directory, revision=revision, decrypts=True)
 
     @functools.cache
@@ -275,7 +283,7 @@ def _load_work_tree(root: Path, path: str, *, decrypts: bool) -> DocumentSet:
 
 
 def build_diff_result(comparison: CheckoutComparison) -> CommandResult:
-    """Build the command result. The table omits unchanged objects."""
+    """Convert a checkout's comparison with the cluster into the output of `diff`. The table omits unchanged objects."""
     shown = [item for item in comparison.items if item.action is not DiffAction.SAME]
     rows = tuple((item.action.value, str(item.object), item.location, _format_reason(item)) for item in shown)
     data: JsonObject = {
@@ -319,7 +327,7 @@ def _format_reason(item: DiffItem) -> str:
 
 
 def format_details(comparison: CheckoutComparison) -> Iterator[str]:
-    """Yield the lines below the table: changed fields, the prune set and the totals."""
+    """Yield the lines below the table of `diff`: changed fields, prune set, window, findings and totals."""
     for item in comparison.items:
         if item.changes:
             yield from ("", str(item.object), *(f"  {line}" for line in format_differences(item.changes)))

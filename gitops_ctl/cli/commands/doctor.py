@@ -110,7 +110,10 @@ def _find_system_at(url: str) -> SystemDirectory | None:
 
 
 async def _check_system(system: SystemDirectory) -> Findings:
-    """Run the checks of a local system. A check that cannot run is left out, and another one says why."""
+    """Run the `doctor` checks of a system on this machine, and return the findings by check name.
+
+    A check that cannot run is left out, and another one says why.
+    """
     is_readable = os.access(system.path, os.R_OK)
     is_made = {"service": system.is_server, "store": is_readable and system.state() is not None}
     findings: dict[str, list[DoctorFinding]] = {

@@ -84,7 +84,11 @@ _SETTLED_ROWS = (("sync ready", "True Succeeded"), ("sync drift", "none reported
 
 @dataclass(frozen=True, slots=True)
 class _LiveDetails:
-    """What the cluster knows about an object. `config` is the object itself, if it is a device configuration."""
+    """The facts that the cluster has about an object, for `explain`.
+
+    `config` is the object itself if it is a device configuration, and `source` is its Sync's GitSource. Either may be
+    empty.
+    """
 
     facts: dict[str, JsonValue]
     config: JsonObject
@@ -139,7 +143,10 @@ def explain_object(
 
 
 def _select_objects(what: str, target: ClusterTarget, form: OutputFormat) -> list[ObjectId]:
-    """Return the objects that WHAT names. A code or a reason is explained at once, and needs no cluster."""
+    """Return the objects that the argument of `explain` names: one object, or a device's configurations.
+
+    For an error code or a reason, it prints the explanation without a cluster and returns an empty list.
+    """
     word, slash, rest = what.partition("/")
     if not slash:
         try:
@@ -204,7 +211,10 @@ def _write_explanation(found: _LiveDetails, *, directory: Path, policy_path: str
 
 
 def _resolve_kind(object_id: ObjectId, served: Collection[GroupKind]) -> ObjectId:
-    """Resolve the kind as kubectl does: in any case, and without a group if the name is unique."""
+    """Return the ID with its kind matched to a served one, ignoring case, and without a group if that is unique.
+
+    If there is not exactly one match, the ID is returned unchanged.
+    """
     matches = [kind for kind in served if str(kind).lower() == str(object_id.group_kind).lower()]
     if not matches and not object_id.group:
         matches = [kind for kind in served if kind.kind.lower() == object_id.kind.lower()]
@@ -212,7 +222,10 @@ def _resolve_kind(object_id: ObjectId, served: Collection[GroupKind]) -> ObjectI
 
 
 async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, directory: Path) -> _LiveDetails:
-    """Return what the cluster knows about the object."""
+    """Read an object, its owning Sync and that Sync's GitSource, and return the facts that `explain` shows.
+
+    `directory` is the checkout in which the values of a device configuration are located.
+    """
     async with connect(target) as client:
         mapper = RestMapper(client)
         object_id = _resolve_kind(object_id, (await mapper.get_discovery()).preferred)
@@ -270,7 +283,10 @@ def _describe_origin(
 
 
 def _load_documents(checkout: Checkout, commit: str, details: JsonObject) -> tuple[DocumentSet, Collection[str]]:
-    """Return the Sync's documents at a commit, and the inputs if it renders them."""
+    """Return a Sync's documents at a commit, and the paths of the files that they were rendered from, if any.
+
+    `details` are the facts that `explain` has collected, which include the Sync's path and render settings.
+    """
     if sync := get_object(details, RENDERING_SYNC_KEY):
         from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few Syncs need it
 
@@ -318,7 +334,7 @@ def _describe_history(
 
 
 def _format_commit_rows(commit: JsonObject, *, file: str) -> list[tuple[str, str]]:
-    """Return the facts of a commit, with only its changes to `file`."""
+    """Return (name, text) table rows for the facts of a commit. Of its changes, only those to `file` are kept."""
     rows: list[tuple[str, str]] = []
     for name, value in commit.items():
         if name == "changes":

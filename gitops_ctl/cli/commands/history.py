@@ -86,7 +86,7 @@ def history(devices: tuple[str, ...], since: str, limit: int, output: OutputForm
 def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output: OutputFormat, **source: Any) -> int:
     """Search the running configurations of all devices, as they were last read. No device is contacted.
 
-    A line matches if it has every word of TEXT, in any case and order. A number matches only as a whole. Secrets are
+    A line matches if it has every word of TEXT, ignoring case and order. A number matches only as a whole. Secrets are
     stored as fingerprints, so they are not found. A value that was read before it became a secret is found until the
     device changes again; `gitops-ctl nac mask-history` removes it.
 
@@ -121,9 +121,10 @@ def _parse_devices(devices: Sequence[str]) -> list[str]:
 def _ask(
     job: Callable[[HistoryReader], Awaitable[HistoryAnswer]], *, location: str, directory: Path, target: ClusterTarget
 ) -> HistoryAnswer:
-    """Run a history query through the network worker.
+    """Run `job`, a query of the devices' configuration history, through the network worker.
 
-    The stored history is read directly if `--history` names it, or if the cluster is unreachable.
+    The stored history is read directly if `location` (`--history`) names it, or if the cluster is unreachable and a
+    local one is known.
     """
     locations = [location] if location else list_locations(directory, target.kubeconfig)
     try:
@@ -138,7 +139,7 @@ def _ask(
 
 
 def _read_subjects(directory: Path, changes: Sequence[DeviceChange]) -> dict[str, str]:
-    """Return the subject of each commit that the checkout has."""
+    """Return the subject line of each commit that caused one of `changes` and that the checkout has, by commit ID."""
     commits, subjects = {change.entry.origin.commit for change in changes}, {}
     with suppress(GitopsError), open_checkout(directory) as checkout:  # without a checkout, the rows have only the ids
         for commit in commits:
@@ -149,7 +150,10 @@ def _read_subjects(directory: Path, changes: Sequence[DeviceChange]) -> dict[str
 
 
 def _group(changes: Sequence[DeviceChange]) -> list[list[DeviceChange]]:
-    """Group the entries for the table: those of one commit on one day share a row, and so do first reads."""
+    """Group history entries into table rows: those of one commit on one day share a row, and so do first reads.
+
+    An entry that includes a change by hand keeps its own row.
+    """
     groups: dict[object, list[DeviceChange]] = {}
     for change in changes:
         entry, origin = change.entry, change.entry.origin
@@ -206,7 +210,10 @@ def _format_coverage_json(answer: HistoryAnswer) -> JsonObject:
 
 
 def _report_coverage(answer: HistoryAnswer, *, cut: str) -> int:
-    """Print on stderr what the answer may lack. Return the exit code: 2 if it is incomplete, else 0."""
+    """Print on stderr what a history query's answer may lack, and return 2 if it is incomplete, else 0.
+
+    `cut` is the message for an answer that was truncated.
+    """
     lines = [gap.describe() for gap in answer.gaps[:_SHOWN_GAPS]]
     if len(answer.gaps) > _SHOWN_GAPS:
         lines.append(f"{len(answer.gaps) - _SHOWN_GAPS} more devices could not be read; `-o json` lists all")

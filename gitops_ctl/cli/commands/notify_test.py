@@ -1,4 +1,4 @@
-"""`gitops-ctl notify-test`."""
+"""`gitops-ctl notify-test`: validate a file of notification endpoints, and send a test message to each."""
 
 import asyncio
 from pathlib import Path
