@@ -7,7 +7,7 @@ from gitops_ctl.api.cisco.device_operation import OperationOutput, OperationPhas
 
 @dataclass(frozen=True, slots=True)
 class DiagnosticState:
-    """A phase with its reason, as docs/reference/reasons.md lists them."""
+    """The phase, reason, message and output of a DeviceOperation. docs/reference/reasons.md lists the reasons."""
 
     phase: OperationPhase
     reason: str

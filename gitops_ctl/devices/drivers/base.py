@@ -69,7 +69,7 @@ class ConfigSession(Protocol):
     async def read_sync_state(self) -> DeviceSyncState: ...
 
     async def start_sync(self) -> None:
-        """Make the device read its running configuration into the datastore again."""
+        """Make the device copy its running configuration into its NETCONF datastore again, if those are separate."""
 
     async def save_config(self) -> None:
         """Save the running configuration, so that it survives a reload."""
@@ -94,15 +94,16 @@ class HealthSession(Protocol):
     """Optional for a session: the state of the network. Without it, nothing is written in the check mode `undo`."""
 
     async def read_health(self, routes: Sequence[RouteQuery]) -> DeviceReading[list[HealthEntry]]:
-        """Return all neighbors and interfaces, and those of the routes that exist. What is unreadable is a gap.
+        """Read all neighbors and interfaces, and those of `routes` that exist. The reading lists what was unreadable.
 
-        Return a `HealthReading` to say also what the configuration asks for. Otherwise no neighbor may go on purpose.
+        Return a `HealthReading` to say also what the configuration asks for. Otherwise no lost neighbor counts as
+        removed on purpose.
         """
 
 
 @runtime_checkable
 class PingSession(Protocol):
-    """Optional for a session: pings from the device. Without it, their expectations cannot be read."""
+    """Optional for a session: pings from the device. Without it, a `Ping` in `checks.expect` cannot be checked."""
 
     async def ping(self, targets: Sequence[PingTarget], clock: Clock) -> DeviceReading[list[HealthEntry]]:
         """Return an entry for each target, which is up if one echo was answered."""
@@ -113,7 +114,10 @@ class ChangeSession(Protocol):
     """Optional for a session: notifications of changes. Without it, the history only polls."""
 
     async def subscribe(self) -> bool:
-        """Ask for notifications; returns False if the device offers none. The session then serves nothing else."""
+        """Subscribe to notifications of configuration changes. Returns False if the device offers none.
+
+        After a success, the session serves nothing else.
+        """
 
     async def wait_for_change(self) -> str:
         """Wait until running has changed, and return the user that the device names, if any."""
@@ -127,7 +131,7 @@ class ManagementPath(Protocol):
     def is_cut_by_cli(self, text: str) -> bool: ...
 
     def has_login(self, change: Change) -> bool:
-        """Return True if the change alters or removes one of their logins."""
+        """Return True if the change alters or removes a login that the worker or an administrator uses."""
 
 
 class ConfigDriver(Protocol):
@@ -154,7 +158,10 @@ class ConfigDriver(Protocol):
     # Between trees and payloads
 
     def build_filter(self, desired: ConfigNode, ownership: Ownership, profile: DeviceProfile) -> Payload:
-        """Select all that is declared or owned, and something that tells two devices apart, such as the hostname."""
+        """Return the read filter for all that is declared in `desired` or listed in `ownership`.
+
+        It must also select something that tells two devices apart, such as the hostname.
+        """
 
     def select_all(self) -> Payload: ...
 
@@ -185,7 +192,7 @@ class ConfigDriver(Protocol):
         """Return the paths at which two reads differ, without keys or values."""
 
     def drop_unreadable(self, edit: Payload) -> Payload:
-        """Return the edit without the values that could not be read whole."""
+        """Return the edit without the values that the device sent as invalid text, which cannot be written back."""
 
     # What a plan means for a device
 
@@ -200,7 +207,7 @@ class ConfigDriver(Protocol):
     def assess_impact(self, changes: Iterable[Change]) -> ChangeImpact: ...
 
     def is_login_change(self, change: Change) -> bool:
-        """Return True if a change may concern a login. A confirmed commit proves only that of the worker."""
+        """Return True if a change may concern a login. A confirmed commit verifies only the worker's own login."""
 
     def find_management_path(self, running: Payload | None, address: str, username: str) -> ManagementPath:
         """Find what carries the access to the device at `address`. `running` is its whole configuration."""

@@ -10,7 +10,7 @@ from gitops_ctl.devices.yang.plan.model import Change
 
 
 def collect_texts(root: etree._Element, *paths: str) -> set[str]:
-    """Return the values below the paths."""
+    """Return the non-empty texts at and below the XML elements at `paths`, each of node names separated by spaces."""
     return {text for element in find_all(root, paths) for text in list_texts(element)}
 
 
@@ -21,7 +21,7 @@ def find_all(root: etree._Element, paths: Iterable[str]) -> Iterator[etree._Elem
 
 
 def overlaps(names: Sequence[str], prefixes: Iterable[str]) -> bool:
-    """Return True if the path leads to, or into, one of the subtrees."""
+    """Return True if the path `names` is above, at or below one of `prefixes`, each of names separated by spaces."""
     return any(all(a == b for a, b in zip(names, prefix.split(), strict=False)) for prefix in prefixes)
 
 
@@ -31,7 +31,7 @@ def list_texts(element: etree._Element) -> list[str]:
 
 
 def normalize_host(text: str) -> str:
-    """Return one spelling of an address, without its prefix length."""
+    """Return an IP address in its canonical form, without a prefix length. Any other text is returned as it is."""
     try:
         return str(ipaddress.ip_interface(text).ip)
     except ValueError:
@@ -51,7 +51,7 @@ def list_steps(changes: Iterable[Change]) -> Iterator[str]:
 def index_settings(found: Iterable[tuple[str, str]]) -> dict[str, frozenset[str]]:
     """Return the interfaces on which each setting changes, by the setting's path without keys and value.
 
-    `found` has pairs of an interface and the part of a step below it.
+    `found` has pairs of an interface and the changed path below it, which may end in `=value`.
     """
     settings: dict[str, set[str]] = {}
     for interface, rest in found:

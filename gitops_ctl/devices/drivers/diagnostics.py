@@ -25,7 +25,10 @@ class DiagnosticCommand:
 
 
 class Diagnostics(Protocol):
-    """Knows which commands only read, and what their output means. A module with these functions implements it."""
+    """A driver's support for read-only commands: it checks them, interprets their output, and sends pings.
+
+    A module with these functions implements it.
+    """
 
     def parse_command(self, text: str) -> DiagnosticCommand:
         """Return the command to send for what a user typed; raises Refused unless it is on the allow-list."""
@@ -39,7 +42,10 @@ class Diagnostics(Protocol):
     async def ping(
         self, session: "NetconfSession", target: PingTarget, clock: Clock
     ) -> DeviceReading[list[HealthEntry]] | None:
-        """Ping as the network checks do. None if the device cannot, in which case no ping was started."""
+        """Ping `target` from the device over NETCONF, and return the result as one entry.
+
+        Returns None if the device cannot do that, in which case no ping was started.
+        """
 
 
 DIAGNOSTICS: Final[DriverCapability[Diagnostics]] = DriverCapability("diagnostics")

@@ -43,13 +43,19 @@ class NetconfImporter:
         self._driver = driver
 
     async def read(self, session: "NetconfSession") -> tuple[etree._Element | None, DeviceProfile]:
-        """Return all of running that the tables describe. No lock is taken."""
+        """Read the running configuration in the driver's models, without a lock. Return it, or None, and the profile.
+
+        The profile has the device's release and platform.
+        """
         reader = self._driver.session_type(session, tuple)
         running = await reader.read("running", self._driver.select_all())
         return running, self.build_profile(await reader.read_release(running), reader.platform)
 
     def read_saved(self, document: etree._Element) -> tuple[etree._Element, DeviceProfile]:
-        """Return the configuration and the profile from a saved reply. Raises ValueError with what the file lacks."""
+        """Extract the configuration from a NETCONF reply that was saved to a file, and return it with a profile.
+
+        That profile has no release or platform. Raises ValueError if the file has none of the driver's models.
+        """
         profile = self.build_profile("", "")
         tags = profile.schema.names_by_tag
         first = next(document.iter(*tags), None)
@@ -65,13 +71,16 @@ class NetconfImporter:
         return self._driver.profile_type(release if re.fullmatch(patterns.RELEASE, release) else "", platform)
 
     def parse(self, running: etree._Element | None, profile: DeviceProfile) -> ConfigNode:
-        """Return the tree with its secrets."""
+        """Parse a running configuration into a YANG tree, with its secrets unmasked."""
         return parse_tree(running, profile.schema, None)
 
     def measure_coverage(
         self, running: etree._Element | None, unmapped: Collection[str], profile: DeviceProfile
     ) -> ImportCoverage:
-        """Compare what a device sent with the `unmapped` paths of its import."""
+        """Count the leaves that a device sent and those that were imported, and list what was left out.
+
+        `unmapped` has the paths that the import could not map.
+        """
         if running is None:
             return ImportCoverage(0, 0, 0, ())
         leaves = dict(list_leaves(running, profile.schema, "", frozenset(unmapped), {}))
@@ -105,7 +114,10 @@ async def read_whole_device(session: "NetconfSession") -> DeviceRead:
 
 
 def detect_driver(namespaces: Iterable[str]) -> str:
-    """Return the first driver whose models are in a hello or a saved reply; the default driver if there is none."""
+    """Return the name of the first built-in driver whose YANG modules are among `namespaces`, or else the default.
+
+    They come from a device's hello or from a saved reply.
+    """
     found = set(namespaces)
     for name in DRIVERS:
         driver = find_driver(name)

@@ -27,9 +27,9 @@ _FIXED_ATTRIBUTES: Final = ("operation", "type", "insert", "message-id")
 
 
 class MessageMasker:
-    """Masks the messages of one device. Call `learn` with all of them first.
+    """Masks the secrets in the NETCONF requests and replies of one device. Call `learn` with all of them first.
 
-    `list_placed` returns the values that a configuration has in the places of values from Secrets.
+    `list_placed` returns the values that a configuration has in the keys that are filled from Secrets.
     """
 
     def __init__(
@@ -76,7 +76,7 @@ class MessageMasker:
         return mask_text(self._mask.redact_referenced(redact_secrets(text, tuple(self._mask.values))), self._mask)
 
     def _build_payload(self, top: etree._Element) -> etree._Element:
-        """Put a top-level node where the driver's schema has it. The node is moved."""
+        """Return a top-level node as a whole configuration. Unless it is the schema's root, it is moved below one."""
         if top.tag == self._profile.schema.tag:
             return top
         payload = etree.Element(self._profile.schema.tag)

@@ -8,7 +8,7 @@ Payload: TypeAlias = Any
 
 
 class TransactionMode(StrEnum):
-    """How a device takes a change, as its hello announces it."""
+    """The kind of configuration transaction that a device supports, by the capabilities in its NETCONF hello."""
 
     CONFIRMED_COMMIT = "ConfirmedCommit"
     SESSION_BOUND_COMMIT = "SessionBoundCommit"

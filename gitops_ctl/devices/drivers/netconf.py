@@ -41,7 +41,10 @@ https://github.com/netascode/go-restconf/blob/main/client.go"""
 
 
 def select_mode(capabilities: Collection[str]) -> TransactionMode:
-    """Return the safest mode that a hello offers. Catalyst switches offer both datastores, and no timer."""
+    """Return the safest transaction mode that a device's NETCONF capabilities allow.
+
+    A candidate is preferred to a writable running datastore. Catalyst switches offer both, and no rollback timer.
+    """
     if not has_capability(capabilities, "candidate:1.0"):
         return (
             TransactionMode.WRITABLE_RUNNING
@@ -65,7 +68,7 @@ def _is_in_use(error: RpcError) -> bool:
 
 
 class NetconfConfigSession(NetconfEditor, ABC):
-    """A `ConfigSession` for a device whose command line writes to the datastore itself."""
+    """The base of a `ConfigSession` over NETCONF. By default, it assumes a datastore that never lags behind the CLI."""
 
     @property
     def id(self) -> int:
@@ -91,13 +94,19 @@ class NetconfConfigSession(NetconfEditor, ABC):
         """Do nothing: the command line of such a device writes to the datastore itself."""
 
     async def subscribe(self) -> bool:
-        """Subscribe to the default stream of RFC 5277. Some servers mishandle a filter, so none is sent."""
+        """Subscribe to the default notification stream of RFC 5277, or return False if the device does not offer it.
+
+        Some servers mishandle a filter, so none is sent.
+        """
         if is_offered := has_capability(self.session.capabilities, "notification:1.0"):
             await self.session.call(etree.fromstring(f'<create-subscription xmlns="{_NOTIFICATIONS}"/>'))
         return is_offered
 
     async def wait_for_change(self) -> str:
-        """Wait for `netconf-config-change` of RFC 6470. libnetconf 0.9 leaves out `changed-by` around the user."""
+        """Wait for a `netconf-config-change` of the running datastore (RFC 6470), and return its username, or "".
+
+        libnetconf 0.9 leaves out `changed-by` around the user.
+        """
         while True:
             change = (await self.session.receive_notification()).find(_CONFIG_CHANGE)
             if change is not None and change.findtext("{*}datastore", "running").strip() == "running":

@@ -1,7 +1,7 @@
 """The optional capabilities that workers use in a session: operational state, software upgrades and app hosting.
 
-A module with the functions of a protocol implements it. Results are neutral types, so no XML leaves a driver. A read
-reports what it could not get as a gap, and raises only if the session is lost.
+A module with the functions of a protocol implements it. Results are vendor-neutral types, so no XML leaves a driver. A
+read lists what it could not get in `DeviceReading.gaps`, and raises only if the session is lost.
 """
 
 from collections.abc import AsyncIterator
@@ -54,7 +54,10 @@ class InstallReader(StateReader, Protocol):
 
 
 class UpgradeDriver(Protocol):
-    """What an upgrade needs beside gNOI. A driver that offers it also offers `INSTALL` and `RELEASES`."""
+    """A driver's requests and preflight checks for a software upgrade, beside those of gNOI.
+
+    A driver that offers it also offers `INSTALL` and `RELEASES`.
+    """
 
     async def send_commit(self, session: NetconfSession, *, operation_id: str) -> CallOutcome:
         """Make the running version permanent. Send once and never retry: the caller has recorded one request.
@@ -67,7 +70,10 @@ class UpgradeDriver(Protocol):
         """Start to install a file that is on the device, without activating it. Send once, as `send_commit`."""
 
     def check_releases(self, *, running: str, target: str) -> PreflightCheck | None:
-        """Return a failed check if either release is unsupported. It replaces `check_install_mode` in the list."""
+        """Return a failed check if the running or the target release is unsupported, otherwise None.
+
+        It takes the place of `check_install_mode` in the list of preflight checks.
+        """
 
     def check_install_mode(self, install: DeviceReading[InstallState]) -> PreflightCheck: ...
     def check_saved_configuration(self, saved: DeviceReading[SavedConfiguration], *, block: bool) -> PreflightCheck: ...
@@ -87,7 +93,7 @@ class AppHost(Protocol):
 
     async def read_inventory(self, session: NetconfSession) -> DeviceReading[AppInventory]: ...
     async def send_step(self, session: NetconfSession, step: AppStep, workload: AppWorkload) -> CallOutcome:
-        """Send one step, once.
+        """Send the request for one step of an application, such as its install or start, once, and return the outcome.
 
         Raises:
             Unavailable: the step had no effect, and may be sent again.

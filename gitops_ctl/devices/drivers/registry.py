@@ -1,4 +1,4 @@
-"""Finds a driver by the `spec.driver` of a CiscoDevice, in any case.
+"""Finds a driver by the `spec.driver` of a CiscoDevice, ignoring case.
 
 Drivers and their capabilities are named by import path and loaded on first use. So a manager without devices loads no
 driver, and asking what a driver supports loads none of its tables or clients.
@@ -37,10 +37,10 @@ class DriverCapability(Generic[T]):
 
 @dataclass(frozen=True, slots=True)
 class Driver:
-    """One network operating system.
+    """Describes the driver of one network operating system, and loads its capabilities on demand.
 
     Attributes:
-        capabilities: `module:attribute` by the name of a capability.
+        capabilities: the import path, as `module` or `module:attribute`, by the name of a capability.
         config_kind: the kind that holds the configuration of its devices. DeviceConfig for a driver of another package.
         rollback_advice: how to make one of its devices offer confirmed commits.
         yang_prefix: how the namespaces of its own YANG modules start. `onboard` looks for it in a hello.
@@ -64,9 +64,10 @@ def list_driver_paths() -> Mapping[str, str]:
 
 @cache
 def _find_entry_points(enabled: str) -> Mapping[str, str]:
-    """Return the import paths of the drivers that the user has enabled by name.
+    """Return the import path of each external driver in `enabled`, a comma-separated list of names.
 
-    An installed package is not loaded without that, because a driver gets the credentials of devices.
+    An installed package is loaded only if it is named, because a driver gets the credentials of devices. Raises Refused
+    unless exactly one package offers a name.
     """
     from importlib.metadata import entry_points  # noqa: PLC0415 - it takes 15 ms to import
 
@@ -104,7 +105,10 @@ def list_drivers(capability: str) -> list[str]:
 
 
 def load_capability(name: str, capability: DriverCapability[T]) -> T:
-    """Load a capability of a driver. The caller has checked `supports`, and refused the device in its own words."""
+    """Import and return a capability of the driver `name`. Raises LookupError if it lacks it or does not exist.
+
+    Callers check `supports` first, to give a message of their own.
+    """
     driver = find_driver(name)
     if driver is None or capability.name not in driver.capabilities:
         raise LookupError(f"driver {name or 'none'} does not support {capability.name}")

@@ -21,7 +21,10 @@ class ReleaseRules(Protocol):
         """Return why no upgrade to or from a version is supported, or an empty string."""
 
     def list_unverified(self, version: str) -> Iterable[str]:
-        """Describe what an upgrade to a version relies on without proof. Approvers see it in the plan."""
+        """Describe each device feature that an upgrade to `version` needs, and that is not verified for that release.
+
+        Approvers see these in the plan.
+        """
 
 
 class PodTranslator(Protocol):

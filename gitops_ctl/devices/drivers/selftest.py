@@ -17,7 +17,7 @@ class SelftestGuide:
         build_loopback: returns the data of one list entry with a number and a description, which affects no traffic.
         takes_follow_ups: the driver may send several commits under one timer.
         tables: the dotted keys below which `--tables` may create values. A rollback must restore them.
-        left_out: how the keys start that it may not create all the same.
+        left_out: prefixes of the keys below those that it must not create.
         routed: the top-level keys whose addresses the device routes.
         samples: further rows, each with one top-level key, for values that the generator does not make.
         prerequisites: a file with what generated rows need beside them; see docs/howto/conformance.md.

@@ -34,7 +34,10 @@ _ORIGIN_KEYS: Final = frozenset(
 
 
 class XmlIntent(NetworkIntent, ABC):
-    """What a configuration in XML asks of the network. It is parsed on first use, because few checks need it."""
+    """The neighbors and interfaces that a device's XML configuration asks for. Drivers subclass it.
+
+    It is parsed on first use, because few network checks need it.
+    """
 
     def __init__(self, roots: Iterable[etree._Element]) -> None:
         self._text = b"".join(etree.tostring(root, with_tail=False) for root in roots)
@@ -83,7 +86,7 @@ class XmlIntent(NetworkIntent, ABC):
 
     @abstractmethod
     def _check_protocol(self, entry: HealthEntry) -> Mapping[str, bool]:
-        """Return whether each condition holds that the entry needs."""
+        """Return, by name, whether the configuration meets each condition for a neighbor or interface to be up."""
 
 
 def _describe_place(node: etree._Element) -> str:

@@ -1,4 +1,4 @@
-"""Builds the parts of a grant's message that say what is wrong, and what to run."""
+"""Builds the messages in a configuration's `status.grant` that say why it is not written, and what to run."""
 
 import shlex
 from collections.abc import Collection
@@ -17,7 +17,7 @@ _CONSENT_COMMANDS: Final = {
 
 
 def describe_missing_consents(config: ConfigState, declaration: DeclaredConfig) -> str:
-    """Say which consents the plan lacks, and how to give them; "" if it lacks none."""
+    """Say which signed consents a configuration's planned write lacks, and how to give them; "" if it lacks none."""
     plan = config.plan
     if plan is None:
         return ""
@@ -39,7 +39,10 @@ def _describe_consent(
 
 
 def format_consent(consent: str, digest: str, config: ConfigState, declaration: DeclaredConfig) -> str:
-    """Return the instruction to sign a consent."""
+    """Return the instruction to run `gitops-ctl consent` for a consent type and `digest`, and to sign the change.
+
+    If Git has such a consent that does not count, the text also says why.
+    """
     command = f"gitops-ctl consent {_CONSENT_COMMANDS[consent]} {digest} {shlex.quote(declaration.file)}"
     void = declaration.void_consents.get(consent)
     note = f" (the consent in Git does not count: {void})" if void else ""
@@ -47,7 +50,10 @@ def format_consent(consent: str, digest: str, config: ConfigState, declaration: 
 
 
 def describe_blocker(config: ConfigState, device: DeviceState) -> str:
-    """Return the first blocker of the object's plan as text, or "". No consent is asked for while there is one."""
+    """Return the first blocker in a configuration's plan as `reason: message`, or "" if there is none.
+
+    A missing opt-in to unconfirmed writes is skipped if `device` now has that opt-in.
+    """
     blockers = config.plan.blockers or () if config.plan else ()
     found = (
         item
@@ -58,7 +64,10 @@ def describe_blocker(config: ConfigState, device: DeviceState) -> str:
 
 
 def describe_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig, retried: ConfigState | None) -> str:
-    """Return the message of a halted object: which failure stops it, and the commands to go on."""
+    """Return the message for a configuration whose commit failed elsewhere: that failure, and how to go on.
+
+    `retried` is the failed configuration whose retry is suggested, if any.
+    """
     result = "rolled back" if halt.result == "RolledBack" else "failed"
     cause = halt.reason if halt.harm in (None, halt.reason) else f"{halt.reason}: {halt.harm}"
     undone = ", so this device went back" if config.undo is not None and config.undo.result == "Undone" else ""
@@ -70,14 +79,14 @@ def describe_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig, 
 
 
 def describe_undo(config: ConfigState) -> str:
-    """Say why a device still has a commit that it was to take back; "" if it was not."""
+    """Say why a device did not undo a commit that failed elsewhere; "" if it did, or has reported no undo."""
     if config.undo is None or config.undo.result == "Undone":
         return ""
     return f"the commit failed elsewhere, and was not taken back here: {config.undo.message}"
 
 
 def describe_closed_window(closed: str, config: ConfigState, declaration: DeclaredConfig) -> str:
-    """Say why a change waits for a window, and how to write it anyway."""
+    """Return `closed`, the reason why a change waits for a maintenance window, with the command to write it anyway."""
     command = f"gitops-ctl consent outside-window {shlex.quote(declaration.file)} --name {config.key.name}"
     return f"{closed}. To write it now, run `{command}` and sign the change"
 
@@ -88,7 +97,10 @@ def format_retry(config: ConfigState) -> str:
 
 
 def describe_overdue(overdue: Collection[NamespacedName]) -> str:
-    """Return the note about a write that holds its slot for too long, or ""."""
+    """Return a note, to append to a message, that names the first of the configurations whose write is overdue.
+
+    It is "" if there are none.
+    """
     if not overdue:
         return ""
     return (

@@ -1,11 +1,11 @@
-"""Delays the grants that only inform, while a large change moves fast. No I/O.
+"""Delays updates of `status.grant` that only inform, while a change of many devices moves fast. No I/O.
 
-A *notice* is a grant that only tells an object to wait, or that it is done. A wait costs a write by the manager and one
-by the worker, and most devices of a large change get their slot a moment later. To delay it is safe, because an object
-without a slot for its generation is not written to either way.
+A *notice* is a grant that only tells an object to wait, or that it is done. A wait costs a status write by the manager
+and one by the worker, and most devices of a large change get permission to write a moment later. To delay it is safe,
+because an object without that permission for its generation is not written to either way.
 
-A halt is never delayed. `Completed` is delayed only if the worker has spent its slot, because an older worker would use
-that slot again for a repair.
+A halt is never delayed. `Completed` is delayed only if the worker has marked its permission as used, because an older
+worker would use it again for a repair.
 """
 
 from collections.abc import Mapping
@@ -27,10 +27,10 @@ _NO_GRANT: Final = Grant(generation=0, state="Waiting")
 
 
 class NoticeDelay:
-    """Decides when the notices are written.
+    """Holds back notices, the grants that only say "wait" or "done", to save status writes during a large change.
 
     Attributes:
-        until_s: the end of the current period; None while no large change is under way.
+        until_s: the end of the current period of delay; None while no large change is under way.
     """
 
     def __init__(self) -> None:
@@ -41,10 +41,11 @@ class NoticeDelay:
     def select(
         self, grants: Mapping[NamespacedName, Grant], configs: Mapping[NamespacedName, ConfigState], now_s: float
     ) -> Mapping[NamespacedName, Grant]:
-        """Return the grants to write now.
+        """Return those of the changed grants that should be written now.
 
-        Many notices at once start a period in which they are held back. If the change still moves fast at its end,
-        another period follows. Otherwise the notices are written in batches.
+        Only notices, which merely say "wait" or "done", are ever left out. Many of them at once start a period in which
+        they are held back. If the change still moves fast at its end, another period follows. Otherwise they are
+        written in batches.
         """
         others = {key: grant for key, grant in grants.items() if not _is_notice(configs[key], grant)}
         is_many = len(grants) - len(others) > LARGE_CHANGE
@@ -63,7 +64,7 @@ class NoticeDelay:
 
 
 def _is_notice(config: ConfigState, grant: Grant) -> bool:
-    """Return True if a new grant only informs, so that nothing depends on when it is written."""
+    """Return True if a new grant only says "wait" or "done", so that writing it later changes nothing else."""
     current = config.current_grant
     if config.has_spent_slot:
         # A success under a halt is evidence that the halt has ended, which the grant has to record.
@@ -77,5 +78,5 @@ def _is_notice(config: ConfigState, grant: Grant) -> bool:
 
 
 def _get_terms(grant: Grant) -> tuple[object, ...]:
-    """Return the fields of a grant that matter in any state, such as consents and the halt. No change of them waits."""
+    """Return the fields of a grant whose change must be written at once, such as its consents, Secrets and halt."""
     return grant.consents, grant.secrets, grant.allow_unconfirmed_writes, grant.sibling_keys, grant.halt, grant.restore

@@ -21,7 +21,7 @@ DEFAULT_DEVICES_AT_ONCE: Final = "25%"
 
 
 def read_devices_at_once(sync: JsonObject) -> int | str:
-    """Return the setting of a Sync, which is empty if it has none."""
+    """Return a Sync's `spec.devicesAtOnce`, a number or a percentage such as `25%`; "" if it is not set."""
     return view_as(Sync, sync).spec.devices_at_once or ""
 
 
@@ -44,16 +44,17 @@ class Pacer:
         return self._build_cabling()
 
     def occupy(self, device: NamespacedName, pace: Pace | None, *, is_harmless: bool) -> None:
-        """Count a device that is written or upgraded."""
+        """Count a device that is written or upgraded: in the Sync of `pace`, and as disrupted unless harmless."""
         if pace is not None:
             self._busy[pace.sync].add(device)
         if not is_harmless:
             self._disrupted.add(device)
 
     def has_room(self, members: Mapping[NamespacedName, bool], pace: Pace) -> bool:
-        """Return True if a device or a declared group may start. Each value says whether that change is harmless.
+        """Return True if the write of one device, or of a declared group, may start now.
 
-        A group that is larger than the limit goes when nothing else does.
+        `members` maps each device to whether its change is harmless. The Sync's limit must have room, but a larger
+        group may go when nothing else does. A disruptive change also needs the cabling to allow it beside the others.
         """
         busy = self._busy[pace.sync]
         if (others := len(busy) - len(busy.intersection(members))) and others + len(members) > pace.limit:
@@ -65,12 +66,13 @@ class Pacer:
 def forecast_waves(
     changes: Sequence[Mapping[NamespacedName, bool]], cabling: Cabling, pace: Pace, *, successes: int, doubles: bool
 ) -> list[list[NamespacedName]]:
-    """Return the waves of a commit, if each device takes equally long.
+    """Predict the waves in which a commit is written, if each device takes equally long. Return their devices.
 
     Args:
-        changes: each as `Pacer.has_room` takes it.
-        cabling, pace: of the fleet.
-        successes: the devices that have the commit already.
+        changes: for each device or declared group, its devices and whether the change of each is harmless.
+        cabling: the links between the devices, which keep redundant ones in different waves.
+        pace: the most devices of the Sync that may be written at once.
+        successes: the number of devices that have the commit already.
         doubles: False if the wave after the canary is a full one.
     """
     waiting = deque(sorted(changes, key=lambda members: rank_by_cabling(cabling, min(members))))

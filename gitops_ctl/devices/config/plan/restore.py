@@ -11,7 +11,11 @@ from gitops_ctl.devices.config.model import HALTED_CHANGE, ConfigState, Declared
 
 
 def decide_restore_state(config: ConfigState, declaration: DeclaredConfig) -> RestoreState | None:
-    """Return `restore` for the object's next grant: `Held`, `Released`, or None if no restore concerns it."""
+    """Decide whether a configuration's writes are held after a restore from a backup, for `status.grant.restore`.
+
+    Returns None if no restore concerns it. It is `Released` once the device has the spec, needs no change, is only
+    compared and lacks no CLI block, or a consent names its plan. Until then it is `Held`.
+    """
     grant, plan = config.grant, config.plan
     stored = grant.restore if grant is not None else None
     if declaration.problem or (stored == "Released" and grant is not None and grant.commit == declaration.commit):
@@ -27,7 +31,7 @@ def decide_restore_state(config: ConfigState, declaration: DeclaredConfig) -> Re
 
 
 def describe_restore_hold(config: ConfigState, declaration: DeclaredConfig) -> str:
-    """Return why an object with a plan is held, and how to release it."""
+    """Return why a configuration's planned write is held after a backup restore, and the command to release it."""
     assert config.plan is not None
     counts, void = config.plan.counts, declaration.void_consents.get(HALTED_CHANGE)
     blocks = f", of which {counts.cli} are CLI blocks that the device may have already" if counts.cli else ""

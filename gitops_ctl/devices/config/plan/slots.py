@@ -1,8 +1,8 @@
-"""Gives out the slots of one plan. A slot lets a worker write one device. No I/O.
+"""Limits how many devices are written at once, by giving out slots. A slot lets a worker write one device. No I/O.
 
-Two things limit the slots: the *budgets*, which are the `maxUnavailable` limits of the fleet policy, and the `pace` of
-the device's Sync. The policy that an installation comes with allows one device. A pace replaces that limit, but never
-one that an administrator wrote.
+Two things limit the slots: the *budgets*, which are the `maxUnavailable` limits of the fleet policy, and the *pace*,
+which is `devicesAtOnce` of the device's Sync. The policy that an installation comes with allows one device. A pace
+replaces that limit, but never one that an administrator wrote.
 """
 
 from collections.abc import Mapping, Sequence
@@ -19,7 +19,10 @@ Labels = Mapping[str, str]
 
 
 class SlotTable:
-    """The devices that hold a slot in one plan. A device that is being upgraded holds one from the start."""
+    """Gives out write slots, the permissions to change a device now, within the limits on concurrent writes.
+
+    It serves one planning pass. A managed device that is being upgraded holds a slot from the start.
+    """
 
     def __init__(self, fleet: FleetState) -> None:
         self._fleet = fleet
@@ -33,7 +36,7 @@ class SlotTable:
                 self._pacer.occupy(key, None, is_harmless=False)
 
     def is_taken(self, config: ConfigState) -> bool:
-        """Return True if the object got its slot in this plan."""
+        """Return True if the configuration got a new write slot from this table, and False for a kept one."""
         return config.key in self._taken
 
     def is_harmless_only(self, config: ConfigState) -> bool:
@@ -41,14 +44,14 @@ class SlotTable:
         return self._taken.get(config.key, config.grant is not None and bool(config.grant.harmless_only))
 
     def occupy(self, config: ConfigState) -> None:
-        """Count an object that has a slot."""
+        """Count a configuration that has a write slot against the fleet policy's and its Sync's limits."""
         self._budgets.occupy(config.device, self._get_device(config).labels)
         self._pacer.occupy(config.device, self._fleet.paces.get(config.key), is_harmless=self.is_harmless_only(config))
 
     def take_for_undo(self, config: ConfigState) -> bool:
-        """Give the object a slot for an undo, and return False if there is no room.
+        """Give a configuration a write slot to undo a change and return True, or return False if there is no room.
 
-        An undo counts as disruptive, so it waits for the device's neighbors.
+        An undo counts as disruptive, so with `devicesAtOnce` it also waits for the device's neighbors.
         """
         pace = self._fleet.paces.get(config.key)
         if pace is not None and not self._pacer.has_room({config.device: False}, pace):
@@ -59,12 +62,12 @@ class SlotTable:
         return is_admitted
 
     def take(self, members: Sequence[ConfigState], *, started: Sequence[ConfigState], successes: int | None) -> str:
-        """Give a slot to each of `members`, or return why the first of them has to wait.
+        """Give a write slot to all of `members` and return "", or give none and return why they have to wait.
 
         Args:
             members: one object, or all that are still to start of a declared group.
             started: the members of that group that have a slot already.
-            successes: the devices on which the commit has succeeded, if that limits the size of its wave.
+            successes: the number of devices on which the commit has succeeded, if that limits how many may follow.
         """
         pace = self._fleet.paces.get(members[0].key)
         harmless = {item.device: item.is_harmless for item in (*members, *started)}
@@ -86,7 +89,10 @@ class SlotTable:
         return ""
 
     def rank(self, config: ConfigState) -> Rank:
-        """Return a sort key that puts the least critical device first."""
+        """Return a sort key that puts the least critical device first.
+
+        Unprotected devices come first, then those in fewer risk groups, then, with `devicesAtOnce`, fewer neighbors.
+        """
         policy, labels = self._fleet.policy, self._get_device(config).labels
         is_protected = policy is not None and bool(get_protection(policy, labels))
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
@@ -97,7 +103,10 @@ class SlotTable:
         return self._fleet.devices.get(config.device) or DeviceState()
 
     def _describe_pace(self, config: ConfigState, pace: Pace) -> str:
-        """Say that the object waits for its pace. The text rarely changes, because that costs a status write."""
+        """Say why a configuration waits under its Sync's `devicesAtOnce`.
+
+        The text rarely changes, because each change costs a status write.
+        """
         if pace.limit > 1 and not config.is_harmless and not self._pacer.cabling.is_known(config.device):
             return "waiting for the other devices to finish: CDP and LLDP do not show its neighbors, so it goes alone"
         rule = "one device is changed at a time"
@@ -117,7 +126,10 @@ class SlotTable:
 
 
 class _WriteBudgets:
-    """Counts the devices that are being written or upgraded against the budgets. Without a policy, the limit is one."""
+    """Counts the devices that are being written or upgraded against the fleet policy's `maxUnavailable` limits.
+
+    Without a policy, the limit is one.
+    """
 
     def __init__(self, policy: FleetPolicy | None) -> None:
         self._fleet_limit = policy.max_unavailable if policy is not None else 1
@@ -128,16 +140,16 @@ class _WriteBudgets:
         """The counts of the scopes that were asked for."""
 
     def occupy(self, device: NamespacedName, labels: Labels) -> None:
-        """Count a device, once."""
+        """Count a device as unavailable against every limit that applies to it, unless it is counted already."""
         if device not in self._busy:
             self._busy[device] = occupant = Occupant(device, device.name, labels, self._list_groups(labels))
             for scope in self._used:
                 self._used[scope] += len(scope.list_holders([occupant]))
 
     def admit(self, devices: Sequence[tuple[NamespacedName, Labels]], *, has_limits: bool = True) -> bool:
-        """Count all the devices and return True if the budgets have room for all; otherwise count none.
+        """Count all the devices as unavailable and return True if the limits have room for all; otherwise count none.
 
-        Without `has_limits`, it is enough that none of them is counted already.
+        A device that is counted already makes it fail. Without `has_limits`, nothing else does.
         """
         before = (dict(self._busy), dict(self._used)) if len(devices) > 1 else (self._busy, self._used)
         for device, labels in devices:

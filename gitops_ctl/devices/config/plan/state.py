@@ -1,4 +1,4 @@
-"""The state of the fleet that grants are planned from, and the slots that it holds."""
+"""The inputs from which the manager decides which devices may be written, and queries on the writes under way."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
@@ -29,15 +29,15 @@ _WAITS_FOR_UPGRADES: Final = frozenset(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FleetState:
-    """Everything that grants are decided from.
+    """All inputs for deciding `status.grant`, the permission to write a device, of every configuration.
 
     Attributes:
-        declarations: an object without an entry keeps its grant, because its source has not been read yet.
+        declarations: what Git declares, by object. One without an entry keeps its grant: its source is not read yet.
         overdue: objects whose write has been in progress for too long.
         deleted: the halts of objects that were deleted since the grants were last written.
         windows: by object. One without an entry may be written at any time.
         paces: by object, if its Sync sets `devicesAtOnce`.
-        has_default_policy: no administrator has written the fleet policy, so a pace replaces its limits.
+        has_default_policy: no administrator has written the fleet policy, so `devicesAtOnce` replaces its limits.
     """
 
     configs: Collection[ConfigState]
@@ -56,7 +56,7 @@ class FleetState:
         return build_cabling(self.devices, {item.device: item.hostname for item in self.configs if item.hostname})
 
     def get_window(self, config: ConfigState, *, is_undo: bool = False) -> WriteWindow:
-        """Return whether the object may be written now.
+        """Return the `WriteWindow` that says whether a configuration may be written now, and if not, why.
 
         A consent to ignore the window covers the write of one spec and its undo. It covers no later repair, and ends no
         pause.
@@ -67,10 +67,10 @@ class FleetState:
 
 
 def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:
-    """Return the devices that rollouts have to count as unavailable until the next plan.
+    """Return the devices that software rollouts have to count as unavailable because of configuration writes.
 
-    These are the devices that have a slot before or after `grants` are written. While a write waits, so are the
-    devices under upgrade: the slot that one of them frees is then offered to that write before the next upgrade.
+    These are the devices with permission to write, before or after `grants` are stored. While a write waits, so are the
+    devices under upgrade: the capacity that one of them frees is then offered to that write before the next upgrade.
     """
     reserved, is_waiting = set(), False
     for config in fleet.configs:
@@ -87,7 +87,8 @@ def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Gra
 def is_held_by_writes(device: NamespacedName, fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> bool:
     """Return True if an upgrade of `device` has to wait, because the cabling keeps it apart from a disruptive write.
 
-    A write counts if its Sync sets `devicesAtOnce`, and if it has a slot before or after `grants` are written.
+    A write counts if its Sync sets `devicesAtOnce`, and if it is permitted before or after `grants` are stored. While
+    there is one, the device is also kept apart from other devices under upgrade.
     """
     written = {
         config.device
@@ -103,7 +104,7 @@ def _is_disruptive_slot(grant: Grant | None) -> bool:
 
 
 def holds_disruptive_slot(config: ConfigState) -> bool:
-    """Return True if the object has a slot that is not limited to a harmless plan."""
+    """Return True if a configuration is being written or is granted a write, and its grant is not `harmlessOnly`."""
     return holds_slot(config) and not (config.grant is not None and config.grant.harmless_only)
 
 
@@ -120,5 +121,5 @@ def holds_slot(config: ConfigState) -> bool:
 
 
 def has_expired(since: str | None, now: datetime, timeout: timedelta) -> bool:
-    """Return True if a grant has been in its state for at least `timeout`."""
+    """Return True if at least `timeout` has passed from the RFC 3339 time `since` to `now`; False without `since`."""
     return now - from_rfc3339(since) >= timeout if since else False

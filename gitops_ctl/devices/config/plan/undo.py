@@ -30,10 +30,10 @@ _NOT_STARTED: Final = GrantDecision(
 
 
 class FleetUndo:
-    """The decisions for the devices that still have a harmful commit.
+    """Decides which devices undo a commit that has broken the network at another one, and in what order.
 
     Attributes:
-        ready: the objects that only need a slot, with their decision once they have it.
+        ready: the configurations that only need a free write slot, with their decision once they have it.
     """
 
     def __init__(self, fleet: FleetState, configs: Iterable[ConfigState], harmful: Mapping[str, Halt]) -> None:
@@ -68,7 +68,10 @@ class FleetUndo:
         return decisions
 
     def _decide(self, config: ConfigState, cause: str, *, is_waiting: bool) -> GrantDecision:
-        """Decide for one device that is to undo the commit. `is_waiting`: another device goes before it."""
+        """Decide whether one device may undo the commit now, has to wait, or has failed to start in time.
+
+        `is_waiting` means that another device goes before it. One that only needs a write slot is added to `ready`.
+        """
         grant = config.current_grant
         assert grant is not None
         has_slot = grant.reason == GrantReason.UNDO

@@ -23,9 +23,10 @@ CANARY_WAIT: Final = timedelta(seconds=30)
 
 @dataclass(slots=True)
 class CommitWave:
-    """Progress of the objects of one commit.
+    """The progress of writing one commit to its devices.
 
     Attributes:
+        is_proven: the commit has succeeded on a device, so the others need not wait for a canary.
         is_proven_after_halt: the commit succeeded on a device that an earlier commit left halted.
         successes: the number of objects that the commit was written to.
         retried: the failed object to retry: the first that has a grant, or else the first.
@@ -41,10 +42,10 @@ class CommitWave:
 
 
 class CommitWaves:
-    """The wave of each commit, as the outcomes of its objects show it.
+    """The progress of each commit over the configurations whose spec it introduced, derived from their outcomes.
 
     Attributes:
-        halts: the commits whose wave is stopped by a failure.
+        halts: the commits whose rollout is stopped by a failure.
     """
 
     def __init__(self, fleet: FleetState, configs: Collection[ConfigState], groups: ChangeGroups) -> None:
@@ -66,14 +67,14 @@ class CommitWaves:
         return origin.signer if origin is not None else ""
 
     def get(self, config: ConfigState) -> CommitWave:
-        """Return the wave that an object belongs to."""
+        """Return the progress of the commit that introduced a configuration's live spec."""
         return self._get_by_commit(self.find_commit(config))
 
     def is_proven(self, config: ConfigState) -> bool:
-        """Return True if the object need not wait for a canary, because its commit has succeeded elsewhere.
+        """Return True if a configuration need not wait for a canary: its commit has succeeded and is not halted.
 
-        An object that an earlier commit left halted may still contain the change that failed. Only a success on
-        another such object counts for it.
+        One that an earlier commit left halted may still contain the change that failed. Only a success on another such
+        configuration counts for it.
         """
         commit = self.find_commit(config)
         if self.halts.get(commit) is not None:
@@ -82,7 +83,10 @@ class CommitWaves:
         return wave.is_proven_after_halt if self.halts.was_halted(config, commit) else wave.is_proven
 
     def note_slot(self, config: ConfigState) -> None:
-        """Note that an object holds a slot. If it is for a change, the wave needs no other canary."""
+        """Mark a configuration's commit as being written, if it is granted and has no outcome yet.
+
+        That commit then needs no other canary.
+        """
         if config.grant is not None and config.grant.state == "Granted" and config.outcome is None:
             self._get_by_commit(config.grant.commit).has_active_write = True
 
@@ -103,7 +107,10 @@ class CommitWaves:
         return self._waves[commit]
 
     def _find_outcome_commit(self, config: ConfigState) -> str | None:
-        """Return the commit that the object's outcome counts for."""
+        """Return the commit that a configuration's outcome counts for, or None.
+
+        That is the commit of its live spec if it is enforced, or else that of a failed write which Git still declares.
+        """
         commit = self.find_commit(config) if config.drift_policy == "revert" else None
         return commit or _find_failed_commit(config, self._fleet)
 
@@ -114,7 +121,7 @@ class CommitWaves:
                 yield build_halt(config, config.outcome, commit)
 
     def _record_outcome(self, config: ConfigState) -> None:
-        """Count an object's outcome in its wave. A success in a group counts once all members have one."""
+        """Add a configuration's outcome to the progress of its commit. A group's success needs all its members."""
         commit = self._find_outcome_commit(config)
         if config.outcome is None or commit is None:
             return
@@ -130,9 +137,10 @@ class CommitWaves:
 
 
 def restore_failure(config: ConfigState, fleet: FleetState) -> ConfigState:
-    """Return the object with its last failed write as its outcome, if Git still declares the spec that failed.
+    """Return a configuration with its last failed write as its outcome, if Git still declares the spec that failed.
 
-    An edit outside Git starts a new generation, which has no outcome. That must not release the other devices.
+    An edit outside Git starts a new generation, which has no outcome. That must not release the other devices. A
+    configuration that has an outcome other than `Blocked` is returned unchanged.
     """
     write, has_result = config.failed_write, config.outcome is not None and config.outcome.result != "Blocked"
     if write is None or has_result or _find_failed_commit(config, fleet) is None:
@@ -150,7 +158,7 @@ def _find_failed_commit(config: ConfigState, fleet: FleetState) -> str | None:
 
 
 class CanaryChoice:
-    """Keeps the place of the canary free for the least critical device of a commit.
+    """Makes devices wait briefly, so that the least critical device of a commit becomes its canary, the first written.
 
     The Sync applies the objects of a commit one after the other, and the worker plans them in any order. If the first
     one that is ready became the canary, that could be a core. So the others wait for a better one, but only for
@@ -175,7 +183,7 @@ class CanaryChoice:
         return best is not None and best < self._slots.rank(config)
 
     def _has_waited(self, config: ConfigState) -> bool:
-        """Return True if the object has waited long enough for a better canary."""
+        """Return True if a configuration has waited CANARY_WAIT for a less critical canary, or was already chosen."""
         grant = config.current_grant
         if grant is not None and grant.reason == GrantReason.CANARY_PENDING:
             return has_expired(grant.since, self._fleet.now, CANARY_WAIT)
@@ -192,7 +200,7 @@ class CanaryChoice:
         return best
 
     def _expects_plan(self, config: ConfigState) -> bool:
-        """Return True if the object is part of a change, and its worker is still to publish the plan."""
+        """Return True if a configuration under `devicesAtOnce` is to be written, but its worker has no plan yet."""
         if config.key not in self._decided or config.key not in self._fleet.paces:
             return False
         declaration, decision = self._fleet.declarations[config.key], self._decided[config.key]

@@ -74,14 +74,17 @@ def check_mapping(
 
 
 def check_release(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagnostic]:
-    """Yield a warning if the declared release is not known, so that the data is checked against another one."""
+    """Yield a warning at `pointer` if the declared release is unknown, so that the data is checked against another."""
     if profile.release_note:
         hint = f"the known releases are {', '.join(profile.releases)}; the device may take other keys than that one"
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, profile.release_note, pointer, hint, "warning")
 
 
 def check_cli(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagnostic]:
-    """Yield a warning for a device with CLI templates, if its driver sends none. It can still be compared."""
+    """Yield a warning at `pointer` if the profile's driver cannot send CLI templates.
+
+    Call it for a device that has some. Such a device can still be compared, but not written.
+    """
     if not profile.dialect.takes_cli:
         message = f"{profile.product} takes no CLI templates, and nothing is written to a device that has one"
         hint = "move their commands into the data before you enforce"
@@ -116,7 +119,10 @@ def is_unresolved(text: str) -> bool:
 
 
 def find_unresolved(configuration: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """Yield an error for each piece of raw data. No value is quoted, because any of them may be a secret."""
+    """Yield an error for each thing that only raw data may have: a key such as `devices`, a null, a tag or a template.
+
+    No value is quoted, because any of them may be a secret.
+    """
     for key in configuration:
         if key in _RAW_KEYS:
             message = f"{key} is a key of raw data, not of a device's configuration"

@@ -1,6 +1,6 @@
 """The document rules for device configurations, which `check` and the Syncs apply.
 
-The mapping engine is imported with the first IOSXEConfig, so that other repositories do not pay for it.
+The mapping engine is imported with the first such document, so that other repositories do not pay for it.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -27,7 +27,7 @@ def check_config(document: Document) -> Iterable[ObjectDiagnostic]:
 
 
 def compare_specs(live: JsonObject, desired: JsonObject) -> Iterable[tuple[str, JsonValue, JsonValue]]:
-    """Yield the differences between two IOSXEConfig specs, with secrets redacted."""
+    """Yield (path, old, new) for each difference in the data and CLI blocks of two configurations, without secrets."""
     from gitops_ctl.devices.config.explain.device_diff import list_spec_differences  # noqa: PLC0415
 
     return list_spec_differences(live, desired)
@@ -58,10 +58,10 @@ def _find_overlaps(kind: GroupKind, documents: Sequence[Document], namespace: st
 
 
 def build_overlap_rule(kind: GroupKind) -> SetRule:
-    """Return the rule that two objects of a device share no top-level key.
+    """Return the rule that reports two configurations of this kind that set the same top-level key on one device.
 
-    It holds back no document. In a cluster the grants decide who keeps a key; a hold would go by the order of the
-    files.
+    A violation does not keep a document from being applied. In a cluster the manager decides which object keeps the
+    key; refusing one here would go by the order of the files.
     """
     return SetRule(kind, lambda _documents: frozenset(), partial(_find_overlaps, kind), holds=False)
 
@@ -71,7 +71,10 @@ def _list_namesakes(documents: Sequence[Document]) -> frozenset[ObjectId]:
 
 
 def _find_shared_names(kind: GroupKind, documents: Sequence[Document], namespace: str) -> Iterator[Diagnostic]:
-    """Report a name that configurations of two kinds share. Groups and halts name a configuration without its kind."""
+    """Report each configuration of `kind` with the namespace and name of one of a kind earlier in DEVICE_CONFIG_KINDS.
+
+    Names must be unique across kinds, because groups and halts name a configuration without its kind.
+    """
     earlier = DEVICE_CONFIG_KINDS[: DEVICE_CONFIG_KINDS.index(kind)]
     taken = {
         (item.id.namespace or namespace, item.id.name): item for item in documents if item.id.group_kind in earlier
@@ -85,5 +88,8 @@ def _find_shared_names(kind: GroupKind, documents: Sequence[Document], namespace
 
 
 def build_name_rule(kind: GroupKind) -> SetRule:
-    """Return the rule that no configuration of an earlier kind has the name of one of this kind."""
+    """Return the rule that a configuration of this kind must not share its name with one of another kind.
+
+    It compares with the kinds earlier in DEVICE_CONFIG_KINDS, so that each clash is reported once.
+    """
     return SetRule(kind, _list_namesakes, partial(_find_shared_names, kind))

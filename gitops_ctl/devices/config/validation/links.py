@@ -55,7 +55,10 @@ class _Owner(NamedTuple):
 
 
 def list_cables(documents: Iterable[Document]) -> list[Cable]:
-    """Return the links of the fleet policy's graph between devices of the repository."""
+    """Return the cables that the fleet policy's topology graph declares between CiscoDevices among `documents`.
+
+    Links of a routing protocol are left out. The list is empty if a graph is invalid.
+    """
     names, graphs = {}, []
     for document in documents:
         if document.id.kind == DEVICE_KIND:
@@ -72,7 +75,10 @@ def list_cables(documents: Iterable[Document]) -> list[Cable]:
 
 
 def check_links(resolved: Sequence[ResolvedDevice], cables: Iterable[Cable]) -> list[Diagnostic]:
-    """Return the warnings for the devices of one project. A line that many devices share is reported once."""
+    """Warn of duplicate addresses and router IDs, wrong BGP remote AS numbers, and links whose ends differ.
+
+    `resolved` has the devices of one project. A line of data that many devices share is reported once.
+    """
     devices = {
         device.object_name: _Device(device, build_profile(device.driver).dialect.read_links(device.configuration))
         for device in resolved

@@ -19,7 +19,7 @@ NAC: Final[DriverCapability[DeviceModule]] = DriverCapability("nac")
 
 
 def get_product_driver(product: str) -> str:
-    """Return the name of the driver for a top-level key."""
+    """Return the name of the driver for a top-level key of Network as Code data, such as `iosxe`."""
     return DRIVER_BY_CONFIG_KIND[KIND_BY_PRODUCT[product]]
 
 
@@ -43,7 +43,7 @@ def find_module_defaults(product: str) -> JsonObject:
 
 
 def _find_type(tables: TableSet, path: tuple[str, ...]) -> type | None:
-    """Return whether the tables expect a list or a mapping at a path of the data; None for anything else."""
+    """Return the type `list` or `dict` if the mapping tables expect one at a path of the data, otherwise None."""
     if path[0] not in tables.keys:
         return None
     shape = tables.load(path[0]).shape

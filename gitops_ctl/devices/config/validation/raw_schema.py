@@ -20,7 +20,10 @@ Schema = dict[str, Any]
 
 
 def build_raw_schema(key: str) -> Schema:
-    """Return the schema of one data file. Files are merged, so only the names of list items are required."""
+    """Return the JSON Schema of a raw Network as Code data file for a top-level `key`, such as `iosxe`.
+
+    Files are merged, so only the names of list items are required.
+    """
     profile, rules = build_product_profile(key), load_product_model(key).module.select_rules("")
     configuration = _accept_expressions(build_json_schema(profile.dialect.tables))
     interface = _add_interface_keys(
@@ -78,7 +81,7 @@ def _build_named_list(properties: Schema) -> Schema:
 
 
 def _accept_expressions(schema: Any) -> Schema:
-    """Return a copy in which a `${...}` string may stand for any value, list or mapping."""
+    """Return a copy of a JSON Schema that also accepts a `${...}` string in place of any value, list or mapping."""
     result = dict(schema)
     if "properties" in result:
         result["properties"] = {key: _accept_expressions(child) for key, child in result["properties"].items()}
@@ -95,7 +98,10 @@ def _accept_expressions(schema: Any) -> Schema:
 
 
 def _add_interface_keys(interfaces: Schema, *, has_ranges: bool) -> Schema:
-    """Add the keys that the resolver expands, and return the schema of an interface group's configuration."""
+    """Add `interface_groups` to the JSON Schema `interfaces`, in place, and with `has_ranges` also `ranges`.
+
+    Returns the schema of an interface group's configuration, which has the keys of all interface types.
+    """
     lists: Schema = interfaces.get("properties", {})
     items = {kind: child["items"] for kind, child in lists.items() if "properties" in child.get("items", {})}
     group_keys: Schema = {}

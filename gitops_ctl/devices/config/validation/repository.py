@@ -27,10 +27,11 @@ def check_projects(
     resolve: Resolve,
     needs_resolved_files: bool,
 ) -> list[ProjectReport]:
-    """Check every project. Among `documents`, the CiscoDevices and the fleet policy tell how the devices are cabled.
+    """Validate each Network as Code project and check that its resolved files are current. Return one report each.
 
-    A project without any resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository
-    that is still deployed by Terraform can be checked too.
+    Among `documents`, the CiscoDevices and the fleet policy tell how the devices are cabled. A project without any
+    resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository that is still deployed by
+    Terraform can be checked too.
     """
     reports, cables = [], list_cables(documents)
     for discovered in find_projects(files, documents=documents, data_files=data_files, resolve=resolve):
@@ -73,7 +74,7 @@ def _check_project(
 
 
 def _fold(problems: Sequence[Diagnostic]) -> list[Diagnostic]:
-    """Return the first few problems. The last of them says how many more there are."""
+    """Return the first MAX_STALE_DIAGNOSTICS problems. If there are more, the last one's message says how many."""
     shown = list(problems[:MAX_STALE_DIAGNOSTICS])
     if more := len(problems) - len(shown):
         shown[-1] = replace(shown[-1], message=f"{shown[-1].message}; {more} more files are not up to date")

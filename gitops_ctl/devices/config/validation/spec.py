@@ -1,4 +1,4 @@
-"""Checks the spec of one IOSXEConfig document beyond its schema."""
+"""Checks the spec of one device configuration document, such as an IOSXEConfig, beyond its schema."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -33,7 +33,11 @@ _VALIDATOR: Final = RepeatedValidator(limit=50_000)
 
 
 def check_spec(document: Document) -> list[ObjectDiagnostic]:
-    """Return the first diagnostics, errors first, with pointers into the document."""
+    """Validate a device configuration's data, Secret references and checks, and return a limited number of findings.
+
+    If there are errors, only those are returned. A file that `nac resolve` wrote gets no warnings, because they are
+    reported at its raw data. Pointers lead into the document.
+    """
     config, driver = view_config(document.tree), get_driver_name(document.tree)
     if problem := describe_unusable_driver(driver, document.id.kind):
         message, _, hint = problem.partition("; ")

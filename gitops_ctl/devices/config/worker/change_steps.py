@@ -1,4 +1,4 @@
-"""Gives a transaction what it needs of a plan: the edits in stages, a verdict on each read, and reverse edits."""
+"""Adapts a configuration plan for a device transaction: edits in stages, the review of a write, and reverse edits."""
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
@@ -33,7 +33,10 @@ class ReversePlanner:
         )
 
     def plan(self, before: Payload | None, now: Payload | None) -> EditNode:
-        """Return the edit from `now` to `before`, which also removes what the plan wrote and no read shows."""
+        """Return the edit that takes the device from the read `now` back to the read `before`.
+
+        It also removes what the plan wrote but the device never shows in a read.
+        """
         plan = self._plan
         assume = get_planning_rules(plan.desired).assume_written
         old = assume(self._parse(before), plan.previous_ownership, plan.desired)
@@ -52,7 +55,7 @@ class _StagedEdit:
         self._stages = stages
 
     def take_stage(self) -> Payload | None:
-        """Return the next stage, or None if all are sent."""
+        """Advance to the next stage of the edit and return its payload, or None if all stages are sent."""
         if self._stages is None or self._stages.is_last:
             return None
         self._stages.advance()
@@ -68,10 +71,12 @@ class _StagedEdit:
 
 
 class PlanSteps(_StagedEdit):
-    """The steps of one plan's write. Implements the transaction's `ChangeSteps`.
+    """Supplies a transaction with the staged edits of one plan, and judges what the device shows afterwards.
+
+    It implements the transaction's `ChangeSteps`.
 
     Attributes:
-        failed_value: the value for which the review asked for a rollback.
+        failed_value: the value for which `review` asked for a rollback.
     """
 
     def __init__(
@@ -95,19 +100,20 @@ class PlanSteps(_StagedEdit):
 
     @property
     def pending_ownership(self) -> Ownership:
-        """The record to store before the first edit is sent."""
+        """The record of the nodes that the configuration owns, to be stored before the first edit is sent."""
         return self._review.pending_ownership
 
     def prepare(self, cli: tuple[OutgoingCliBlock, ...] = ()) -> PreparedChange:
-        """Return the change for the transaction, with the first stage of the edit."""
+        """Return the change for the transaction: the edit's first stage, `cli`, and how to verify and reverse it."""
         edit = self._build_stage() if self._plan.changes else None
         return PreparedChange(edit, self._is_applied, self._build_reverse, cli, self)
 
     def review(self, before: Payload | None, after: Payload | None, *, is_locked: bool) -> WriteVerdict:
-        """Judge a read that lacks a part of the change: send that part again, roll back, or accept the write.
+        """Decide what to do if the device lacks a part of the change after the write: resend it, roll back, or accept.
 
-        A value that is still missing after it was sent again is recorded as unverified, and the rest of the write
-        stays.
+        `before` and `after` are the device's configuration around the write. `is_locked` says whether the worker still
+        holds its lock. A value that is still missing after it was sent again is recorded as unverified, and the rest of
+        the write stays.
         """
         if after is None and not self._takes_second_edit:
             return WriteVerdict(failure="the device shows no configuration after the commit")
@@ -131,7 +137,7 @@ class PlanSteps(_StagedEdit):
         return WriteVerdict()
 
     def settle(self, payload: Payload | None) -> Ownership:
-        """Return the ownership after the write, given its last filtered read."""
+        """Return the record of the nodes that the configuration owns after the write, given the write's last read."""
         return self._review.settle(lambda: self._parse(payload))
 
     def _is_applied(self, payload: Payload | None) -> bool:
@@ -143,7 +149,10 @@ class PlanSteps(_StagedEdit):
 
 
 class UndoSteps(_StagedEdit):
-    """The steps of an undo, from what a change has left to what the device had. Implements `ChangeSteps`."""
+    """Supplies a transaction with the staged edits that undo a change, back to the configuration `before`.
+
+    It implements the transaction's `ChangeSteps`.
+    """
 
     def __init__(self, driver: ConfigDriver, reverse: ReversePlanner, before: Payload | None) -> None:
         super().__init__(driver, None)
@@ -153,7 +162,10 @@ class UndoSteps(_StagedEdit):
         self._resends = 0
 
     def prepare(self, now: Payload | None) -> PreparedChange:
-        """Return the undo for the transaction. Raises UndoImpossible if the device shows nothing of the change."""
+        """Return the undo for the transaction, given the device's configuration `now`.
+
+        Raises UndoImpossible if there is nothing to send, because the device shows nothing of the change.
+        """
         edit = self._reverse.plan(self._before, now)
         if not edit.children:
             raise UndoImpossible("the device does not show the values that the change has replaced")
@@ -166,10 +178,9 @@ class UndoSteps(_StagedEdit):
         return not self._reverse.compare(self._before, payload).children
 
     def review(self, before: Payload | None, after: Payload | None, *, is_locked: bool) -> WriteVerdict:
-        """Send again what still differs, or give up after `_MAX_UNDO_RESENDS` tries or without the lock.
+        """Decide after an incomplete undo: resend what still differs, or fail after two resends or without the lock.
 
-        It ignores the whole configuration in its arguments. Only the filtered read counts that `is_applied` has just
-        rejected.
+        It ignores `before` and `after`, and uses the read that `is_applied` has just rejected.
         """
         if self._resends == _MAX_UNDO_RESENDS or not is_locked:
             return WriteVerdict(failure="the device does not return to its earlier configuration")

@@ -42,7 +42,7 @@ class ConfigAction(Enum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DecisionInputs:
-    """The inputs of one decision.
+    """The inputs for deciding whether the worker writes a device, after it has compared that with the spec.
 
     Attributes:
         is_requested: the `requested-at` annotation has a value that asks for a retry, and is not handled yet.
@@ -70,7 +70,7 @@ class DecisionInputs:
 
     @property
     def is_due(self) -> bool:
-        """True if a user asked for a write now, or if the worker is already waiting for a slot for this generation."""
+        """True if a user asked for a write now, or the Ready condition shows `SlotPending` for this generation."""
         asked = ("Ready", ConfigReason.SLOT_PENDING, self.plan.generation)
         conditions = ((item.type, item.reason, item.observed_generation) for item in self.status.conditions)
         return self.is_requested or asked in conditions
@@ -86,7 +86,7 @@ class ConfigDecision:
 
     @property
     def leads_to_write(self) -> bool:
-        """True if the worker is about to write, or asks for the slot to do so."""
+        """True if the worker is about to write the device, or only waits for its turn to do so (`SlotPending`)."""
         return self.action is ConfigAction.WRITE or self.readiness.reason == ConfigReason.SLOT_PENDING
 
 
@@ -97,7 +97,10 @@ def hold_decision(decision: ConfigDecision, hold: WriteHold) -> ConfigDecision:
 
 
 def decide(inputs: DecisionInputs) -> ConfigDecision:
-    """Return the next step for an object that is not paused and has no unfinished write."""
+    """Decide what the worker does after comparing a device with its spec: nothing, wait, adopt it or write it.
+
+    The result also has the state to report. The object must not be paused or have an unfinished write.
+    """
     decision = _decide(inputs)
     if decision.readiness is not IN_SYNC:
         return decision
@@ -111,7 +114,10 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
 
 
 def _decide(inputs: DecisionInputs) -> ConfigDecision:
-    """Choose the action. Report mode, an earlier failure and an unusable Secret go before anything in the plan."""
+    """Choose the worker's action for a plan, and the state to report.
+
+    Report mode, an earlier failure and an unusable Secret take precedence over the plan's changes.
+    """
     plan = inputs.plan
     if inputs.spec.drift_policy == "report":
         return ConfigDecision(ConfigAction.NONE, _find_unusable_secret(plan) or _describe_report(plan), "Drift")
@@ -144,7 +150,10 @@ def _find_unusable_secret(plan: PublishedPlan) -> Readiness | None:
 
 
 def find_failure(status: IOSXEConfigStatus, generation: int) -> Outcome | None:
-    """Return the outcome if the device rejected or rolled back this generation; it is not sent again."""
+    """Return `status.outcome` if the write of this generation failed or was rolled back, otherwise None.
+
+    Such a write is not sent again by itself. A failure because of invalid data does not count.
+    """
     outcome = status.outcome
     if outcome is None or outcome.generation != generation or outcome.reason == ConfigReason.CONFIGURATION_INVALID:
         return None
@@ -152,13 +161,13 @@ def find_failure(status: IOSXEConfigStatus, generation: int) -> Outcome | None:
 
 
 def is_settled(status: IOSXEConfigStatus, generation: int) -> bool:
-    """Return True if the device is known to have had this generation."""
+    """Return True if `status.outcome` says that this generation was applied to the device, or needed no change."""
     outcome = status.outcome
     return outcome is not None and outcome.generation == generation and outcome.result in ("Applied", "Unchanged")
 
 
 def describe_failure(outcome: Outcome, reference: str) -> Readiness:
-    """Return the state of a generation that failed."""
+    """Return the stalled state for a failed write, with the command to retry the object named `reference`."""
     prefix = f"{outcome.pointer}: " if outcome.pointer else ""
     advice = f"commit a fix, or send it again with `gitops-ctl reconcile {reference}`"
     return Readiness("Failed", outcome.reason, f"{prefix}{outcome.message}; {advice}", "Stalled")
@@ -173,7 +182,12 @@ def describe_grant(grant: Grant | None, generation: int) -> Readiness:
 
 
 def permits_plan(grant: Grant | None, plan: PublishedPlan, mode: TransactionMode, *, is_settled: bool = False) -> bool:
-    """Return True if the grant covers exactly this plan: its generation, a slot, its consents and the opt-in."""
+    """Return True if the manager's grant lets the worker write this plan now.
+
+    The grant must be for the plan's generation, give it its turn, and have its consents. The plan must have no
+    blockers, and the grant must allow unconfirmed writes if the device could not roll the plan back. `is_settled` says
+    that the device has had this generation.
+    """
     if grant is None or not grant.permits_write(plan.generation) or grant.lacks_slot(plan, is_settled=is_settled):
         return False
     if plan.blockers or (_lacks_rollback(plan, mode) and not grant.allow_unconfirmed_writes):
@@ -186,7 +200,10 @@ def _has_consents(grant: Grant, plan: PublishedPlan) -> bool:
 
 
 def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
-    """Decide for a device that needs no change. Even its adoption, or a save that is still due, needs a grant."""
+    """Decide for a device that needs no change: record its ownership, save it to startup, wait, or do nothing.
+
+    Even the first two need the manager's grant.
+    """
     status, generation = inputs.status, inputs.plan.generation
     if inputs.is_read_only:
         return ConfigDecision(ConfigAction.NONE, IN_SYNC)
@@ -210,7 +227,10 @@ def _find_trigger(inputs: DecisionInputs) -> Trigger:
 
 
 def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision | None:
-    """Return what keeps a plan with changes from being written, or None."""
+    """Return the decision not to write a plan yet, or None if it may be written.
+
+    The cause is a blocker, a missing grant or consent, a backoff after repeated repairs, or the wait for its turn.
+    """
     plan, grant = inputs.plan, inputs.status.grant
     if (blocked := _find_blocker(inputs)) is not None:
         return ConfigDecision(ConfigAction.BLOCK, blocked)
@@ -249,7 +269,10 @@ def _find_backoff(inputs: DecisionInputs) -> ConfigDecision | None:
 
 
 def _find_blocker(inputs: DecisionInputs) -> Readiness | None:
-    """Return the state of a plan that no grant could let through, or None."""
+    """Return the pending state if the worker is read-only or the plan has a blocker, otherwise None.
+
+    A missing opt-in to unconfirmed writes counts only once there is a grant for this generation.
+    """
     plan, grant = inputs.plan, inputs.status.grant
     if inputs.is_read_only:
         return Readiness(
@@ -280,9 +303,10 @@ def _count_changes(plan: PublishedPlan) -> str:
 
 
 def find_write_blocker(mode: TransactionMode, driver: str, *, allows_unconfirmed: bool) -> PlanBlocker | None:
-    """Return the blocker for a write that the device could not roll back; None if its opt-in allows that.
+    """Return the blocker for a write that the device could not roll back; None if `allows_unconfirmed`.
 
-    A device without a writable datastore is always blocked.
+    Call it only for such a write: one without a confirmed commit, or with CLI blocks. A device without a writable
+    datastore is always blocked.
     """
     if mode is TransactionMode.READ_ONLY:
         message = "the device offers neither a candidate nor a writable running datastore"

@@ -45,14 +45,14 @@ class DeviceRegistry(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HistoryDependencies:
-    """The callbacks that store the history. They are injected, so that only a worker with a history loads Git.
+    """The callbacks that store the configuration history. They are injected, so that Git is loaded only if needed.
 
     Attributes:
         append: see `HistoryRepository.append`.
         purge: see `HistoryRepository.purge_replaced`.
         rename: see `HistoryRepository.rename`.
         push: sends a device's entries to the remote, if there is one.
-        netconf: for the subscriptions, so that they never take the sessions of reads and writes.
+        netconf: a client for subscriptions to changes, so that they never take the sessions of reads and writes.
     """
 
     append: Callable[[NamespacedName, bytes, StateOrigin, datetime, Callable[[bytes], bytes]], HistoryEntry | None]

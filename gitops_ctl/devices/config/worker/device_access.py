@@ -39,8 +39,8 @@ _STATE_RETRY_S: Final = 10.0
 class ChassisCheck:
     """Remembers that a device's serial number was verified, so that it need not be read at every check.
 
-    The result holds while the address, the host key and the configuration (which has the hostname) stay the same. It
-    also ends after `RECHECK_S`, after a failed contact, with a new spec and with a request.
+    The result holds for `RECHECK_S`, while the endpoint, the declared identity and the running configuration (which has
+    the hostname) stay the same. The caller ends it earlier with `forget`, for example after a failed contact.
     """
 
     _seen: tuple[SshEndpoint, str, str] | None = field(default=None, repr=False)
@@ -52,7 +52,7 @@ class ChassisCheck:
         return self._seen == (endpoint, identity, digest) and now_s < self._expires_s
 
     def note_write(self) -> None:
-        """Accept whatever configuration the next read shows, because our own write is about to change it."""
+        """Keep the verification valid for whatever configuration the next read shows, which our own write changes."""
         self._seen = self._seen and (*self._seen[:2], "")
 
     def record(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> None:
@@ -83,8 +83,8 @@ class DeviceAccess:
     async def read_state(self, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
         """Run `read` in a session with the device, and return its result; raises ConfigBlocked.
 
-        `read` must leave the running configuration as it is, because it is repeated if the login or the session fails
-        for a moment. The check of a neighbor would otherwise have only one chance.
+        After a transient error, it is retried for up to ten seconds, so it must not change the running configuration.
+        The check of a neighbor would otherwise have only one chance.
         """
 
         def note_retry(cause: str) -> None:
@@ -107,8 +107,8 @@ class DeviceAccess:
     async def read_management_path(self) -> ManagementPath:
         """Return the parts of the configuration that the worker needs to reach the device; raises ConfigBlocked.
 
-        It reads the whole configuration, because a reference can lead anywhere. It precedes each change of a login, so
-        it also loads a next password that was stored a moment ago.
+        It reads the whole configuration, because a reference can lead anywhere. It also reloads the device's
+        credentials: it precedes each change of a login, whose next password may have been stored a moment ago.
         """
         running = await self.read(self.driver.select_all())
         loaded = self.context.credentials
@@ -120,7 +120,7 @@ class DeviceAccess:
         return await asyncio.to_thread(find, running.payload, endpoint.address, endpoint.login.username)
 
     async def identify(self, observation: RunningConfig, check: ChassisCheck) -> None:
-        """Verify the chassis after a read, unless `check` still vouches for it; raises ConfigBlocked.
+        """Verify the chassis serial number after a read, unless `check` holds a valid result; raises ConfigBlocked.
 
         A device without `physicalIdentity` is not verified, and can only be read.
         """
@@ -131,9 +131,10 @@ class DeviceAccess:
             check.record(*seen)
 
     async def verify_chassis(self) -> None:
-        """Raise ConfigBlocked if the device shows chassis serial numbers and the declared one is not among them.
+        """Raise ConfigBlocked if no serial number is declared, or if the device shows only other ones.
 
         A stack shows one per member. A device without a hardware inventory is identified by its pinned host key alone.
+        After one success, later calls do nothing.
         """
         if self._is_verified:
             return
@@ -168,13 +169,13 @@ class DeviceAccess:
 async def access_device(
     deps: ConfigWorkerDependencies, key: NamespacedName, *, driver_name: str = "", is_exclusive: bool = True
 ) -> AsyncIterator[DeviceAccess]:
-    """Yield the access to a device, with its driver and its credentials.
+    """Yield a `DeviceAccess` for a CiscoDevice, with its driver and its credentials.
 
     If `is_exclusive`, wait until nothing else in this worker talks to the device, and keep it so for the block. With a
     `driver_name`, the device must have that driver.
 
     Raises:
-        ConfigBlocked: the device is gone, is being upgraded, or has no usable credentials.
+        ConfigBlocked: the device is gone, is being upgraded, has an unsuitable driver, or has no usable credentials.
     """
     context = deps.devices.find_context(key)
     missing = ConfigBlocked(

@@ -88,7 +88,10 @@ def _has_new_drift(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> bool:
 
 
 def _needs_attention(status: IOSXEConfigStatus, ready: ConditionEntry) -> bool:
-    """Return True if a new reason deserves a warning. Progress does not, and the manager announces its own reasons."""
+    """Return True if a configuration's new Ready condition deserves a warning Event.
+
+    It does not if it is True, shows progress or a write under way, or repeats the reason of the manager's grant.
+    """
     if ready.status == "True" or status.attempt or ready.reason in _PROGRESS_REASONS:
         return False
     return status.grant is None or ready.reason != status.grant.reason

@@ -34,7 +34,10 @@ class HistoryService:
         self._unsent: dict[str, list[str]] = {}
 
     async def answer(self, query: HistoryQuery) -> str:
-        """Return the first part of the answer, or the part that the query names; raises GitopsError."""
+        """Answer a history query, and return the first of the text parts that the answer is split into.
+
+        A query of the type `Part` returns a later part of an earlier answer. Raises GitopsError.
+        """
         if query.read == "Part":
             if query.part >= len(parts := self._unsent.get(query.answer or "", [])):
                 raise NotFound("the network worker no longer has the rest of its answer")

@@ -55,7 +55,7 @@ class MaskKeyFile:
         return self.adopt(b"")
 
     def adopt(self, key: bytes) -> bytes:
-        """Return the volume's key. If it has none, store `key` first, or a new one if `key` is not valid."""
+        """Return the key in the file. If it has none, first store `key`, or a random one if that is not 32 bytes."""
         with self._lock:
             self._key = self._key or _read_or_create(self._path, key)
             return self._key
@@ -65,7 +65,10 @@ class MaskKeyFile:
 
 
 class MaskKeyCopy:
-    """Keeps the key in the namespace's Secret. The volume's key wins, so a change of the Secret has no effect."""
+    """Keeps a copy of the key for the fingerprints of secrets in a Kubernetes Secret.
+
+    The key on the worker's volume wins, so a change of the Secret is overwritten.
+    """
 
     def __init__(self, file: MaskKeyFile, client: KubeClient, namespace: str) -> None:
         self._file = file
@@ -75,7 +78,10 @@ class MaskKeyCopy:
         self._due_s = -math.inf
 
     async def update(self) -> None:
-        """Give a new volume the key of the Secret, or the Secret that of the volume. Call it before `load`.
+        """Copy the key from the Secret to a volume that has none, or else from the volume to the Secret.
+
+        Call it before `MaskKeyFile.load`. After a success, or if the Secret is missing or forbidden, it does nothing
+        for an hour.
 
         Raises:
             OSError: the key can neither be read nor stored.
@@ -102,7 +108,9 @@ class MaskKeyCopy:
 
 
 async def fetch_shared_key(file: MaskKeyFile, client: KubeClient, namespace: str) -> None:
-    """Give a new volume the first worker's key. The other workers call this in place of `MaskKeyCopy.update`.
+    """Copy the key for the fingerprints of secrets from its Secret into `file`, unless that has a key already.
+
+    The first network worker writes that Secret. The others call this in place of `MaskKeyCopy.update`.
 
     Raises:
         ConfigBlocked: the Secret has no key yet.
@@ -144,9 +152,9 @@ class KnownSecretFiles:
         self._lock = threading.Lock()
 
     def update(self, device: str, current: Iterable[str], *, key: bytes) -> list[str]:
-        """Add a device's current secret values, and return them with its former ones.
+        """Store a device's current secret values, and return them with its former ones. `key` encrypts the file.
 
-        If the volume fails, only the former values are lost.
+        If the volume fails, that is logged, and only the former values are lost.
         """
         values, mask = list(dict.fromkeys(current)), SecretMask(key)
         with self._lock:

@@ -64,7 +64,7 @@ _MAX_RELEASE_LENGTH: Final = 32
 
 
 class _ObservedDevice(NamedTuple):
-    """A read, the filter that it was made with, and the profile that the device announced in it."""
+    """A read of a device's running configuration, its filter, and the release and platform that the device gave."""
 
     filter: Payload
     profile: DeviceProfile
@@ -83,7 +83,10 @@ class _CheckResult:
 
 
 class ConfigPipeline:
-    """The steps of one reconcile. Those that return a number return the seconds until the next one."""
+    """Runs one reconcile of a configuration with its device: read, plan, write if permitted, and record the status.
+
+    Methods that return a number return the seconds until the next reconcile.
+    """
 
     def __init__(
         self,
@@ -103,7 +106,10 @@ class ConfigPipeline:
         self._interval_s = to_seconds(store.spec.drift_detect_interval)
 
     async def run(self) -> float | None:
-        """Do what is due, and turn whatever stops it into a status and a delay."""
+        """Reconcile the configuration, and return the seconds until the next time; None if it is paused.
+
+        A blocked device, an invalid spec or an impossible undo is reported in the status instead of being raised.
+        """
         store = self._store
         try:
             return await self._act()
@@ -140,7 +146,11 @@ class ConfigPipeline:
         return await self._check_if_due(await self._create_planner(self._schedule.memo))
 
     async def _recover(self, attempt: str) -> float:
-        """Finish a write that was interrupted. This comes before anything else, also for a paused object."""
+        """Finish an interrupted write from `attempt`, its stored record. Return the seconds until the next reconcile.
+
+        This comes before anything else, also for a paused object. Raises ConfigBlocked if the worker is read-only or
+        cannot read the record.
+        """
         if self._worker.read_only:
             raise ConfigBlocked(
                 ConfigReason.WORKER_READ_ONLY, "a write is unfinished, and the worker runs with --read-only"
@@ -169,7 +179,11 @@ class ConfigPipeline:
             return delay_s
 
     async def _undo(self) -> float:
-        """Take back the current generation, because the manager asks for that."""
+        """Undo the current generation's change on the device, as the manager asks, and return the seconds to wait.
+
+        Raises UndoImpossible if the worker has no record of that change, and ConfigBlocked if writes are paused or a
+        Secret is unusable.
+        """
         if hold := await self._store.fetch_hold():
             raise ConfigBlocked(hold.reason, hold.message, retry_s=CLUSTER_RETRY_S)
         store, planner = self._store, await self._create_planner()
@@ -190,7 +204,11 @@ class ConfigPipeline:
         return await asyncio.to_thread(self._deps.undo_files.read, store.key.name, generation, uid=store.uid, key=key)
 
     async def _check_if_due(self, planner: ConfigPlanner) -> float:
-        """Check the device, unless only unusable Secrets are being retried and they have not changed."""
+        """Compare the device with the spec and act on the result. Return the seconds until the next reconcile.
+
+        The device is not contacted if the last check found unusable Secrets, they are unchanged, and no routine check
+        is due.
+        """
         unusable = self._schedule.unusable_secrets
         if unusable and unusable.state == planner.secrets_state and self._worker.clock.boot_s() < unusable.compare_at_s:
             return self._back_off(CLUSTER_RETRY_S)
@@ -223,7 +241,10 @@ class ConfigPipeline:
 
     @asynccontextmanager
     async def _record_result(self, device: DeviceAccess, record: WriteRecord) -> AsyncIterator[None]:
-        """Add the device's state after the block to the history, credited to the write unless that has failed."""
+        """After the block, add the device's configuration to the history, unless that is off or a write is unfinished.
+
+        The next entry is credited to the write `record` if that was applied or is still unfinished.
+        """
         store, recorder, earlier = self._store, self._recorder, self._store.status.history
         try:
             yield
@@ -239,9 +260,10 @@ class ConfigPipeline:
             await recorder.record(device)
 
     async def _finish_pending_check(self, device: DeviceAccess) -> None:
-        """Run the network check that report mode postponed. Record a failure.
+        """Run the network check that an earlier write left for later, once it is due, and put a failure in the status.
 
-        Record a success only if status shows an earlier result. If the device does not answer, try again next time.
+        A success is stored only if the status shows an earlier result. If the device does not answer, the check is
+        tried again next time.
         """
         store, pending_check = self._store, self._schedule.pending_check
         if pending_check is None or self._worker.clock.boot_s() < pending_check.due_s:
@@ -253,9 +275,9 @@ class ConfigPipeline:
             self._schedule.pending_check = None
 
     async def _save_after_undo(self, device: DeviceAccess) -> None:
-        """Repeat a save that failed after an undo, or a reload would bring the commit back.
+        """Repeat a save to startup that failed after an undo, or a reload would bring the undone commit back.
 
-        Other failed saves are repeated under a grant, which a halted device does not get.
+        Other failed saves are repeated under the manager's grant, which a halted device does not get.
         """
         store, undo = self._store, self._store.status.undo
         is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
@@ -335,7 +357,10 @@ class ConfigPipeline:
         return interval_s
 
     async def _record_check(self, planner: ConfigPlanner, check: _CheckResult) -> None:
-        """Show a comparison in status. Before a write that is no repair, that is left to the write's first step."""
+        """Put the result of a comparison with the device into the status: its plan, its drift and the decision.
+
+        Before a write that is no drift repair, that status is not stored now, but with the write's first step.
+        """
         store, now = self._store, self._worker.clock.wall()
         comparison, decision = planner.hide_secrets(check.comparison), check.decision
         retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
@@ -370,7 +395,10 @@ class ConfigPipeline:
             await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
 
     def _find_last_users(self, check: _CheckResult) -> tuple[str, ...] | None:
-        """Return who last changed a drifted device, as far as the history knows."""
+        """Return the users who last changed a drifted device, according to the history; None if that is not known.
+
+        The result is empty without a history or without drift. For a device in sync, the history forgets its users.
+        """
         if self._recorder is None:
             return ()
         if not check.comparison.changes:
@@ -433,10 +461,11 @@ class ConfigPipeline:
 async def _observe_device(
     store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck
 ) -> _ObservedDevice:
-    """Read the device with the filter for its release and platform, and follow it to another release.
+    """Read the device's configuration with the filter for its release and platform, and verify its serial number.
 
-    The filter depends on the profile, which only a read tells. So the first read uses the profile that status has. The
-    device is read a second time only if it announces another one, and that changes the filter.
+    The filter depends on the release, which only a read tells. So the first read uses the one in the status. If the
+    device announces another, the stored ownership is converted to it, and the device is read again if the filter
+    changes.
     """
     known = rendered = store.get_profile()
     try:

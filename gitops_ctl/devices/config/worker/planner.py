@@ -53,11 +53,11 @@ class InvalidSpec(Exception):
 
 @dataclass(frozen=True, slots=True)
 class DeviceComparison:
-    """The result of one read of the device.
+    """The result of comparing one read of a device with its spec: the changes and CLI blocks to send.
 
     Attributes:
         digest: covers the changes and the CLI blocks, and is valid for one generation of one object only.
-        unverified: the values that did not come back, without those that the spec accepts.
+        unverified: the values that were written and did not come back, without those that the spec accepts.
     """
 
     observation: RunningConfig
@@ -69,7 +69,7 @@ class DeviceComparison:
 
     @property
     def mode(self) -> TransactionMode:
-        """How the device takes a change."""
+        """The kind of transaction that the device supports, such as a confirmed commit."""
         return self.observation.mode
 
     @property
@@ -89,9 +89,10 @@ class PreparedWrite:
 
 
 class ConfigPlanner:
-    """Plans one generation with one set of secret values. Call `render` first.
+    """Compares one generation of a configuration with its device, and prepares the write. Call `render` first.
 
-    With the `memo` of an earlier planner, trees are built only once they are needed, and `mask` learns their secrets then.
+    It uses one set of secret values. With the `memo` of an earlier planner, YANG trees are built only once they are
+    needed, and `mask` learns their secrets then.
     """
 
     def __init__(
@@ -123,10 +124,12 @@ class ConfigPlanner:
         self.mask.add_referenced((*secrets.values.values(), *known_secrets))
 
     async def render(self, profile: DeviceProfile) -> Payload:
-        """Render the configuration for a release and platform, and return the filter that reads all that matters.
+        """Render the configuration for a release and platform, and return the filter for reading it from the device.
+
+        The filter covers what the spec declares and what the object owns from earlier writes.
 
         Raises:
-            InvalidSpec: the tables refuse the configuration, or the stored ownership is unreadable.
+            InvalidSpec: the mapping tables refuse the configuration, or the stored ownership is unreadable.
         """
         if profile != self._profile:
             self._profile, self._desired = profile, None
@@ -149,7 +152,10 @@ class ConfigPlanner:
         return self._profile.schema.name
 
     async def move_ownership(self, old: DeviceProfile) -> str:
-        """Convert the stored ownership from the YANG forms of `old` to those of the profile that was rendered last."""
+        """Return `status.ownership` converted from the YANG models of `old` to those of the profile rendered last.
+
+        Raises ConfigBlocked while a Secret is unusable.
+        """
         if blocker := next(iter(self.unread_secrets.values()), None):
             # An entry that a Secret names is found in the record only by that name.
             raise ConfigBlocked(blocker.reason, blocker.message)
@@ -157,9 +163,10 @@ class ConfigPlanner:
         return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._render())))
 
     async def compare(self, observation: RunningConfig, *, is_locked: bool = False) -> DeviceComparison:
-        """Plan from a read of the device, or take the memo's plan for the same read.
+        """Compare a read of the device with the spec, and return the changes and CLI blocks to send.
 
-        A read under the lock leads to a write. It is always planned anew, and the memo counts only if it agrees.
+        The cached plan for an equal read is reused. But a read under the device's lock (`is_locked`) leads to a write,
+        so it is always planned anew, and the cached plan counts only if it agrees.
         """
         store = self._store
         inputs = self._digest_read(observation.payload)
@@ -195,10 +202,12 @@ class ConfigPlanner:
         return comparison.lacks_rollback or any(map(self._driver.is_login_change, comparison.changes))
 
     async def publish(self, comparison: DeviceComparison, management: ManagementPath | None) -> PublishedPlan:
-        """Return the plan as status shows it. `management` is needed if the comparison `may_risk_access`.
+        """Build `status.plan` from a comparison: its counts, the consents that it needs, and its blockers.
+
+        `management` is the configuration that the worker needs to reach the device. Pass it if `may_risk_access`.
 
         Raises:
-            InvalidSpec: status cannot hold what the plan would own.
+            InvalidSpec: status cannot hold the record of what the plan would own.
         """
         plan = comparison.plan
         if plan.changes and self._store.spec.drift_policy == "revert":
@@ -266,7 +275,7 @@ class ConfigPlanner:
         return await self._run(prepare)
 
     async def settle(self, steps: PlanSteps, payload: Payload | None) -> str:
-        """Return the ownership after a write."""
+        """Return the encoded record of the nodes that the object owns after a write, given that write's last read."""
         return await self._run(lambda: _encode_within_limit(steps.settle(payload)))
 
     async def adopt(self, plan: PlanSummary) -> str:
@@ -276,7 +285,7 @@ class ConfigPlanner:
         return ownership
 
     async def hash_spec(self) -> str:
-        """Return the digest of what the spec puts on the device."""
+        """Return the digest of the spec's inline data and CLI blocks. The values of Secrets are not part of it."""
         if (spec_hash := self._memo.spec_hash.find(self._spec_digest)) is None:
             blocks = [block.to_dict() for block in self._store.spec.cli]
             spec_hash = await self._run(lambda: digest([self._store.inline, blocks]))
@@ -284,16 +293,19 @@ class ConfigPlanner:
         return spec_hash
 
     def has_desired_state(self, payload: Payload | None) -> bool:
-        """Return True if the device has the configuration, secrets aside. A recovery has no plan to check against."""
+        """Return True if a read shows the desired configuration, apart from secrets that cannot be compared.
+
+        The recovery of an interrupted write uses this, because it has no plan to check against.
+        """
         return all(map(_is_incomparable, self._plan(payload, self._read_ownership()).changes))
 
     def _digest_inputs(self, *more: object) -> str:
-        """Return the digest of all that the filter is made from, and of `more`."""
+        """Return a cache key: the digest of the spec, its secrets, the release, the stored ownership, and `more`."""
         inputs = (self._spec_digest, self._profile.release, self._profile.platform, self._store.status.ownership, more)
         return digest_bytes(msgspec.json.encode(inputs))
 
     def _digest_read(self, payload: Payload | None) -> str:
-        """Return the digest of all that `_plan_read` and `_summarize` use."""
+        """Return the cache key for the plan of a read: the digest of that read and of all other inputs of the plan."""
         return self._digest_inputs(sorted(self._store.sibling_keys), digest_payload(self._driver, payload))
 
     def _parse(self, payload: Payload | None) -> ConfigNode:
@@ -324,7 +336,7 @@ class ConfigPlanner:
         return plan
 
     def _release_moved_keys(self, ownership: Ownership) -> Ownership:
-        """Forget the top-level keys that another object has taken over, so that they stay on the device."""
+        """Return `ownership` without the top-level keys that moved to another object, so that they are not removed."""
         return release_keys(ownership, self._store.sibling_keys - self._store.inline.keys())
 
     def _summarize(self, plan: ConfigPlan) -> PlanSummary:
@@ -376,7 +388,7 @@ def _require_within_limit(length: int) -> None:
 
 
 def _is_incomparable(change: Change) -> bool:
-    """Return True for a value that is sent only because it is unknown whether the device has it."""
+    """Return True for a change of a secret that is sent only because it is unknown whether the device has the value."""
     return change.is_secret and (change.operation == "update" or change.desired != REDACTED)
 
 

@@ -33,7 +33,10 @@ _NOT_WATCHED: Final = _PackedConfig("", b"")
 
 
 class ConfigReader:
-    """The compressed objects of the last events and replies, and the version that each must have reached."""
+    """Caches device configurations from the watch and from API replies, and never returns one older than expected.
+
+    Objects are kept compressed. For each, it tracks the resource version that a read must have reached.
+    """
 
     def __init__(
         self,
@@ -71,7 +74,10 @@ class ConfigReader:
         self._known.pop(key, None)
 
     def find_watched(self, key: NamespacedName, *, unless_version: str = "") -> JsonObject | None:
-        """Return the object without a request, or None if the watch is not known to have caught up."""
+        """Return the cached configuration, or None if it is not cached, not watched, or older than expected.
+
+        It is also None if its resource version is `unless_version`.
+        """
         version, data = self._get_watched(key) if self._is_watched(key) else _NOT_WATCHED
         if version in ("", unless_version) or not has_reached(version, target=self._known.get(key, version)):
             return None

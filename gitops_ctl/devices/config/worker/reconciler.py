@@ -52,9 +52,9 @@ class ConfigReconciler:
         self._schedules: dict[NamespacedName, ConfigSchedule] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Reconcile one object and return the seconds until its next check.
+        """Reconcile one configuration with its device. Return the seconds until its next check, or None for no check.
 
-        It holds one of `MAX_CONCURRENT_CHECKS` turns until it ends, or until it has stored the first step of a write.
+        At most `MAX_CONCURRENT_CHECKS` run at once. One stops counting when it has stored the first step of a write.
         """
         # A requeue would put an interrupted write behind the routine checks of the whole fleet.
         while not self._deps.devices.is_ready and not self._stopped.is_set():
@@ -104,9 +104,9 @@ class ConfigReconciler:
 
 
 async def _keeps_waiting(store: ConfigStore, schedule: ConfigSchedule) -> bool:
-    """Return True if the object can wait until it is due, and False if a new grant calls for a read now.
+    """Return True if a configuration can wait for its next check, and False if a new grant calls for one now.
 
-    An object that waits for a grant gets the reason of the newest one in its status.
+    One that is waiting for a grant gets the reason of the newest grant written into its status.
     """
     grant = store.status.grant
     if schedule.lacks_rollback and schedule.opt_in != read_opt_in(grant, store.generation):

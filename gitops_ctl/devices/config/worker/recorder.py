@@ -53,19 +53,19 @@ _REFRESH_S: Final = 60.0
 
 @dataclass(slots=True)
 class _FollowedDevice:
-    """The tasks of one device, and what they know.
+    """The tasks that record one device's configuration history, and their state.
 
     Attributes:
         users: named in the notifications that no read has followed yet.
-        changes, changed_by: the number of changes that the worker did not make, and the users of the
-            last. They are None before the first, and after the device was in sync again.
+        changes: the number of changes that the worker did not make.
+        changed_by: the users of the last such change; None before the first, and after the device was in sync again.
         write: the worker's own, which no read has followed yet.
         failures, losses: reads that failed, and subscriptions that ended early, in a row.
         login_at_s: the earliest time for another login, after one was rejected.
         poll_at_s: when the task reads again without a notification; 0 if it has to read at once.
         read_at, digest: the start of the last read that was stored, and the digest of what it returned.
         problem: the reason and the message of the last read, if it failed.
-        open_reads: those that have begun and not ended.
+        open_reads: the number of reads that have begun and not ended.
     """
 
     reader: PeriodicTask
@@ -105,7 +105,10 @@ class _FollowedDevice:
 
 
 class HistoryRecorder:
-    """Records the history of each device that `follow` names. It calls `on_change` after a change by someone else."""
+    """Records the configuration history of each device that is passed to `follow`, by polling and by notifications.
+
+    It calls `on_change` with the device's name after a change that the worker did not make.
+    """
 
     def __init__(
         self,
@@ -126,7 +129,7 @@ class HistoryRecorder:
         self._pusher = PeriodicTask("history push", self._push, clock=self._worker.clock, retry_s=_PUSH_RETRY_S)
 
     async def run(self) -> None:
-        """Push until cancelled, and then end all sessions."""
+        """Push recorded history to the Git remote, if there is one, until cancelled. Then cancel all device tasks."""
         try:
             await self._pusher.run()
         finally:
@@ -169,7 +172,10 @@ class HistoryRecorder:
             followed.write = write
 
     async def record(self, device: DeviceAccess) -> None:
-        """Read the device, and add its configuration to the history. A failure is logged and retried, never raised."""
+        """Read a followed device now, and add its configuration to the history if it changed.
+
+        A failure of the device or the storage is logged and retried later, not raised.
+        """
         if (followed := self._devices.get(name := device.context.key.name)) is None:
             return
         try:
@@ -180,7 +186,10 @@ class HistoryRecorder:
             followed.request_read()
 
     async def catch_up(self, names: Sequence[str], *, refresh: bool) -> None:
-        """Wait for the reads of these devices that are due now, unless they are many. `refresh` makes each one due."""
+        """Start the history reads that are due for these devices, and wait a limited time for them to finish.
+
+        It does not wait for more than 50. `refresh` makes each device due, unless its login was recently rejected.
+        """
         clock, devices = self._worker.clock, [self._devices[name] for name in names if name in self._devices]
         for followed in devices if refresh else ():
             if followed.login_at_s <= clock.boot_s():
@@ -242,9 +251,9 @@ class HistoryRecorder:
         return interval_s
 
     def _handle_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> float:
-        """Record a failed read, and return the seconds until the next one.
+        """Record a failed read, and return the seconds until the next one, with backoff.
 
-        After a rejected login that is `POLL_S`, and no notification shortens it.
+        After a lasting error, such as a rejected login, that is `POLL_S`, and no notification shortens it.
         """
         self._report_failure(name, followed, error)
         if (
@@ -287,7 +296,10 @@ class HistoryRecorder:
         self._on_change(name)
 
     async def _continue_former_name(self, device: DeviceAccess) -> None:
-        """Take over the entries and the former secrets of a device that was renamed."""
+        """If a device is annotated as renamed, move the history and copy the known secrets of its former name to it.
+
+        Nothing happens if another chassis now has that name.
+        """
         key, declared = device.context.key, device.context.device
         former = key._replace(name=declared.annotations.get(ANNOTATION_RENAMED_FROM, "") if declared else "")
         if self._history.rename is None or not is_subdomain(former.name):
@@ -304,9 +316,10 @@ class HistoryRecorder:
         get_users: Callable[[], set[str]],
         write: WriteRecord | None,
     ) -> HistoryEntry | None:
-        """Read the device, and add its state without secrets.
+        """Read the device, and add its configuration to the history with secrets masked. Return the new entry.
 
-        A notification that arrives during the read may be for this state or the next, so both name its user.
+        Returns None if the configuration is unchanged or empty. `get_users` returns the users to name for the change. A
+        notification that arrives during the read may be for this state or the next, so both name its user.
         """
         key = await self._deps.fetch_mask_key()
         running = await device.read(device.driver.select_all())
@@ -388,7 +401,7 @@ class HistoryRecorder:
         followed.reader.trigger()
 
     async def _push(self) -> float | None:
-        """Push the history of one device, and return 0 while there may be more to push.
+        """Push the history of one device to the Git remote. Return 0 while there may be more to push, otherwise None.
 
         A device whose push fails goes to the end of the queue. With nothing to push, replaced entries are purged.
         """

@@ -28,10 +28,10 @@ _BUSY_REASONS: Final = (TransactionReason.LOCK_HELD, TransactionReason.SYNCING, 
 
 
 def limit_resends(write: FinishedWrite, status: IOSXEConfigStatus) -> FinishedWrite:
-    """Decide whether a write that did not stay is sent again.
+    """Decide whether a write that did not stay on the device is sent again, and return it with that result.
 
-    If it has tries left, it is returned as `Blocked` and counted. Otherwise it is returned as a failure. Any other
-    write is returned as it is.
+    This concerns a write that was taken back through no fault of the change, or refused without a cause. If it has
+    tries left, it becomes `Blocked`, which is retried. Otherwise it is a failure. Any other write is returned as it is.
     """
     record, outcome = write.record, write.outcome
     if outcome.attempt is not None or record.reported == "Failed" or not any(record.counts.values()):

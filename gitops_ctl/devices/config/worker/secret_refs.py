@@ -16,7 +16,7 @@ from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 @dataclass(frozen=True, slots=True)
 class SecretValues:
-    """By pointer, each value that was read, and why each of the others was not."""
+    """The values that a configuration takes from Secrets, by JSON pointer, and why each `unread` one is unusable."""
 
     values: Mapping[str, str] = field(repr=False)
     unread: Mapping[str, PlanBlocker]
@@ -65,7 +65,10 @@ def extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str | 
 
 
 def list_secret_blockers(plan: ConfigPlan, dialect: Dialect, refs: Sequence[ConfigSecretRef]) -> Iterator[PlanBlocker]:
-    """Yield the secrets to send that cannot be of their type, and those that are to stay on a device that lacks them."""
+    """Yield a blocker for each secret of a plan that cannot be written.
+
+    Either its value does not fit its encryption type, or the data says `(on device)` and the device has no value.
+    """
     paths = {change.pointer: change.path for change in plan.changes if change.is_secret}
     sources = {ref.pointer: f" (the stored secret {ref.name}/{ref.key})" for ref in refs}
     for found in (found for found in dialect.find_mistyped_secrets(plan.declared) if found.pointer in paths):

@@ -22,13 +22,13 @@ It holds the ports of about 3,000 access switches.
 
 
 class PlanSummary(msgspec.Struct, frozen=True, kw_only=True):
-    """The part of a `Plan` that status and decisions need. No field holds a secret.
+    """The part of a plan for changing a device that status and decisions need. No field holds a secret.
 
     Attributes:
         blockers: the reason and the message of what keeps the plan from being written.
         resends: what a write sends besides the changes.
         pending_length: of the ownership record that is stored before a write.
-        adopted: the ownership record of a device that needs no write; None if that is the stored one.
+        adopted: the ownership record of a device that needs no write; None if it needs one, or that is the stored one.
     """
 
     changes: tuple[Change, ...]
@@ -63,7 +63,7 @@ class LastResult(Generic[T]):
 
 
 class PlanMemo:
-    """What the last comparison of one object computed, so that the same inputs are not planned again.
+    """Caches the results of one configuration's last comparison, so that the same inputs are not planned again.
 
     Most checks find a spec and a device as they were, and rendering and planning cost several times as much as the
     read. Both are pure functions, so a result is kept under a digest of everything that it was made from, the bytes of
@@ -89,7 +89,7 @@ class PlanMemo:
 
 
 class ScheduleInputs(NamedTuple):
-    """What the last reconcile saw. If any of it changes, the next one is due at once."""
+    """The inputs of a configuration's last reconcile. If any of them changes, the next one is due at once."""
 
     uid: str
     generation: int
@@ -105,7 +105,7 @@ class ScheduleInputs(NamedTuple):
 
 
 class PendingCheck(NamedTuple):
-    """A network check that the mode `report` has postponed, and the earliest time to finish it."""
+    """A network check after a write that `checks.mode: report` left for later, and the earliest time to finish it."""
 
     check: NetworkCheck
     due_s: float

@@ -1,4 +1,4 @@
-"""Builds the worker's part of a configuration's status. Each function returns a changed copy. No I/O."""
+"""Builds the worker's part of a configuration's status. No function changes the status that it is given. No I/O."""
 
 from collections import Counter
 from collections.abc import Collection, Sequence
@@ -55,14 +55,15 @@ _FAMILY_STATES: Final[dict[str, FamilyState]] = {"Drifted": "Drifted", "Failed":
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FinishedWrite:
-    """A transaction that has a result.
+    """A device transaction that has ended, with all that the status records about it.
 
     Attributes:
-        ownership: the settled ownership. None keeps the one that was recorded before the write, which holds either way.
+        ownership: the record of what the object now owns. None keeps the one from before the write, which holds either
+            way.
         pointer: the value that the device refused, if it is known.
         checked: the result of the check of the network, if the transaction made one.
         undone: the change that an undo takes back, if its record is still there.
-        is_counted: it is `Blocked`, and counts towards the limit of `resends`.
+        is_counted: it is `Blocked`, and counts towards the limit on automatic resends.
     """
 
     record: WriteRecord
@@ -75,7 +76,11 @@ class FinishedWrite:
 
     @property
     def result(self) -> OutcomeResult:
-        """The result as status names it."""
+        """The transaction's result as status names it: Applied, Failed, RolledBack or Blocked.
+
+        An applied write counts as Failed if a CLI block failed, the network was not checked, or it was reported so
+        before.
+        """
         match self.outcome.result:
             case TransactionResult.APPLIED:
                 # Someone may have rescued a device that the change cut off, so its return must not pass a canary.
@@ -93,7 +98,7 @@ class FinishedWrite:
 def set_readiness(
     status: IOSXEConfigStatus, readiness: Readiness, generation: int, now: datetime, note: str = ""
 ) -> IOSXEConfigStatus:
-    """Set the phase and all conditions. `note` is added to their message."""
+    """Return the status with the phase, conditions and observed generation set. `note` is added to the message."""
     reason, message = readiness.reason, f"{readiness.message} ({note})" if note else readiness.message
     if readiness.state == "Ready" and (loss := describe_loss(status, generation)):
         message += f"; {loss}"
@@ -111,7 +116,10 @@ def set_readiness(
 
 
 def describe_loss(status: IOSXEConfigStatus, generation: int) -> str:
-    """Say what a network check in report mode found after the last write of this generation; "" if nothing."""
+    """Say what the network check found wrong after a write of this generation that stayed on the device.
+
+    Returns "" if the check passed, is for another generation, or the device does not have this one.
+    """
     check = status.network_check
     if (
         check is None
@@ -134,7 +142,12 @@ def set_differences(
 ) -> IOSXEConfigStatus:
     """Return the status with `drift`, `rewritten` and `families` from a comparison. Call it after the phase is set.
 
-    `kept` has the values that the device keeps in another form, and `keys` the top-level keys of the spec.
+    Args:
+        planned: the changes that a write would send.
+        unverified: the values that were written and did not come back.
+        kept: the values that the device keeps in another form.
+        keys: the top-level keys of the spec.
+        resends: what a write sends besides the changes, each with its cause.
     """
     changes = (*planned, *unverified)
     counts = Counter(change.key for change in changes)
@@ -185,7 +198,10 @@ def set_unsent_outcome(
 
 
 def clear_unsent_outcome(status: IOSXEConfigStatus, generation: int) -> IOSXEConfigStatus:
-    """Remove the outcome that `set_unsent_outcome` set, so that the manager queues the device again."""
+    """Return the status without this generation's outcome, if that only says why nothing was sent.
+
+    The manager then queues the device again. A result from the device is kept.
+    """
     outcome = status.outcome
     if outcome is None or outcome.generation != generation:
         return status
@@ -195,7 +211,10 @@ def clear_unsent_outcome(status: IOSXEConfigStatus, generation: int) -> IOSXECon
 
 
 def record_adoption(status: IOSXEConfigStatus, record: WriteRecord, ownership: str, now: datetime) -> IOSXEConfigStatus:
-    """Record that the device already has a granted generation."""
+    """Return the status for a device that already has the generation of `record`, so that no write is needed.
+
+    It stores `ownership` and the applied commit. The outcome becomes `Unchanged`, unless it is already a success.
+    """
     outcome = status.outcome
     if outcome is None or not is_settled(status, record.generation):
         reason = TransactionReason.NO_CHANGE.value
@@ -214,7 +233,10 @@ def record_adoption(status: IOSXEConfigStatus, record: WriteRecord, ownership: s
 def record_write(
     status: IOSXEConfigStatus, write: FinishedWrite, interval_s: float, now: datetime
 ) -> IOSXEConfigStatus:
-    """Record the result of a transaction: ownership, CLI blocks, outcome and history."""
+    """Return the status with the result of a transaction: ownership, CLI blocks, outcome and history.
+
+    `interval_s` is the drift detection interval, on which the backoff after repeated repairs is based.
+    """
     record, outcome = write.record, write.outcome
     cli = mark_blocks(
         status.cli,
@@ -268,7 +290,10 @@ def set_undo_result(
 
 
 def _record_undo(status: IOSXEConfigStatus, write: FinishedWrite, now: datetime) -> IOSXEConfigStatus:
-    """Record the result of an undo. After a success, the device counts as one that never had the generation."""
+    """Return the status with an undo's result. After a success, the device counts as never having had the generation.
+
+    An undo that is `Blocked`, or whose failure is already reported, changes nothing.
+    """
     record, outcome, undone = write.record, write.outcome, write.undone
     is_undone = outcome.result is TransactionResult.APPLIED
     if write.result == "Blocked" or (record.reported == "Failed" and not is_undone):
@@ -291,10 +316,10 @@ def _record_undo(status: IOSXEConfigStatus, write: FinishedWrite, now: datetime)
 
 
 def _spend_slot(success: Outcome) -> Outcome:
-    """Mark a successful outcome with `spentGeneration`, which says that this worker obeys the terms of a slot.
+    """Return a successful outcome with `spentGeneration` set, which tells the manager that the write grant is used.
 
-    Those are `singleUse` and `harmlessOnly`. The mark names the generation, because an older worker would leave a flag
-    in place when it writes its own outcome.
+    It also shows that this worker obeys a grant's `singleUse` and `harmlessOnly`. The mark names the generation,
+    because an older worker would leave a flag in place when it writes its own outcome.
     """
     return success.model_copy(update={"spent_generation": success.generation})
 
@@ -346,7 +371,10 @@ def _build_history_entry(write: FinishedWrite, now: datetime) -> ApplyRecord:
 
 
 def _count_repair(drift: DriftStatus, record: WriteRecord, interval_s: float, now: datetime) -> DriftStatus:
-    """Return the drift status after a successful write: no differences, and a longer backoff if it was a repair."""
+    """Return `status.drift` after a successful write, without differences.
+
+    A drift repair is counted, and from the third in a row the next one is delayed by a growing backoff.
+    """
     if record.trigger != "Drift":
         return DriftStatus(change_digest=record.declared_digest or None)
     repairs = drift.repairs + 1
@@ -381,7 +409,7 @@ def list_block_states(blocks: Sequence[CliBlock], stored: Sequence[CliBlockStatu
 
 
 def list_unsent_blocks(blocks: Sequence[CliBlock], stored: Sequence[CliBlockStatus]) -> tuple[OutgoingCliBlock, ...]:
-    """Return the blocks to send. A block whose reply was lost may be in effect and is never among them."""
+    """Return the CLI blocks that are Pending or Failed. One whose reply was lost may be in effect, and is left out."""
     return tuple(
         OutgoingCliBlock(state.name, block.content)
         for block, state in zip(blocks, list_block_states(blocks, stored), strict=True)
@@ -397,7 +425,10 @@ def mark_blocks(
     current_state: Literal["Sending", "Failed", "Unknown"],
     at: str,
 ) -> tuple[CliBlockStatus, ...]:
-    """Return the states after the device accepted the blocks named in `sent`, and `current` reached `current_state`."""
+    """Return the states of CLI blocks with those named in `sent` as Sent, and the block `current` as `current_state`.
+
+    Each state that changes gets the time `at`.
+    """
     changes = {**dict.fromkeys(sent, "Sent"), current: current_state}
     return tuple(
         state.model_copy(update={"state": changes[state.name], "at": at})
@@ -408,7 +439,7 @@ def mark_blocks(
 
 
 def build_cli_condition(states: Sequence[CliBlockStatus]) -> Condition:
-    """Return the condition `CliSent`."""
+    """Return the condition `CliSent`: Unknown if a CLI block's result is, False if one is not sent yet, else True."""
     if lost := [state.name for state in states if state.state == "Unknown"]:
         message = (
             f"no known result for {format_list(lost)}; check the device, and edit or rename a block to send it again"

@@ -45,13 +45,16 @@ log = structlog.get_logger(__name__)
 
 
 class StepFiles:
-    """The last step of each configuration's write, in one file on the worker's volume."""
+    """Stores the latest step of each configuration's running write, in one file each on the worker's volume."""
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
 
     def write(self, name: str, record: str, *, uid: str, after: str) -> bool:
-        """Store the record that follows `after`. Return False if the volume does not take it."""
+        """Store the record of a write's latest step for the configuration `name`. Return False if the volume fails.
+
+        It is valid only for this `uid`, and while `status.attempt` is `after`.
+        """
         with log_and_suppress(OSError, action="store a step", device=name):
             self._directory.mkdir(mode=0o700, exist_ok=True)
             (self._directory / name).write_text(f"{digest([uid, after, record])}\n{record}", encoding="utf-8")
@@ -59,7 +62,10 @@ class StepFiles:
         return False
 
     def read(self, name: str, *, uid: str, after: str) -> str:
-        """Return the record that follows `after`, or "". A file that is outdated or incomplete is removed."""
+        """Return the step record that was stored for this `uid` and `after`, the value of `status.attempt`, or "".
+
+        A file that is outdated or incomplete is removed.
+        """
         with log_and_suppress(OSError, ValueError, action="read a step", device=name), suppress(FileNotFoundError):
             check, _, record = (self._directory / name).read_text(encoding="utf-8").partition("\n")
             if check == digest([uid, after, record]):
@@ -73,13 +79,20 @@ class StepFiles:
 
 
 def encode_lease_step(attempt: Attempt, *, after: str) -> str:
-    """Return the annotation for a step. It counts only while status has the record `after`."""
+    """Return the Lease annotation that stores a step of a write. It counts only while `status.attempt` is `after`.
+
+    The persist ID and the detail are left out, because the node worker can read the Lease.
+    """
     step = encode_attempt(msgspec.structs.replace(attempt, persist_id="", detail=""))
     return f"{digest([after, step])} {step}"
 
 
 def find_last_step(stored: str, *, lease_uid: str, annotation: str) -> Attempt:
-    """Return the step that a recovery starts from: that of the Lease if it follows `stored`, and otherwise `stored`."""
+    """Return the step from which an interrupted write is recovered.
+
+    That is the step in the Lease's `annotation` if it follows `stored`, the record in `status.attempt`, and otherwise
+    that of `stored`. The latter is marked as unchecked if the Lease has been replaced, so that it is never confirmed.
+    """
     record = decode_record(stored)
     attempt = decode_attempt(record.transaction)
     check, _, step = annotation.partition(" ")
@@ -102,7 +115,10 @@ class GroupReader:
         """The generation that each member was seen to write. A member may get a newer spec before it has finished."""
 
     async def read(self) -> list[GroupMember]:
-        """Return the other members. It asks the API server: a late watch could show a stage that one has given up."""
+        """Return the progress of each other member of the write's group. One that cannot be read has only its name.
+
+        It asks the API server, because a late watch could show a step that a member has given up.
+        """
         members = []
         for name in self._record.other_members:
             try:

@@ -49,7 +49,7 @@ log = structlog.get_logger(__name__)
 
 
 class ConfigStore:
-    """One IOSXEConfig for the length of one reconcile.
+    """Holds one device configuration during a reconcile, and writes its status, at once or deferred.
 
     `spec`, `inline` and `generation` stay as they were first read. `status` is the stored status plus what is deferred.
     Call `close` at the end.
@@ -95,7 +95,7 @@ class ConfigStore:
 
     @property
     def is_requested(self) -> bool:
-        """True if the `requested-at` annotation had a value that has not been handled since."""
+        """True if the `requested-at` annotation, as first read, asks for a reconcile that is not yet handled."""
         handled = self.status.last_handled_reconcile_at
         return self._first_request not in ("", handled) and handled == self._handled_request
 
@@ -106,7 +106,7 @@ class ConfigStore:
 
     @property
     def has_newer_request(self) -> bool:
-        """True if a request arrived after this reconcile had begun."""
+        """True if the `requested-at` annotation has changed since this reconcile began."""
         return self.request != self._first_request
 
     @property
@@ -119,7 +119,7 @@ class ConfigStore:
         return self._stored.attempt or ""
 
     def get_profile(self) -> DeviceProfile:
-        """Return the release and platform that the device announced last. The stored ownership has their forms."""
+        """Return the profile for the release and platform in the status, which the stored ownership also uses."""
         return build_profile(self.driver, self.status.device_release or "", self.status.device_platform or "")
 
     def suppress(self, *kinds: type[Exception], action: str) -> log_and_suppress:
@@ -127,7 +127,7 @@ class ConfigStore:
         return log_and_suppress(*kinds, action=action, device=self.spec.device_ref.name)
 
     def catch_up(self) -> None:
-        """Take the grant that the watch has delivered since the last read."""
+        """Update `status.grant` from the watch's cache, without a request, unless a status write is under way."""
         if not self._writing.locked():
             self._take_grant(self._reader.find_watched(self.key, unless_version=self._version))
 
@@ -137,7 +137,10 @@ class ConfigStore:
             return self._take_grant(await self._reader.fetch(self.key))
 
     async def take_over(self) -> None:
-        """Before the first read of a renamed device, copy the record of its former object; raises ConfigBlocked."""
+        """Copy the ownership and known secrets of a renamed device's former configuration; raises ConfigBlocked.
+
+        It does so only if an annotation names that object, and before this one has ever been compared with the device.
+        """
         name, _, uid = self._metadata.annotations.get(ANNOTATION_TAKES_OVER, "").partition("/")
         if is_subdomain(name) and uid and self.status.last_device_check is None and not self.status.ownership:
             former, deps = NamespacedName(self.key.namespace, name), self._deps
@@ -146,7 +149,7 @@ class ConfigStore:
             await deps.remember_secrets(device, await deps.remember_secrets(name, ()))
 
     async def fetch_hold(self) -> WriteHold | None:
-        """Return the pause or the suspended Sync that holds the writes to the device; raises GitopsError."""
+        """Return the pause or the suspended Sync that stops writes to the device, or None; raises GitopsError."""
         device = NamespacedName(self.key.namespace, self.spec.device_ref.name)
         context = self._deps.devices.find_context(device)
         device_sync = context.device.owning_sync if context and context.device else None
@@ -160,13 +163,19 @@ class ConfigStore:
         return set_readiness(status, readiness, self.generation, self._client.clock.wall(), note)
 
     def build_report(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
-        """Return the result of a reconcile, with the request that was first read marked as handled."""
+        """Return `status` with the phase and conditions of `readiness`, and the `requested-at` request marked handled.
+
+        A request whose retry met a busy device stays open.
+        """
         if self.is_requested and not self.is_request_postponed:
             status = status.model_copy(update={"last_handled_reconcile_at": self._first_request})
         return self.apply_readiness(status, readiness)
 
     async def report(self, status: IOSXEConfigStatus, readiness: Readiness, *, exclusive: bool = False) -> None:
-        """Write the result of a reconcile."""
+        """Write `status` with the phase and conditions of `readiness`, and mark a reconcile request as handled.
+
+        With `exclusive`, the write fails if the object has changed since it was last read.
+        """
         await self.update(self.build_report(status, readiness), exclusive=exclusive)
 
     async def report_unread(self, status: IOSXEConfigStatus, readiness: Readiness) -> None:
@@ -180,7 +189,7 @@ class ConfigStore:
             await self.report(status, readiness)
 
     def defer(self, status: IOSXEConfigStatus) -> None:
-        """Leave a status to the next `update`, or write it after DEFER_S if none comes."""
+        """Make `status` the current one without writing it yet. The next `update` writes it, or else a timer."""
         self.status = status.model_copy(update={"grant": self._stored.grant})
         if self._timer is None:
             self._timer = asyncio.create_task(self._write_late())
@@ -197,7 +206,7 @@ class ConfigStore:
         return kept or self.stored_attempt
 
     async def update(self, status: IOSXEConfigStatus, *, exclusive: bool = False) -> None:
-        """Patch the fields that differ and emit the Events that follow from them.
+        """Write the status fields that differ from the stored ones, and emit the Events that follow from them.
 
         Args:
             exclusive: fail unless the object, and so its grant, is unchanged since it was last read. Otherwise a
@@ -247,7 +256,10 @@ class ConfigStore:
                     await self._write(self.status, exclusive=True)
 
     async def _write(self, status: IOSXEConfigStatus, *, exclusive: bool) -> None:
-        """Patch the status. Until the reply arrives, the reader must not trust the watch: the write may have landed."""
+        """Patch the status fields that changed, if any, and emit their Events. See `update` for `exclusive`.
+
+        Until the reply arrives, cached copies of the object are not trusted, because the write may have landed.
+        """
         old = self._stored
         if not (patch := build_status_patch(old, status)):
             return
@@ -269,7 +281,10 @@ class ConfigStore:
         self._emit_events(old, status)
 
     def _take_grant(self, obj: JsonObject | None) -> bool:
-        """Take the grant and version of a newer read. Return False if its UID or its other status differs."""
+        """Adopt `status.grant` and the metadata from a newer copy of the object, and return True.
+
+        Change nothing and return False if `obj` is None, or has another UID or differs in the rest of its status.
+        """
         if obj is None or view_config(obj).metadata.uid != self.uid:
             return False
         stored = parse(IOSXEConfigStatus, get_object(obj, "status"))
@@ -293,7 +308,10 @@ class ConfigStore:
 
 
 def build_status_patch(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> JsonObject:
-    """Return the merge patch from `old` to `new`, without the manager's `grant`; empty if no write is needed."""
+    """Return the merge patch from the status `old` to `new`, without the manager's `grant`.
+
+    It is empty if nothing differs, or only a `lastDeviceCheck` that is still recent enough.
+    """
     before, after = old.to_dict(), new.to_dict()
     patch: dict[str, JsonValue] = {}
     for name in (before.keys() | after.keys()) - {"grant"}:
@@ -305,7 +323,10 @@ def build_status_patch(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> JsonOb
 
 
 def _is_check_time_recent(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> bool:
-    """Return True if a new time of the last check is not worth a status write of its own."""
+    """Return True if the stored `lastDeviceCheck` is less than an hour older than the new one, so it can stay.
+
+    It is False if the grant has begun to wait since the stored time, because the manager then expects a newer check.
+    """
     if old.last_device_check is None or new.last_device_check is None:
         return False
     stored, grant = from_rfc3339(old.last_device_check), old.grant

@@ -1,6 +1,6 @@
-"""Lets the configuration of a renamed device continue the record of its former object.
+"""Lets the configuration of a renamed device inherit the ownership and CLI state of its former object.
 
-A new name is a new object, and only a worker may write the status. Without the record, the worker would forget the
+A new name is a new object, and only a worker may write the status. Without that state, the worker would forget the
 values that Git has replaced, and would send each secret and CLI block again.
 
 The Sync creates the new object and then deletes the former one, so the worker may find it gone. The deletion is in the
@@ -44,7 +44,7 @@ class Takeovers:
         self._deleted: LruCache[str, JsonObject] = LruCache(_KEPT_BYTES)
 
     def note_event(self, obj: JsonObject) -> None:
-        """Keep the record of an object that is being deleted."""
+        """If a watched configuration is being deleted, keep the ownership and CLI state from its status, by its UID."""
         if is_terminating(obj):
             record = _select_record(obj)
             self._deleted.put(view_config(obj).metadata.uid, record, weight=len(str(record)))

@@ -49,7 +49,7 @@ class Transcript:
         self._add(line)
 
     def add_exchange(self, exchange: NetconfExchange) -> None:
-        """Add a request and its reply. Those of other devices are left out: their secrets are not known here."""
+        """Add a NETCONF request and its reply, unless they are of another device, whose secrets are not known here."""
         if exchange.device == self._device:
             session = f"session {exchange.session_id}"
             self._add(f"{session} request", exchange.request)
@@ -105,7 +105,10 @@ def bound_transcript(text: str) -> str:
 
 
 class TranscriptFiles:
-    """For each device, the last failed transaction, and the one that awaits its recovery. The methods block."""
+    """Stores transcripts on disk: for each device, of its last failed transaction, and of an unfinished one.
+
+    `is_unfinished` selects the latter, which awaits its recovery. The methods block.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory

@@ -21,7 +21,7 @@ log = structlog.get_logger(__name__)
 
 
 class TranscriptKeeper:
-    """Stores the transcript of one call of a transaction, unless it has succeeded."""
+    """Collects the requests and replies of one device transaction, and stores them, masked, unless it succeeds."""
 
     def __init__(self, store: ConfigStore, device: DeviceAccess, record: WriteRecord) -> None:
         self._store = store
@@ -32,9 +32,10 @@ class TranscriptKeeper:
         self.transcript = Transcript(device.endpoint.name, device.deps.worker.clock)
 
     async def keep(self, outcome: TransactionOutcome, *, key: bytes, secrets: Iterable[str]) -> None:
-        """Mask and store the transcript, if it is worth keeping. `secrets` are those that the planner has seen.
+        """Mask and store the transcript, unless the write succeeded or would only hide an earlier failure.
 
-        It never raises, because the caller still has to record the outcome.
+        `secrets` are the values that the planner has seen, and `key` is that of their fingerprints. It never raises,
+        because the caller still has to record the outcome.
         """
         try:
             if self._is_worth_keeping(outcome):
@@ -47,7 +48,7 @@ class TranscriptKeeper:
             log.warning("transcript not kept", device=self._name, cause=cause)
 
     def _is_worth_keeping(self, outcome: TransactionOutcome) -> bool:
-        """Return True unless the write succeeded, or sent nothing while status still shows an earlier failure."""
+        """Return True unless the write succeeded, or was blocked without effect while status shows an older failure."""
         if outcome.result is TransactionResult.BLOCKED and not outcome.was_live:
             return find_failure(self._store.status, self._record.generation) is None
         return outcome.reason not in (TransactionReason.APPLIED, TransactionReason.NO_CHANGE)

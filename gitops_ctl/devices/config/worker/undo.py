@@ -46,7 +46,10 @@ class UndoRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class UndoFiles:
-    """One record for each IOSXEConfig, on the worker's volume. It is encrypted, because it has the device's secrets."""
+    """Stores for each configuration the record needed to undo its last change, on the worker's volume.
+
+    It is encrypted, because it has the device's secrets.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
@@ -77,7 +80,7 @@ def _build_cipher(mask_key: bytes) -> AESGCM:
 
 
 def is_undo_due(status: IOSXEConfigStatus, generation: int) -> bool:
-    """Return True if the manager asks to take this generation back, and has no answer yet."""
+    """Return True if the manager's grant asks to undo this generation, the device has it, and no undo is reported."""
     grant, undo = status.grant, status.undo
     is_asked = grant is not None and (grant.generation, grant.reason) == (generation, GrantReason.UNDO)
     return is_asked and is_settled(status, generation) and (undo is None or undo.generation != generation)

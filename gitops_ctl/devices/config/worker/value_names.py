@@ -15,12 +15,12 @@ def name_value(change: Change) -> str:
 
 
 def is_accepted(change: Change, accepted: Collection[str]) -> bool:
-    """Return True if `spec.acceptUnverified` names the value."""
+    """Return True if `accepted`, the list `spec.acceptUnverified`, has the key of the changed value."""
     return name_value(change) in accepted
 
 
 def list_names(changes: Sequence[Change]) -> str:
-    """Return the names of the first few values."""
+    """Return the Network as Code keys of the changed values as text for a message, naming at most three."""
     return format_list(list(dict.fromkeys(map(name_value, changes))), limit=3)
 
 
@@ -35,9 +35,10 @@ def describe_unverified(changes: Sequence[Change]) -> str:
 
 
 def locate_refusal(changes: Sequence[Change], error_paths: Iterable[str], message: str, root: str) -> str:
-    """Return the JSON pointer of the rejected value, or an empty string if the error is ambiguous.
+    """Return the JSON pointer into the data of what a device rejected, or an empty string if it cannot be located.
 
-    A device names either a YANG path or, if its CLI layer rejects the edit, the command that it derived from it.
+    A device names either a YANG path, in `error_paths`, or the CLI command that it derived from the edit, in `message`.
+    If several changes match, the result is their common parent. `root` is the uppermost node in the device's paths.
     """
     located = [(split_path(change.path, root), change) for change in changes if change.pointer]
     for steps in filter(None, (split_path(path, root) for path in error_paths)):

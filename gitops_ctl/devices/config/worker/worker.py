@@ -1,4 +1,4 @@
-"""Controller for the IOSXEConfigs and IOSXRConfigs of one namespace. It runs inside the network worker.
+"""Controller for the device configurations, of every kind, of one namespace. It runs inside the network worker.
 
 An object is enqueued when its spec, its grant or its `requested-at` annotation changes, and when its next check is due.
 Objects that may be written go first. The informer keeps a summary only, and `reader` a bounded number of whole objects,
@@ -98,7 +98,7 @@ class ConfigWorker:
         )
 
     def count_phases(self) -> Counter[str]:
-        """Return the number of objects in each phase."""
+        """Return the number of this worker's configurations in each phase."""
         has = self._deps.worker.share.has
         return Counter(config.phase or "Pending" for _, config in self._informer.cache.items() if has(config.device))
 
@@ -134,7 +134,10 @@ class ConfigWorker:
         self.queue.close()
 
     def retry_device(self, device: NamespacedName) -> None:
-        """Reconcile the device's objects that are not in sync. A rejected login is otherwise retried after minutes."""
+        """Reconcile a device's configurations now if they are not in sync, and read it again for the history.
+
+        A rejected login is otherwise retried only after minutes.
+        """
         cache = self._informer.cache
         for key in cache.by_index(_DEVICE_INDEX, device.name):
             if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
@@ -177,7 +180,10 @@ class ConfigWorker:
             recorder.unfollow(name)
 
     async def _reconcile(self, reconciler: ConfigReconciler, key: NamespacedName) -> float | None:
-        """Reconcile an object, unless it is postponed and the manager is still deciding the grants."""
+        """Reconcile a configuration, and return the seconds until the next time, or None.
+
+        One that was postponed in a large change only gets the rest of its delay, while the manager decides the grants.
+        """
         if key in self._postponed and (left_s := self._postponed_until_s - self._deps.worker.clock.boot_s()) > 0:
             return left_s
         self._postponed.discard(key)
@@ -198,11 +204,12 @@ class ConfigWorker:
         return summary
 
     def _handle_change(self, change: CacheChange[ConfigSummary]) -> None:
-        """Enqueue an object whose inputs have changed. One that may be written goes first.
+        """Enqueue a configuration whose inputs have changed, and update which devices have their history recorded.
 
-        In a large change the manager gives slots without plans. To read each device as soon as its spec arrives would
-        take time from the writes, and it is read again for its write anyway. So a new spec without a grant is postponed
-        until it has one, or until no object has gained or lost a grant for `_GRANT_WAIT_S`.
+        One that may be written goes first. In a large change the manager grants writes without waiting for plans. To
+        read each device as soon as its spec arrives would take time from the writes, and it is read again for its write
+        anyway. So a new spec without a grant is postponed until it has one, or until no object has gained or lost a
+        grant for `_GRANT_WAIT_S`.
         """
         old, new = change.values
         if new is not None and not self._deps.worker.share.has(new.device):

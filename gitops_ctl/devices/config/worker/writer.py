@@ -1,4 +1,7 @@
-"""Runs or recovers one transaction: holds the mutation Lease, stores each step, and then records the outcome."""
+"""Runs or recovers one configuration write: holds the device's Lease, stores each step, and records the outcome.
+
+The Lease keeps other writers, such as a software upgrade, away from the device.
+"""
 
 import asyncio
 import base64
@@ -85,11 +88,11 @@ class PlanOutdated(Exception):
 
 
 class DeviceWriter:
-    """One transaction of one IOSXEConfig.
+    """Writes or undoes one configuration change on a device, or recovers an interrupted write, and updates status.
 
-    `write` and `recover` return the seconds until the object must be reconciled again. Both raise ConfigBlocked if
-    the device is as before and another try is worthwhile. The outcome of a success is only deferred, so that the
-    caller can store it together with its next read.
+    `write`, `undo` and `recover` return the seconds until the object must be reconciled again. They raise ConfigBlocked
+    if another try is needed, for example because the device was busy or the save failed. The outcome of a success is
+    only deferred, so that the caller can store it together with its next read.
 
     Attributes:
         postponed_check: after a success in the check mode `report`, the check that the caller is to finish later.
@@ -141,10 +144,13 @@ class DeviceWriter:
         )
 
     async def write(self, planner: ConfigPlanner, published: PublishedPlan, planned: DeviceComparison) -> float:
-        """Write the published plan, provided that planning under the device's lock gives the same one.
+        """Write a plan to the device, record the outcome, and return the seconds until the next reconcile.
+
+        `planned` is the comparison that `published`, the plan in the status, came from. It is made again under the
+        device's lock.
 
         Raises:
-            PlanOutdated: it does not, or the grant no longer covers it.
+            PlanOutdated: that gives another plan, or the grant no longer covers it. Nothing was written.
         """
 
         async def prepare(observation: RunningConfig) -> PreparedChange:
@@ -194,9 +200,10 @@ class DeviceWriter:
     def _save_undo_record(
         self, earlier: IOSXEConfigStatus, comparison: DeviceComparison, after: Payload | None
     ) -> None:
-        """Store what an undo of this write needs, or remove the older record if this write cannot be undone.
+        """Store what an undo of this write needs, or remove the older record if this write is not to be undone.
 
-        Nothing takes a CLI block back, so a change with one is not undone in part either.
+        Only a write with `checks.mode: undo-fleet`, no group and no CLI block gets a record. Nothing takes a CLI block
+        back, so a change with one is not undone in part either. `earlier` is the status before the write.
         """
         store, driver, files = self._store, self._device.driver, self._device.deps.undo_files
         if store.spec.checks is None or store.spec.checks.mode != "undo-fleet" or comparison.cli or self._record.group:
@@ -215,10 +222,10 @@ class DeviceWriter:
         files.write(store.key.name, record, uid=store.uid, key=self._mask_key)
 
     async def undo(self, undone: UndoRecord, steps: UndoSteps) -> float:
-        """Take a confirmed change back, under the same protection as a write.
+        """Undo a confirmed change in a transaction like that of a write. Return the seconds until the next reconcile.
 
         Raises:
-            UndoImpossible: the device is not as the change left it.
+            UndoImpossible: the device is not as the change left it, or offers no rollback and lacks the opt-in to that.
             PlanOutdated: the manager no longer asks for it.
         """
         store = self._store
@@ -264,7 +271,10 @@ class DeviceWriter:
         return check
 
     def _require_window(self, check_s: int) -> None:
-        """Raise ConfigBlocked if the window closes before the rollback timer ends. Until then the device may change."""
+        """Raise ConfigBlocked if the maintenance window closes before the rollback timer, plus `check_s`, would end.
+
+        Until then the device may still change.
+        """
         grant, needed_s = self._store.status.grant, self._record.confirm_timeout_s + check_s
         if grant is None or grant.not_after is None:
             return
@@ -279,7 +289,11 @@ class DeviceWriter:
         )
 
     async def recover(self, is_applied: AppliedCheck | None, undone: UndoRecord | None = None) -> float:
-        """Finish the recorded transaction. `is_applied` recognizes the change also where the device rewrote it."""
+        """Finish an interrupted write, record its outcome, and return the seconds until the next reconcile.
+
+        `is_applied` tells whether a read shows the change, even in a form of the device's own. `undone` is given if the
+        write was an undo, and is the change that it takes back.
+        """
         if undone is not None:
             is_applied = partial(self._has_digest, undone.before_digest)
         if self._record.reported:
@@ -324,7 +338,10 @@ class DeviceWriter:
         return outcome
 
     async def _renew_lease(self) -> None:
-        """Renew the Lease until cancelled, because one commit can outlast it. The next step meets a failure again."""
+        """Renew the device's Lease every minute until cancelled, because one commit can outlast it.
+
+        A failure is only logged here. The transaction's next step renews the Lease too, and raises.
+        """
         while True:
             await self._worker.clock.sleep(_RENEW_S)
             with self._store.suppress(ConfigBlocked, GitopsError, action="renew the Lease"):
@@ -349,9 +366,10 @@ class DeviceWriter:
         await release_after_write(self._worker, self._device.context, uid=self._store.uid)
 
     async def _record_step(self, attempt: Attempt) -> None:
-        """Store a step before the transaction sends it: on the volume, on the Lease or in status.
+        """Store a step before the transaction sends it: on the volume, on the device's Lease or in the status.
 
-        `step_records` says which steps may stay out of status. Until one is in status, each needs the grant.
+        `step_records` says which steps may stay out of the status. Until one is stored there, each raises PlanOutdated
+        if the manager's grant no longer allows the write.
         """
         store, step = self._store, attempt.step
         await self._hold_lease()
@@ -377,7 +395,10 @@ class DeviceWriter:
         self._stored_step = step
 
     async def _store_on_lease(self, attempt: Attempt) -> bool:
-        """Store a step on the Lease. Return False if status has to take it, as under an older admission policy."""
+        """Store a step on the device's Lease and return True, or return False if the status has to take it.
+
+        Only the step after `Committing` can go there, and not in a group. An older admission policy may also refuse it.
+        """
         stored = self._store.stored_attempt
         if self._stored_step is TransactionStep.COMMITTING and stored and decode_record(stored).lease_uid:
             with self._store.suppress(ConfigBlocked, BlockedError, action="store a step on the Lease"):

@@ -66,9 +66,10 @@ async def prepare_command(
 
 
 async def read_transcript(deps: DiagnosticsDependencies, device: str, command: str) -> DiagnosticState:
-    """Return a result with the stored transcript of the device's last failed transaction; raises GitopsError.
+    """Return the state of an operation whose output is the transcript of the device's last failed write.
 
-    The current values of the device's Secrets are redacted, because they may be newer than the transcript.
+    The output is empty if there is none, and `command` only labels it. The current values of the device's Secrets are
+    redacted, because they may be newer than the transcript. Raises GitopsError.
     """
     secrets = compile_search(await deps.fetch_secrets(device))
     try:
@@ -82,7 +83,10 @@ async def read_transcript(deps: DiagnosticsDependencies, device: str, command: s
 
 
 async def read_history(deps: DiagnosticsDependencies, request: OperationRequest) -> DiagnosticState:
-    """Return the answer to a question about the configuration history."""
+    """Answer a query of the configuration history, and return the operation's final state with that output.
+
+    The state is Failed if the history is off, or the query is missing or cannot be answered.
+    """
     if deps.answer_history is None:
         return DiagnosticState("Failed", HISTORY_OFF, "the history is turned off")
     if request.history is None:
@@ -95,7 +99,10 @@ async def read_history(deps: DiagnosticsDependencies, request: OperationRequest)
 
 
 async def send_command(deps: DiagnosticsDependencies, prepared: PreparedCommand) -> DiagnosticState:
-    """Send the command once, and return how it ended."""
+    """Run a read-only command on the device once, and return the operation's final state with the masked output.
+
+    A plain ping goes over NETCONF if the device can do that, and anything else over SSH. A failure is not raised.
+    """
     try:
         if (state := await _send_ping(deps, prepared)) is not None:
             return state

@@ -48,7 +48,10 @@ class OperationReconciler:
         self._busy: set[str] = set()
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Return the seconds until the next reconcile, or None if there is nothing left to do."""
+        """Run a DeviceOperation that has not ended, and delete one whose time to live is over.
+
+        Return the seconds until the next reconcile, or None if there is nothing left to do.
+        """
         if not self._deps.devices.is_ready:
             return _POLL_S
         if (obj := await self._client.find(DEVICE_OPERATION.path(*key))) is None:
@@ -95,7 +98,7 @@ class OperationReconciler:
             self._busy.discard(name)
 
     async def _prepare(self, operation: DeviceOperation) -> PreparedCommand | DiagnosticState:
-        """Return the command, or why it is not sent now."""
+        """Return an operation's command, checked and ready to send, or a Failed or Pending state that says why not."""
         key = NamespacedName(operation.metadata.namespace, operation.spec.device_ref.name)
         context = self._deps.devices.find_context(key)
         if context is None or (device := context.device) is None or device.deleting or device.retired is not None:
@@ -116,7 +119,10 @@ class OperationReconciler:
             return DiagnosticState("Failed", "CredentialsUnusable", error.message)
 
     async def _store(self, obj: JsonObject, state: DiagnosticState) -> JsonObject:
-        """Write a changed state to the status, log it and emit its Event, and return the object."""
+        """Write a state to the operation's status unless its phase and message are unchanged, and return the object.
+
+        It is also logged, and gets an Event once it has ended, unless it is Pending or a history query.
+        """
         old, now = get_object(obj, "status"), self._client.clock.wall()
         message = truncate(state.message, limit=_MAX_MESSAGE)
         if (get_str(old, "phase"), get_str(old, "message")) == (state.phase, message):
@@ -160,7 +166,7 @@ class OperationReconciler:
 
 
 def _find_holder(context: DeviceContext, device: Device) -> str:
-    """Return what is changing the device, or ""."""
+    """Return a message if a software upgrade or a configuration write is changing the device, otherwise ""."""
     if device.session is not None and device.session.phase != "Settled":
         return f"software upgrade {device.session.operation.name} holds the device"
     return "its configuration is being written" if context.written_until_s == math.inf else ""

@@ -1,4 +1,4 @@
-"""The commands of IOS-XE that only read. docs/howto/diagnose.md lists them."""
+"""The allow-list of read-only IOS-XE commands, and how to interpret their output. docs/howto/diagnose.md lists them."""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -191,7 +191,7 @@ def is_unanswered(output: str) -> bool:
 
 
 async def ping(session: "NetconfSession", target: PingTarget, clock: Clock) -> DeviceReading[list[HealthEntry]] | None:
-    """Ping with the live tools, or return None if the release lacks them.
+    """Ping `target` from the device with the live tools RPC, or return None if its release is older than 17.15.
 
     The release is read first, because a refusal does not tell whether the job has started.
     """

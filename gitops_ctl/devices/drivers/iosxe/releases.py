@@ -25,7 +25,7 @@ _RELEASE: Final = re.compile(r"([0-9]{1,9})\.([0-9]{1,9})")
 
 
 class CapabilitySource(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The source of a capability claim and its review date."""
+    """The evidence that a release train has a capability, and its review date. `seen` must name its `probe`."""
 
     source: Literal["vendor", "seen", "unverified"]
     date: datetime.date
@@ -41,7 +41,7 @@ Profiles: TypeAlias = Mapping[str, Mapping[str, Mapping[str, CapabilitySource]]]
 
 
 def read_profiles(text: str) -> Profiles:
-    """Parse profiles from TOML.
+    """Parse the TOML of `platforms.toml`: the evidence for each capability, by product family and release train.
 
     Raises:
         msgspec.ValidationError: an entry lacks its source, date or probe.

@@ -1,4 +1,4 @@
-"""A NETCONF session with the RPCs of IOS-XE: its sync, the save and CLI blocks."""
+"""A NETCONF session with the RPCs of IOS-XE that synchronize its datastore, save it, and send CLI blocks."""
 
 import re
 from collections.abc import Sequence

@@ -27,7 +27,10 @@ COMMIT_TIMEOUT_S: Final = 120.0
 
 
 async def send_add(session: NetconfSession, path: str, *, operation_id: str) -> CallOutcome:
-    """Send `install add file`. The device replies at once, and lists the result under the ID in its install history."""
+    """Send `install add file` for an image at `path` on the device, once, and return the outcome.
+
+    The device replies at once, and later lists the result under `operation_id` in its install history.
+    """
     operation = etree.fromstring(f'<install xmlns="{_NAMESPACE}"/>')
     # With one-shot, the device would also reload and commit.
     for name, text in (("uuid", operation_id), ("one-shot", "false"), ("path", path)):
@@ -38,7 +41,10 @@ async def send_add(session: NetconfSession, path: str, *, operation_id: str) -> 
 async def send_commit(
     session: NetconfSession, *, operation_id: str, timeout_s: float = COMMIT_TIMEOUT_S
 ) -> CallOutcome:
-    """Send `install commit`. Its reply proves little: the device accepts the request before it has finished."""
+    """Send `install commit` once, to make the running version permanent, and return the outcome.
+
+    An accepted call proves little: the device replies before it has finished.
+    """
     operation = etree.fromstring(f'<install-commit xmlns="{_NAMESPACE}"/>')
     etree.SubElement(operation, f"{{{_NAMESPACE}}}uuid").text = operation_id
     return await _send_once(session, operation, timeout_s=timeout_s)
@@ -64,9 +70,10 @@ def check_flash_space(
     target: str = "",
     present_on: tuple[str, ...] = (),
 ) -> PreflightCheck:
-    """Check that every supervisor and stack member reports space for an image of `needed` bytes.
+    """Return the check `FlashSpace`: every supervisor and stack member needs room for an image and its packages.
 
-    The locations in `present_on` hold the image already, and need space only for its packages.
+    That is about twice `needed`, the image's bytes. The locations in `present_on` hold the image already, and need room
+    only for the packages. It passes if `target` is installed, and is Unknown if a supervisor's flash is not reported.
     """
     name, reason = "FlashSpace", "FlashSpaceInsufficient"
     if find_installed(install, target):
@@ -90,7 +97,7 @@ def check_flash_space(
 
 
 def check_releases(*, running: str, target: str) -> PreflightCheck | None:
-    """Return a failed InstallMode check if the install model of either release is too old to prove an outcome."""
+    """Return a failed `InstallMode` check if the running or the target release is too old to upgrade, else None."""
     problem = find_release_problem(running) or find_release_problem(target)
     return fail_check("InstallMode", "ReleaseUnsupported", problem) if problem else None
 

@@ -35,11 +35,13 @@ _FIRST_CONTACT_S: Final = 60
 
 @dataclass(slots=True)
 class NetworkCheck:
-    """The network check of one write. Implements the transaction's `ChangeCheck`. Call `read_before` first.
+    """Checks that one write leaves the network working, by comparing a read before it with one after it.
+
+    It implements the transaction's `ChangeCheck`. Call `read_before` first.
 
     Attributes:
-        previous: the result that status has.
-        neighbors: are asked too, unless it is None.
+        previous: the result of the last check, from the status.
+        neighbors: reads the device's managed neighbors too, unless it is None.
         hide_secrets: is applied to the findings, because the address of a neighbor can come from a Secret.
         result: of the last `judge`.
     """
@@ -103,7 +105,10 @@ class NetworkCheck:
         return None
 
     def _list_uncounted(self, after: NetworkState) -> tuple[str, ...]:
-        """Name the sessions that no longer say how many prefixes they send. An estimate could hide the loss of all."""
+        """Describe each BGP session that no longer reports its number of sent prefixes, which is then estimated.
+
+        An estimate could hide the loss of all of them.
+        """
         counted = {old.key for old in self._before.entries if old.sent and not old.lacks_count}
         return tuple(
             self.hide_secrets(f"{new.label}: the device no longer says how many {new.family} prefixes it sends")
@@ -112,7 +117,7 @@ class NetworkCheck:
         )
 
     async def _compare(self, after: NetworkState) -> NetworkComparison:
-        """Compare the reads, and excuse the losses that a managed neighbor shows to have caused on purpose."""
+        """Compare the network before and after the write, excusing losses that a managed neighbor caused on purpose."""
         excuses = LossExcuses(is_ignored=lambda entry: is_ignored(entry, self.settings.ignore))
         comparison = NetworkComparison(self._before, after, self.impact, excuses)
         if comparison.lost and self.neighbors and (ended := await self.neighbors.find_ended(comparison.lost)):

@@ -30,7 +30,10 @@ ROUTING_TYPES: Final = ("BGP", "OSPF", "ISIS", "BFD")
 
 
 def compute_settle_s(before: Iterable[HealthEntry], impact: ChangeImpact) -> int:
-    """Return the time after which a neighbor that the change has silenced is shown as lost."""
+    """Return the seconds to wait after a change until a neighbor that it has silenced would be shown as lost.
+
+    That is the longest hold time plus a margin, within fixed bounds. It is 0 for a harmless change.
+    """
     if impact.is_harmless:
         return 0
     timers = [
@@ -44,7 +47,7 @@ def compute_settle_s(before: Iterable[HealthEntry], impact: ChangeImpact) -> int
 
 @dataclass(frozen=True, slots=True)
 class LossExcuses:
-    """The reasons for a loss that the device's own data does not show.
+    """Reasons, from outside a device's own data, why a lost neighbor, interface or prefix is no fault of a change.
 
     Attributes:
         is_ignored: True for an entry that is not compared at all.
@@ -58,7 +61,7 @@ class LossExcuses:
 
 
 class NetworkComparison:
-    """Finds what one device has lost between two reads.
+    """Finds the neighbors, interfaces and routes that one device has lost between two reads.
 
     Attributes:
         excused: the entries that were up and are not now, for a reason that is no fault of the change.
@@ -89,7 +92,7 @@ class NetworkComparison:
         return self._now[old.key].state if old.key in self._now else "gone"
 
     def _is_ended(self, entry: HealthEntry) -> bool:
-        """Return True if an entry is meant to go, or is not compared."""
+        """Return True if a neighbor or port is ignored, or was ended on purpose by this change or another device."""
         excuses = self._excuses
         return excuses.is_ignored(entry) or excuses.is_ended(entry) or self.after.intent.ends(entry, self.before.intent)
 
@@ -142,9 +145,10 @@ class NetworkComparison:
         return max(len(settings.addresses) if settings else 0, bool(interface.local_address))
 
     def _compare_prefixes(self, old: HealthEntry, new: HealthEntry) -> Iterator[str]:
-        """Describe a BGP session that has lost all its received or sent prefixes.
+        """Describe a BGP session that has lost all its received prefixes, or all that it sent, unless it is ignored.
 
-        Fewer prefixes are no loss, because a policy may filter them.
+        Fewer prefixes are no loss, because a policy may filter them. Nor is it one if all sent ones may have been
+        withdrawn on purpose.
         """
         if old.received and not new.received and not self._excuses.is_ignored(old):
             yield f"{old.label}: {old.received} {old.family} prefixes received, now none"
@@ -153,7 +157,7 @@ class NetworkComparison:
 
 
 def is_ignored(entry: HealthEntry, names: Sequence[str]) -> bool:
-    """Return True if `checks.ignore` covers the entry."""
+    """Return True if one of `names`, from `checks.ignore`, is the entry's name, neighbor address or interface."""
     return any(is_named(entry, name) for name in names)
 
 
@@ -165,14 +169,17 @@ def is_named(entry: HealthEntry, name: str) -> bool:
 
 
 def describe_expectation(expected: Expectation) -> str:
-    """Return a text that identifies an expectation."""
+    """Return the text that identifies an entry of `checks.expect`, such as `BGP 10.0.0.2 in VRF a with 5 prefixes`."""
     vrf = f" in VRF {expected.vrf}" if expected.vrf else ""
     prefixes = f" with {expected.min_prefixes} prefixes" if expected.min_prefixes else ""
     return f"{expected.type} {expected.name}{vrf}{prefixes}"
 
 
 def find_unmet(expected: Expectation, entries: Iterable[HealthEntry]) -> str:
-    """Return what the device has instead of an expected entry, or "" if it has that."""
+    """Return "" if the observed entries meet an entry of `checks.expect`, and otherwise what the device has instead.
+
+    That is `missing`, the state of an entry that is down, or `up with N` if it has received too few prefixes.
+    """
     found = [entry for entry in entries if entry.type == expected.type and is_named(entry, expected.name)]
     if expected.type in ("BGP", "Route", "Ping"):
         found = [entry for entry in found if entry.vrf == (expected.vrf or "")]

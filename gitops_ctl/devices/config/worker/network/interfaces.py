@@ -21,10 +21,12 @@ _UNKNOWN: Final = InterfaceIntent(has_dynamic_vlan=True)
 
 
 class InterfaceExcuses:
-    """Finds the interfaces that may be down after a change. `is_ended` is True for an entry that is meant to go.
+    """Finds the interfaces that went down during a change, but not by its fault.
+
+    `is_ended` returns True for an entry that is meant to go down.
 
     Attributes:
-        excused: the names of the interfaces that were up, and may be down now.
+        excused: the names of those interfaces.
     """
 
     def __init__(
@@ -59,9 +61,10 @@ class InterfaceExcuses:
         return self._before.intent.interfaces.get(name, _UNKNOWN)
 
     def _excuse_hosts(self, is_of_kind: Callable[[str], bool]) -> None:
-        """Excuse the host ports that went down, unless the pattern of the losses points to the change.
+        """Add the host ports that went down to `excused`, unless the pattern of the losses points to the change.
 
-        A server that boots has a link before it speaks LACP, so an unchanged member may also just leave its bundle.
+        Only interfaces that `is_of_kind` accepts are considered. A server that boots has a link before it speaks LACP,
+        so an unchanged member may also just leave its bundle.
         """
         hosts = {name for name, entry in self._up.items() if entry.is_edge and is_of_kind(name)} - self.excused
         groups = self._group_by_setting(hosts)
@@ -78,9 +81,9 @@ class InterfaceExcuses:
         self.excused |= gone.difference(*blamed)
 
     def _has_broken(self, setting: str, gone: set[str], ports: set[str]) -> bool:
-        """Return True if a changed setting is to blame, because most of the hosts that got it are gone.
+        """Return True if a changed setting is to blame, because most of the host `ports` that got it are `gone`.
 
-        It takes two lost hosts if only an error could have taken a port down, and the device would show that error.
+        At least two must be gone if the setting can only error-disable a port, and those ports would report that.
         """
         is_plain = setting in self._impact.logical_settings and all(self._up[name].reports_errors for name in gone)
         return self._is_majority(gone, ports, 2 if is_plain else 1)
@@ -114,15 +117,15 @@ class InterfaceExcuses:
         return {name for name, other in self._bundles.items() if other == bundle and name in self._up}
 
     def _excuse_bundles(self, left: set[str]) -> None:
-        """Excuse each bundle whose members are all excused, or have left it on purpose."""
+        """Add to `excused` each bundle that is down and whose members are all excused, or `left` it on purpose."""
         for bundle in self._down.intersection(self._bundles.values()):
             if (members := self._list_members(bundle)) and members <= self.excused | left:
                 self.excused.add(bundle)
 
     def _excuse_vlan_interfaces(self) -> None:
-        """Excuse each VLAN interface that went down with the last port of its VLAN.
+        """Add to `excused` each VLAN interface that went down because the last port of its VLAN went or moved.
 
-        If the configuration names no such port, a lost host whose VLAN it does not fix may have been that port.
+        If the configuration names no such port, a lost host with a dynamic VLAN may have been that port.
         """
         numbers = {
             name: int(found[1]) for name in self._down - self.excused if (found := _VLAN_INTERFACE.fullmatch(name))
@@ -148,7 +151,7 @@ class InterfaceExcuses:
         return all(self._up[port].is_edge for port in self._list_members(name) or (name,))
 
     def _has_moved(self, port: str, vlan: int) -> bool:
-        """Return True if a host was moved out of the VLAN. A trunk does not count: a VLAN that it drops is cut off."""
+        """Return True if the change moved a host's port out of `vlan`. A trunk does not count: it cuts the VLAN off."""
         now = self._after.intent.interfaces.get(port)
         return (
             now is not None and vlan not in now.vlans and self._is_host(port) and not self._get_settings(port).is_trunk
@@ -167,6 +170,9 @@ class InterfaceExcuses:
         return settings.is_trunk and port not in self._down and not (is_changed or self._impact.affects_guards)
 
     def _count_unknown_vlans(self, ports: Mapping[str, InterfaceIntent]) -> int:
-        """Count the VLANs that lost hosts may have been in. One that announced itself may be a phone, with two."""
+        """Return how many VLANs the excused ports with a dynamic VLAN may have carried.
+
+        Each counts as one, or as two if it had a CDP or LLDP neighbor, which may be a phone.
+        """
         gone = (name for name, settings in ports.items() if name in self.excused and settings.has_dynamic_vlan)
         return sum(1 + (name in self._announced) for name in gone)

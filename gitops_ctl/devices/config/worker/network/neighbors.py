@@ -47,7 +47,11 @@ class ManagedNeighbors:
         self._started_s = 0.0
 
     async def read_before(self, own: NetworkState, ignore: Sequence[str]) -> list[HealthEntry]:
-        """Remember and return the routing sessions of the neighbors. One that does not answer now is left out."""
+        """Read the managed neighbors before the change, keep their state, and return their live routing sessions.
+
+        `own` is the changed device's state, and `ignore` is `checks.ignore`. A neighbor that does not answer, or is
+        being changed itself, is left out.
+        """
         self._own, self._ignore, self._started_s = own, ignore, self._deps.worker.clock.boot_s()
         found = self._find_devices([entry for entry in own.entries if not is_ignored(entry, ignore)]) - set(ignore)
         readings = await self._read_all(sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS])
@@ -75,7 +79,7 @@ class ManagedNeighbors:
         return ended
 
     def _select_shared(self, name: str, entries: Sequence[HealthEntry]) -> list[HealthEntry]:
-        """Return the device's sessions with a neighbor, and its ports to it."""
+        """Return those of the device's `entries` that are its sessions with the neighbor `name`, or its ports to it."""
         addresses, ports = _list_addresses(self._before[name]), _list_ports_to(name, self._own)
         return [
             item for item in entries if (item.name in ports if item.type == "Interface" else item.address in addresses)
@@ -99,9 +103,10 @@ class ManagedNeighbors:
         ]
 
     async def list_losses(self, own: NetworkComparison) -> list[str]:
-        """Read the neighbors again, and describe what they have lost.
+        """Read the managed neighbors again after the change, and describe the routing sessions and prefixes they lost.
 
-        Call it once the device's own check, `own`, has passed. What the device itself lacks was then meant to go.
+        A neighbor that no longer answers is reported too. Call it once the device's own check, `own`, has passed. What
+        the device itself lacks was then meant to go.
         """
         names = sorted(filter(self._is_untouched, self._find_devices(own.after.entries) & self._before.keys()))
         losses: list[str] = []
@@ -143,7 +148,10 @@ class ManagedNeighbors:
         return NetworkComparison(before._replace(entries=entries), after, ChangeImpact(), excuses).list_losses()
 
     def _list_failed_ports(self, before: NetworkState, after: NetworkState) -> set[str]:
-        """Return a neighbor's ports that are down and lead elsewhere. No change of this device causes that."""
+        """Return a neighbor's ports that are down and do not lead to the changed device, which cannot have caused that.
+
+        The result is empty if it is not known which of its ports lead there.
+        """
         ours = _list_ports_to(self._device.name, before)
         down = {entry.name for entry in after.entries if entry.type == "Interface" and not entry.is_up}
         bundles = {entry.name for entry in before.entries if entry.type == "LACP"}
@@ -171,7 +179,10 @@ class ManagedNeighbors:
         return {name: reading for name, reading in zip(names, readings, strict=True) if reading is not None}
 
     async def _read(self, name: str) -> DeviceReading[NetworkState] | None:
-        """Read a neighbor. Return None if a cause in the cluster, such as a missing Secret, prevents that."""
+        """Read a neighbor's network state. If it does not answer, the reading is incomplete.
+
+        Returns None if a cause in the cluster, such as a missing Secret, prevents the read.
+        """
         key = NamespacedName(self._device.namespace, name)
         with log_and_suppress(ConfigBlocked, action="read a neighbor", device=name):
             async with access_device(self._deps, key, is_exclusive=False) as device:
@@ -183,7 +194,10 @@ class ManagedNeighbors:
 
 
 def _list_announced_names(entry: HealthEntry) -> tuple[str, ...]:
-    """Return the names that a neighbor's CiscoDevice may have: the announced one, with and without its domain."""
+    """Return the names that a CDP or LLDP neighbor's CiscoDevice may have: the announced one, and that without domain.
+
+    Any other entry gives none.
+    """
     if entry.type not in ("CDP", "LLDP"):
         return ()
     name = build_object_name(entry.name)

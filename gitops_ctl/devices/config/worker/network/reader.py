@@ -11,7 +11,10 @@ from gitops_ctl.devices.drivers.base import HealthSession, PingSession
 
 
 async def read_network(session: object, routes: Sequence[RouteQuery] = ()) -> DeviceReading[NetworkState]:
-    """Return the neighbors and interfaces, those of the routes that exist, and what the configuration asks for."""
+    """Read a device's neighbors and interfaces, those of `routes` that exist, and what its configuration asks for.
+
+    If the driver's session cannot read them, the reading is empty and incomplete.
+    """
     if not isinstance(session, HealthSession):
         return DeviceReading(NetworkState(), ("the device's driver reads no neighbors",))
     reading = await session.read_health(routes)
@@ -22,7 +25,7 @@ async def read_network(session: object, routes: Sequence[RouteQuery] = ()) -> De
 async def read_with_expected(
     session: object, expected: Sequence[Expectation], clock: Clock
 ) -> DeviceReading[NetworkState]:
-    """Read the network, with the routes and the pings that `checks.expect` names."""
+    """Read a device's neighbors and interfaces, and add the routes and ping results that `checks.expect` names."""
     routes, pings = (
         sorted({(item.vrf or "", normalize_address(item.name)) for item in expected if item.type == kind})
         for kind in ("Route", "Ping")

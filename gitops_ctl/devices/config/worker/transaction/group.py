@@ -1,9 +1,9 @@
-"""Keeps the transactions of a group in step, so that all its devices confirm or none does.
+"""Keeps the transactions of a group of devices in step, so that all of them confirm their change or none does.
 
-Each member stores the stage that it has reached in its own record, and waits until it reads that stage in the records of
-the others. There is no coordinator, so the members may have different workers. A member that has stored `CHECKED` does
-not give up by itself, not even after a restart, until its timer is about to end. The others stop counting on it one
-margin earlier. So the devices differ afterwards only if a confirm fails, or a device undoes the change by itself.
+Each member stores the stage that it has reached in its own record, and waits until it reads that stage in the records
+of the others. There is no coordinator, so the members may have different workers. A member that has stored `CHECKED`
+does not give up by itself, not even after a restart, until its timer is about to end. The others stop counting on it
+one margin earlier. So the devices differ afterwards only if a confirm fails, or a device undoes the change by itself.
 """
 
 from datetime import timedelta
@@ -20,14 +20,20 @@ _CONFIRMED: Final = (TransactionStep.CONFIRMING, TransactionStep.SENDING_CLI, Tr
 
 
 async def reach_stage(state: TransactionState, stage: GroupStage) -> str:
-    """Store the stage and wait for the other members. Return why the change cannot go on, or ""."""
+    """Record that this transaction has reached `stage`, and wait until the other devices of its group have too.
+
+    Returns "" if they have, or else why the change cannot go on.
+    """
     await state.record(state.attempt.step, group_stage=stage)
     state.note("waiting for the group", stage=stage.name.capitalize())
     return await await_members(state)
 
 
 async def await_members(state: TransactionState) -> str:
-    """Wait until the other members have the stored stage too. Return why they will not, or ""."""
+    """Wait until the other devices of the group reach this transaction's stage. Return "", or why they will not.
+
+    At the first stage, it also takes the longest timer extension that any member needs for its network check.
+    """
     clock, is_joining = state.context.clock, state.attempt.group_stage is GroupStage.READY
     assert state.context.read_group is not None
     end_s = clock.boot_s() + (JOIN_TIMEOUT_S if is_joining else -state.compute_overdue_s() - state.options.margin_s)

@@ -90,7 +90,7 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
 
 
 class GroupMember(NamedTuple):
-    """Another member of the group. With only a name, its state could not be read.
+    """The progress of another device that is written in the same group. With only a name, it could not be read.
 
     Attributes:
         attempt: the record of its write for this group.
@@ -164,7 +164,10 @@ class ChangeSteps(Protocol):
         """Return the last edit without the commands that the device refused; None if another order cannot help."""
 
     def review(self, before: Payload | None, after: Payload | None, *, is_locked: bool) -> WriteVerdict:
-        """Judge the whole configuration after the change. `is_locked`: nobody else could have changed it."""
+        """Compare the whole configuration before and after a write, and decide to accept, resend a part, or roll back.
+
+        `is_locked` means that nobody else could have changed it.
+        """
 
 
 class ChangeCheck(Protocol):
@@ -181,7 +184,10 @@ class ChangeCheck(Protocol):
     async def wait(self) -> None: ...
 
     async def judge(self, session: object) -> tuple[TransactionReason, str] | None:
-        """Return why the change cannot stay, if it cannot. Raises GitopsError if the driver's session is lost."""
+        """Read the network, and return why the change cannot stay, as a reason and a message, or None if it can.
+
+        Raises GitopsError if the driver's session is lost.
+        """
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,10 +23,12 @@ _CHECK_POLL_S: Final = 5.0
 
 
 class ChangeProver:
-    """Opens the second sessions of one transaction, and proves the change in them. A failure raises ChangeFailed.
+    """Verifies a change through new logins: the device is still reachable, has the change, and keeps its neighbors.
+
+    A failed verification raises ChangeFailed. `first` is the session that made the change.
 
     Attributes:
-        session: the newest of them, which `sessions` closes.
+        session: the newest of the new sessions, which `sessions` closes.
     """
 
     def __init__(self, state: TransactionState, first: ConfigSession, sessions: AsyncExitStack) -> None:
@@ -37,7 +39,10 @@ class ChangeProver:
         self.session: ConfigSession | None = None
 
     async def log_in(self) -> ConfigSession:
-        """Open a second session in place of the last one, because a device has few. Raises GitopsError."""
+        """Log in to the device anew and return the session; raises GitopsError.
+
+        The session of the last call is closed first, because a device has few.
+        """
         await self._sessions.aclose()
         keeper = self._state.context.keeper
         self.session = await self._sessions.enter_async_context(
@@ -48,10 +53,11 @@ class ChangeProver:
     async def read_running(
         self, change: PreparedChange, before: Payload | None, confirm_by_s: float
     ) -> DatastoreSnapshot:
-        """Log in again and return the filtered configuration. `before` is the whole one from before the change.
+        """Log in again after a change, and return the part of the running configuration that the transaction covers.
 
-        A failure is retried for as long as that leaves time for the network check. If the change touches the way to the
-        device, it is the likely cause, and the tries end after `CUT_OFF_RETRY_S`.
+        A failure is retried for as long as that leaves time for the network check before `confirm_by_s`, and then
+        raises ChangeFailed. If the change touches management access in `before`, the whole earlier configuration, it is
+        the likely cause, and the tries end after `CUT_OFF_RETRY_S`.
         """
         state = self._state
         state.note("transaction step", step="Verifying")
@@ -70,7 +76,11 @@ class ChangeProver:
         return await self._run_in_new_session(read, self._state.plan_retries("log in and read"))
 
     async def check_network(self, check: ChangeCheck, confirm_by_s: float) -> None:
-        """Wait for the check and require that it passes. The login is new, because a lost route may carry it too."""
+        """Wait for the network to settle, run `check` in a new session, and raise ChangeFailed unless it passes.
+
+        A failure is retried during the check's grace time, and an unreadable network until shortly before
+        `confirm_by_s`. The login is new, because a lost route may carry it too.
+        """
         state, clock = self._state, self._clock
 
         async def judge(session: ConfigSession) -> tuple[TransactionReason, str] | None:
@@ -91,7 +101,10 @@ class ChangeProver:
             raise ChangeFailed(*failure)
 
     async def _judge(self, check: ChangeCheck, session: ConfigSession) -> tuple[TransactionReason, str] | None:
-        """Judge the network in a new session. If it cannot be read there, try the first session."""
+        """Run the network check in `session`, and return its failure or None.
+
+        If the network cannot be read there, the session that made the change is tried.
+        """
         failure = await check.judge(session)
         reason, _ = failure or (None, "")
         if reason is TransactionReason.NETWORK_UNREADABLE:
@@ -100,10 +113,10 @@ class ChangeProver:
         return failure
 
     async def _read(self, subtree: Payload, session: ConfigSession) -> Payload | None:
-        """Read running in a new session.
+        """Read the running configuration that `subtree` selects in `session`, a new one, waiting while it is busy.
 
         A device may answer only the session that has committed, and tell the others that it is locked. That answer
-        proves the new login too, so the read is then made in the first session.
+        proves the new login too, so the read is then made in the session that made the change.
         """
 
         async def read() -> Payload | None:

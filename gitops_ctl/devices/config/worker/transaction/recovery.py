@@ -1,4 +1,4 @@
-"""Finishes an attempt that was interrupted: reads the device in a new session, and then decides.
+"""Finishes a configuration transaction that was interrupted: reads the device in a new session, and then decides.
 
 An edit, a confirmed commit, a confirm and a CLI block are never sent twice. A cancel, a discard and a save may be.
 """
@@ -38,7 +38,10 @@ _GIVE_UP_S: Final = 120.0
 
 
 async def recover_attempt(state: TransactionState) -> TransactionOutcome:
-    """Bring the recorded attempt to an end, or say when to call again."""
+    """Finish an interrupted transaction: read the device, then confirm, cancel or save as its record requires.
+
+    If the result is not known yet, the outcome keeps the record and says when to call again.
+    """
     state.note("recovering the transaction", step=state.attempt.step.value)
     latest_deadline, retries = state.compute_deadline(), state.plan_retries("recover")
     if state.attempt.step is TransactionStep.SENDING_CLI:
@@ -72,7 +75,10 @@ def _is_urgent(state: TransactionState) -> bool:
 
 
 async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> TransactionOutcome:
-    """Save a change that turned out to be permanent, in a session that has held no lock."""
+    """Log in anew, save a change that turned out to be permanent to startup, and return the outcome.
+
+    A new session is used because the save needs one that has held no lock.
+    """
     state.update(cause=None, detail="")
     retries = state.plan_retries("log in to save")
     while True:
@@ -98,9 +104,10 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
 
 
 async def _settle(state: TransactionState, session: ConfigSession) -> TransactionOutcome | DatastoreSnapshot:
-    """Lock and read the device, and end the interrupted attempt by what it has.
+    """Lock and read the device, and end the interrupted transaction according to what it has.
 
-    Return the running configuration if it has the change permanently, and otherwise the outcome.
+    Return the running configuration if it has the change permanently, so that only the save is left. Otherwise return
+    the outcome, which may ask for another call.
     """
     has_candidate = session.mode.has_candidate
     holder = await _take_lock(state, session)
@@ -125,9 +132,10 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
 
 
 async def _take_lock(state: TransactionState, session: ConfigSession) -> int:
-    """Try to lock the datastore. Return the ID of the session that holds the lock instead, or 0.
+    """Try to lock the candidate, or running without one. Return the ID of another session that holds the lock.
 
-    Another session's lock is waited for only if the commit may still be confirmed.
+    Returns 0 on success, or if the device names no holder. Another session's lock is waited for only if the commit may
+    still be confirmed.
     """
     attempt, retries = state.attempt, state.plan_retries("lock")
     may_confirm = attempt.step is TransactionStep.COMMITTING and attempt.persist_id and not attempt.unchecked
@@ -146,7 +154,11 @@ async def _take_lock(state: TransactionState, session: ConfigSession) -> int:
 async def _settle_commit(
     state: TransactionState, session: ConfigSession, running: DatastoreSnapshot, *, is_locked_by_other: bool
 ) -> TransactionOutcome | DatastoreSnapshot:
-    """Settle an attempt with a rollback timer: confirm the commit if that is still safe, and otherwise cancel it."""
+    """End an interrupted transaction with a rollback timer: confirm the commit if that is safe, or else cancel it.
+
+    A confirm that may have been sent is only awaited. Returns the running configuration if the change is permanent, and
+    otherwise the outcome.
+    """
     if state.attempt.step is TransactionStep.CONFIRMING:
         return await _await_confirmation(state, running)
     if state.attempt.step is TransactionStep.COMMITTING:
@@ -175,9 +187,10 @@ async def _settle_commit(
 
 
 async def _may_confirm(state: TransactionState, session: ConfigSession, running: DatastoreSnapshot) -> bool:
-    """Return True if the pending commit may be confirmed from this session, whose login proves the management path.
+    """Return True if the pending commit of an interrupted transaction may be confirmed from this new session.
 
-    A confirm also commits the candidate, so that must have no other changes.
+    It must have a persist ID, have passed its network check, show in `running`, and have time left. A confirm also
+    commits the candidate, so that must have no other changes.
     """
     return (
         state.attempt.mode is TransactionMode.CONFIRMED_COMMIT
@@ -206,10 +219,10 @@ async def _explain_unconfirmed(state: TransactionState, running: DatastoreSnapsh
 async def _await_confirmation(
     state: TransactionState, running: DatastoreSnapshot
 ) -> TransactionOutcome | DatastoreSnapshot:
-    """Find out whether a confirm without a reply took effect.
+    """Find out whether a confirm without a reply took effect. Return `running` if it did, otherwise the outcome.
 
     No request tells whether a confirmed commit is still pending. So the change counts as confirmed only if the device
-    still has it after the end of the timer.
+    still has it after the end of the timer. Until then the outcome is Pending.
     """
     is_new = await state.is_new(running)
     if state.is_old(running) and not is_new:
@@ -224,7 +237,10 @@ async def _await_confirmation(
 async def _settle_without_timer(
     state: TransactionState, running: DatastoreSnapshot
 ) -> TransactionOutcome | DatastoreSnapshot:
-    """Settle an attempt on a device without a rollback timer, by what running has now. Nothing is sent."""
+    """End an interrupted transaction on a device without a rollback timer, by what `running` has. Nothing is sent.
+
+    Returns `running` if the change is complete and may be saved, and otherwise the outcome.
+    """
     if state.is_old(running):
         return report_restored(state)
     if await state.is_new(running):
@@ -267,7 +283,11 @@ def _report_unverifiable(state: TransactionState) -> TransactionOutcome:
 def _report_unreadable(
     state: TransactionState, error: GitopsError, latest_deadline: datetime, *, is_connected: bool
 ) -> TransactionOutcome:
-    """Return the outcome for a device that cannot be read. The record is kept, so that a later call settles it."""
+    """Return the outcome for a device that a recovery cannot read. It keeps the record, for a later call.
+
+    If no login worked (`is_connected` is False), the record also notes that the change may have cut off access.
+    `latest_deadline` is the latest time at which the device's rollback timer can end.
+    """
     attempt = state.attempt
     if attempt.step is TransactionStep.EDITING:
         return state.keep_attempt(

@@ -23,7 +23,7 @@ def is_login_refused(error: Exception) -> bool:
 
 
 class Retries:
-    """Paces the tries of one action, which end at `until_s` on the monotonic clock. `on_retry` gets each cause."""
+    """Backoff between the tries of one action, until `until_s` on the monotonic clock. `on_retry` gets each cause."""
 
     def __init__(self, clock: Clock, until_s: float, on_retry: Callable[[str], None]) -> None:
         self.until_s = until_s
@@ -32,7 +32,10 @@ class Retries:
         self._failures = self._unanswered = 0
 
     async def wait(self, error: Exception) -> bool:
-        """Wait for the next try, or return False at once if there is to be none."""
+        """Wait before the next try after `error` and return True, or return False at once if there is to be none.
+
+        There is none if time is up, the login was refused, or two logins got no answer.
+        """
         self._failures += 1
         self._unanswered += isinstance(error, LoginUnanswered)
         delay_s = compute_backoff_s(self._failures, first_s=FIRST_DELAY_S, cap_s=LONGEST_DELAY_S)

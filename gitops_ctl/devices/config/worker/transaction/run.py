@@ -77,9 +77,9 @@ _MISSING_TIMER: Final = {
 
 
 def compute_extension_s(check: ChangeCheck | None, read_s: float) -> int:
-    """Return the seconds to add to the rollback timer: for the network check, and for two reads if they are slow.
+    """Return the seconds to add to the rollback timer: for the network check, and for slow reads.
 
-    `read_s` is how long the reads took before the change.
+    `read_s` is how long the reads took before the change. Above ten seconds, twice that is added, up to a limit.
     """
     check_s = check.settle_s + check.grace_s if check else 0
     return max(check_s, min(check_s + 2 * round(read_s), MAX_EXTENSION_S)) if read_s > _SLOW_READ_S else check_s
@@ -95,7 +95,10 @@ async def read_running(
 
 
 async def run_transaction(context: TransactionContext, prepare: Prepare) -> TransactionOutcome:
-    """Lock the device, plan with `prepare`, and apply the result."""
+    """Lock the device, let `prepare` plan from a read, write and verify that change, and return the outcome.
+
+    Trouble with the device is part of the outcome. An error of a callback is raised.
+    """
     state = TransactionState(context)
     try:
         return _note_outcome(state, await _run(state, prepare))
@@ -107,9 +110,9 @@ async def run_transaction(context: TransactionContext, prepare: Prepare) -> Tran
 async def recover_transaction(
     context: TransactionContext, attempt: Attempt, is_applied: AppliedCheck | None = None
 ) -> TransactionOutcome:
-    """Finish a recorded attempt.
+    """Finish an interrupted transaction from its stored record, `attempt`, and return the outcome.
 
-    With the filter of the attempt, the digests in the record tell the old configuration from the new one.
+    If the context has the attempt's filter, the digests in the record tell the old configuration from the new one.
     `is_applied` recognizes the new one also where the device rewrote it; a commit that is not recognized is cancelled.
     """
     state = TransactionState(context, attempt, is_applied)
@@ -126,7 +129,7 @@ def _note_outcome(state: TransactionState, outcome: TransactionOutcome) -> Trans
 
 
 async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
-    """Run the steps in the first session. If that ends without an outcome, recover from a new one."""
+    """Run a transaction in one locked session. If that fails midway or leaves no outcome, recover from a new one."""
     keeper = state.context.keeper
     state.note("transaction step", step="Locking")
     try:
@@ -145,7 +148,10 @@ async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
 
 
 class _Transaction:
-    """The steps in the first session. A step that returns no outcome leaves the rest to a new session."""
+    """Locks, writes, verifies, confirms and saves one change, from the session that holds the device's locks.
+
+    A method that returns None instead of an outcome leaves the rest to a recovery in a new session.
+    """
 
     def __init__(self, state: TransactionState, session: ConfigSession, prover: ChangeProver) -> None:
         self._state = state
@@ -228,7 +234,10 @@ class _Transaction:
             raise
 
     async def _write(self, sender: EditSender, change: PreparedChange, edit: Payload) -> TransactionOutcome | None:
-        """Write and confirm the change. What the device drops when it then synchronizes is written before the save."""
+        """Write and confirm the change, then send its CLI blocks and save. Return None if the confirm failed.
+
+        What the device drops when it synchronizes its datastore after the confirm is written again before the save.
+        """
         state = self._state
         while (confirmed := await self._write_protected(sender, change, edit)) is not None:
             await self._unlock(change)
@@ -256,7 +265,11 @@ class _Transaction:
     async def _write_protected(
         self, sender: EditSender, change: PreparedChange, edit: Payload
     ) -> DatastoreSnapshot | None:
-        """Write until running has the change and a new login works, then confirm. Returns None if the confirm failed."""
+        """Send the edit, verify it through a new login, check the network, and confirm. Return the verified read.
+
+        What the device dropped is sent again. Returns None if the device refused the confirm, and raises ChangeFailed
+        if the change has to be rolled back. Without a rollback timer, there is no confirm.
+        """
         state = self._state
         resend: Payload | None = edit
         state.update(unchecked=change.check is not None or state.attempt.group_stage is GroupStage.READY)
@@ -290,14 +303,21 @@ class _Transaction:
         return running if is_confirmed else None
 
     async def _await_group(self, stage: GroupStage) -> None:
-        """Wait for the group at a stage. Do nothing without a group, or for an edit that is sent again."""
+        """Wait until the other devices of the group reach `stage`; raises ChangeFailed if they do not.
+
+        It does nothing without a group, or for an edit that is sent again.
+        """
         if self._state.attempt.group_stage == stage - 1 and (problem := await reach_stage(self._state, stage)):
             raise ChangeFailed(TransactionReason.GROUP_FAILED, problem)
 
     async def _review(
         self, sender: EditSender, change: PreparedChange, running: DatastoreSnapshot, *, is_locked: bool
     ) -> WriteVerdict:
-        """Judge a read after a write. If it lacks a part of the change, `steps` judges the whole configuration."""
+        """Decide from a read after a write whether to accept the change, resend a part of it, or roll it back.
+
+        If the read lacks a part of the change, `change.steps` decides from the whole configuration. Without those, it
+        fails.
+        """
         if await self._state.check_applied(running):
             return WriteVerdict()
         if change.steps is None:
@@ -328,14 +348,17 @@ class _Transaction:
         return report_restored(state) if state.is_old(await sender.undo()) else None
 
     async def _unlock(self, change: PreparedChange) -> None:
-        """Release the locks. If only the save is left, record that first."""
+        """Release the device's locks. If only the save to startup is left, first store that as the next step."""
         if self._state.options.write_startup and not change.cli:
             # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
             await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
         await self._session.unlock()
 
     async def _finish(self, change: PreparedChange, running: DatastoreSnapshot) -> TransactionOutcome:
-        """Send the CLI blocks, and save."""
+        """Send the change's CLI blocks, save to startup if that is wanted, and return the outcome.
+
+        After CLI blocks, the save uses a new login, so that commands that cut off access are not saved.
+        """
         await self._send_cli(change)
         # Commands that cut the device off must not be saved: a reload then brings it back.
         probe = self._prover.session if self._prover.session and not change.cli else await self._prover.log_in()

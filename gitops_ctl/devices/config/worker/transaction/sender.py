@@ -1,4 +1,4 @@
-"""Sends the edits of one change to running under one rollback timer, and takes them back."""
+"""Sends the edits of one change to a device, under one rollback timer if it has one, and takes them back."""
 
 import math
 from functools import partial
@@ -39,7 +39,7 @@ class ChangeFailed(Exception):
 
 
 class EditSender:
-    """The writes of one change in the session that holds the locks.
+    """Sends the edits of one change to a device, and undoes them, in the session that holds the locks.
 
     Attributes:
         before: the whole configuration before the change.
@@ -67,7 +67,10 @@ class EditSender:
         self._is_pending = False
 
     async def send(self, edit: Payload) -> None:
-        """Send an edit and the stages that wait for it; raises ChangeFailed."""
+        """Bring an edit into the running configuration, and then each later stage of it; raises ChangeFailed.
+
+        Commands that the device refuses are moved to a later stage, if another order may help.
+        """
         steps = self._change.steps
         next_edit: Payload | None = edit
         while next_edit is not None:
@@ -140,7 +143,10 @@ class EditSender:
             raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, detail)
 
     async def _postpone(self, refusal: NetconfRefused) -> Payload:
-        """Return the refused edit without the commands that may work later; raises ChangeFailed."""
+        """Return a refused edit without the refused commands, which are then sent later.
+
+        Raises ChangeFailed if another order cannot help.
+        """
         steps, commands = self._change.steps, [text for error in refusal.errors for text in error.bad_commands]
         smaller = await run_callback(partial(steps.postpone, commands)) if steps and commands else None
         if smaller is None:
@@ -153,7 +159,10 @@ class EditSender:
         return smaller
 
     async def _explain(self, refusal: NetconfRefused, reason: TransactionReason) -> ChangeFailed:
-        """Turn a refusal into a failure. A busy device is told apart, because the change is then not at fault."""
+        """Return the ChangeFailed for a device's refusal, with `reason`, or with another if the device is only busy.
+
+        The change is then not at fault. Otherwise the error's paths are noted for the outcome.
+        """
         busy = find_busy_reason(self._state, refusal)
         if busy is None and not any(error.path or error.bad_commands for error in refusal.errors):
             with self._state.suppress(NetconfRefused, action="ask whether the device syncs"):
@@ -210,7 +219,7 @@ class EditSender:
         return running
 
     async def lock_again(self) -> None:
-        """Take the locks for another write after they were released; raises DeviceBusy."""
+        """Lock the device again for another write, retrying while it is busy and time is left; raises DeviceBusy."""
         state, session = self._state, self._session
         retries = state.plan_retries("lock")
         while True:
@@ -231,7 +240,11 @@ class EditSender:
         return await self._state.read(self._session)
 
     async def _reverse(self, target: Payload | None, within: DatastoreSnapshot | None = None) -> None:
-        """Edit running back to `target`. Where others may have written too, only within the filter."""
+        """Send an edit that takes the running configuration back to `target`, a whole earlier one.
+
+        If `within`, a filtered read, is given or running is not locked, others may have written too. Then only the
+        filtered part is restored, to its state before the change.
+        """
         state, build = self._state, self._change.build_reverse
         if build is None:
             return

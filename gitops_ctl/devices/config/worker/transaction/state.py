@@ -81,7 +81,10 @@ class CallbackError(Exception):
 
 
 async def await_callback(call: Awaitable[T]) -> T:
-    """Await a callback of the caller. The wait is bounded, because the device is locked meanwhile."""
+    """Await a callback of the transaction's caller, for at most two minutes, because the device is locked meanwhile.
+
+    Any error or timeout is raised as CallbackError.
+    """
     try:
         async with asyncio.timeout(_CALLBACK_TIMEOUT_S):
             return await call
@@ -90,7 +93,7 @@ async def await_callback(call: Awaitable[T]) -> T:
 
 
 async def run_callback(call: Callable[[], T]) -> T:
-    """Run a callback of the caller in a thread."""
+    """Run a callback of the transaction's caller in a thread. Any error or timeout is raised as CallbackError."""
     return await await_callback(asyncio.to_thread(call))
 
 
@@ -111,7 +114,10 @@ class DatastoreSnapshot:
 
 
 class TransactionState:
-    """Keeps the write-ahead record, classifies reads against it, and builds outcomes from it."""
+    """The state of one device transaction: keeps its write-ahead record, reads the device, and builds outcomes.
+
+    It tells by the record's digests whether a read shows the old or the new configuration.
+    """
 
     def __init__(
         self, context: TransactionContext, attempt: Attempt | None = None, is_applied: AppliedCheck | None = None
@@ -140,7 +146,7 @@ class TransactionState:
 
     @property
     def is_comparable(self) -> bool:
-        """False if the filter or the key changed since the digests were recorded."""
+        """True if reads can be compared with the recorded digests, because the filter and the key are unchanged."""
         return self.attempt.filter_digest == self.filter_digest
 
     @property
@@ -189,11 +195,11 @@ class TransactionState:
         return Retries(self.context.clock, until_s, lambda cause: self.note("trying again", action=action, cause=cause))
 
     def compute_confirm_by_s(self) -> float:
-        """Return the last time, on the monotonic clock, that is one margin before the recorded deadline."""
+        """Return the latest time to confirm the commit, on the monotonic clock: one margin before the deadline."""
         return self.context.clock.boot_s() - self.compute_overdue_s() - self.options.margin_s
 
     def compute_deadline(self) -> datetime:
-        """Return the end of a timer that starts now: the latest end of one that is already running."""
+        """Return when a rollback timer that starts now would end. No timer that already runs can end later."""
         return self.context.clock.wall() + timedelta(seconds=self.timer_s)
 
     def compute_overdue_s(self) -> float:
@@ -202,7 +208,10 @@ class TransactionState:
 
     @asynccontextmanager
     async def connect(self, client: NetconfSessionFactory | None = None) -> AsyncIterator[ConfigSession]:
-        """Open a new connection and log in, or get a session from `client`."""
+        """Yield a configuration session with the device, from `client` or else from a new login.
+
+        An error while closing it after the block has finished is only logged.
+        """
         client, is_finished = client or self.context.client, False
         try:
             async with self.driver.connect(client, self.context.endpoint, self._list_secrets) as session:
@@ -250,7 +259,7 @@ class TransactionState:
         return DatastoreSnapshot(payload, self._digests[reply])
 
     async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
-        """Read without the filter."""
+        """Read all configuration in the driver's models, not only the transaction's part."""
         return await self._read(session, source, self.driver.select_all())
 
     async def _read(self, session: ConfigSession, source: Datastore, subtree: Payload) -> Payload | None:
@@ -264,7 +273,10 @@ class TransactionState:
                     raise
 
     async def wait_while_busy(self, send: Callable[[], Awaitable[T]]) -> T:
-        """Send a request. Once running is changed, repeat it while the device is busy; before that, send it once."""
+        """Call `send` and return its result. Once running may be changed, repeat it while the device refuses as busy.
+
+        That goes on for up to ten minutes. Before running is changed, it is called only once.
+        """
         for poll in range(BUSY_POLLS if self.is_changed else 0):
             try:
                 return await send()
@@ -305,7 +317,10 @@ class TransactionState:
     def build_outcome(
         self, result: TransactionResult, reason: TransactionReason, message: str, **fields: Any
     ) -> TransactionOutcome:
-        """Return an outcome that ends the attempt."""
+        """Return a `TransactionOutcome` with these values, completed from the transaction's state.
+
+        It has no `attempt`, so it ends the transaction unless `keep_attempt` adds that.
+        """
         if result is TransactionResult.BLOCKED:
             fields.setdefault("check_at", self.context.clock.wall() + timedelta(seconds=RETRY_S))
         if self._attempt is not None:

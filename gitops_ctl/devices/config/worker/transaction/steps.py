@@ -35,7 +35,7 @@ def find_lock_holder(refusal: NetconfRefused) -> int:
 
 
 def find_busy_reason(state: TransactionState, refusal: NetconfRefused) -> TransactionReason | None:
-    """Return why a request is worth another try, or None if it was refused for its content."""
+    """Return SYNCING or LOCK_HELD if a device refused a request only because it is busy, otherwise None."""
     if state.driver.is_sync_refusal(refusal):
         return TransactionReason.SYNCING
     return TransactionReason.LOCK_HELD if state.driver.is_busy_refusal(refusal) else None
@@ -47,7 +47,10 @@ async def list_uncommitted(state: TransactionState, session: ConfigSession, runn
 
 
 async def await_sync(state: TransactionState, session: ConfigSession) -> None:
-    """Wait, up to a limit, until the datastore shows what the device made of a write. A lock would hold that back."""
+    """Wait, for up to two minutes, while the device synchronizes its datastore after a write.
+
+    The caller must hold no lock, which would hold that back.
+    """
     with state.suppress(NetconfRefused, action="ask whether the device syncs"):
         for _ in range(SYNC_POLLS):
             if await session.read_sync_state() is not DeviceSyncState.BUSY:
@@ -56,7 +59,10 @@ async def await_sync(state: TransactionState, session: ConfigSession) -> None:
 
 
 async def cancel_commit(state: TransactionState, session: ConfigSession) -> None:
-    """Cancel our confirmed commit if there is one. Only a read tells whether that worked."""
+    """Release the session's locks, and cancel the transaction's confirmed commit if it has a persist ID.
+
+    A refusal is only logged. Only a read tells whether the change was rolled back.
+    """
     # Some servers, netconfd among them, do not roll back while the datastores are locked.
     with state.suppress(NetconfRefused, action="unlock"):
         await session.unlock()
@@ -66,7 +72,10 @@ async def cancel_commit(state: TransactionState, session: ConfigSession) -> None
 
 
 async def discard_own_changes(state: TransactionState, session: ConfigSession, running: DatastoreSnapshot) -> None:
-    """Discard the candidate if it still has our edit. Uncommitted changes of others stay."""
+    """Discard the candidate if it differs from `running` by our edit. Uncommitted changes of others stay.
+
+    If the digest of our edit is not known, any difference within the transaction's filter counts as ours.
+    """
     candidate = await state.read(session, "candidate")
     if candidate.digest == running.digest:
         return
@@ -86,7 +95,10 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
 
 
 async def confirm_commit(state: TransactionState, session: ConfigSession, **changes: Any) -> bool:
-    """Record the confirm with these changes, and send it. Returns False if the change has to be rolled back."""
+    """Store the step `Confirming`, with `changes` to the record, and confirm the pending commit.
+
+    Returns True on success, and False if the device refused, so that the change has to be rolled back.
+    """
     unconfirmed = state.attempt
     await state.record(TransactionStep.CONFIRMING, **changes)
     try:
@@ -131,7 +143,7 @@ async def save_and_report(
 
 
 class DeviceBusy(Exception):
-    """Someone or something else has the device. Nothing was written."""
+    """The device cannot be written now: it is locked, is synchronizing, or has uncommitted changes of someone else."""
 
     def __init__(self, reason: TransactionReason, message: str) -> None:
         super().__init__(message)
@@ -139,7 +151,9 @@ class DeviceBusy(Exception):
 
 
 async def lock_device(state: TransactionState, session: ConfigSession) -> None:
-    """Lock running and the candidate; raises DeviceBusy.
+    """Lock running, and the candidate if there is one; raises DeviceBusy.
+
+    If the device refuses the lock on running without naming a holder, that is noted in `state` and is no error.
 
     A command that is typed just before the lock waits behind it, and leaves the datastore out of date. So the device
     must be synchronized both before and after the locks are taken.
@@ -158,9 +172,10 @@ async def lock_device(state: TransactionState, session: ConfigSession) -> None:
 
 
 async def _lock_running(state: TransactionState, session: ConfigSession) -> bool:
-    """Lock running. Return False if the device refuses twice without naming a holder.
+    """Lock running and return True, or return False if the device refuses twice without naming a holder.
 
-    Some releases never grant this lock. If one is really held, the device refuses the write.
+    Some releases never grant this lock. If one is really held, the device refuses the write. Raises DeviceBusy if the
+    device names a holder or is synchronizing.
     """
     for delay_s in (FIRST_DELAY_S, 0):
         try:
@@ -182,7 +197,7 @@ def _raise_if_held(state: TransactionState, refusal: NetconfRefused, datastore: 
 
 
 async def _require_synced(state: TransactionState, session: ConfigSession) -> None:
-    """Raise DeviceBusy unless the device's datastore has all that was typed at its command line."""
+    """Raise DeviceBusy if the device reports that its datastore still lacks what was typed at its command line."""
     sync = DeviceSyncState.DONE
     # An account may lack permission for this query; the device then rejects the lock or the write while it syncs.
     with state.suppress(NetconfRefused, action="ask whether the device syncs"):

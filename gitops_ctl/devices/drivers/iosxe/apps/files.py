@@ -22,12 +22,12 @@ _PATH_RULE: Final = f"may have {_MAX_PATH_LENGTH} letters, digits and _.-/, and 
 
 
 def get_package_path(app: str) -> str:
-    """Return where the package of an application is kept if it was fetched."""
+    """Return the path on flash for an application's package, if the worker downloads it from a URL."""
     return f"flash:{app}.tar"
 
 
 def get_staging_path(app: str) -> str:
-    """Return where each file of an application is while it is being copied."""
+    """Return the temporary path on flash through which each file is copied into an application."""
     return f"flash:{app}.data"
 
 
@@ -51,7 +51,10 @@ def list_unsupported_volumes(pod: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def check_volume_names(pod: JsonObject) -> Iterator[tuple[str, str]]:
-    """Yield a JSON pointer and a message for each invalid name. The API server allows any, also one with `../`."""
+    """Yield a JSON pointer and a message for each volume of a Pod whose Secret or ConfigMap has an invalid name.
+
+    The API server allows any name there, also one with `../`.
+    """
     for index, volume in enumerate(get_objects(pod, "spec", "volumes")):
         if (reference := find_reference(volume)) and not is_subdomain(reference.source.name):
             yield (
@@ -61,7 +64,7 @@ def check_volume_names(pod: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def check_files(files: Mapping[str, bytes]) -> str:
-    """Return why these files cannot be copied, or ""."""
+    """Return why these files cannot be copied into an application, or "": too many, or a path is not allowed."""
     if len(files) > _MAX_FILES:
         return f"the volumes have {len(files)} files, and the limit is {_MAX_FILES}: select some with items"
     for path in files:

@@ -54,7 +54,9 @@ _ABSENT: Final = re.compile(r"no such file|not found|does not exist", re.IGNOREC
 
 
 async def send_step(session: NetconfSession, step: AppStep, workload: AppWorkload) -> CallOutcome:
-    """Send one step, once.
+    """Send the request for one step of an application, such as its install or start, once, and return the outcome.
+
+    The device's error text is withheld if it could quote a Secret from the application's variables.
 
     Raises:
         Unavailable: the step did not reach the device, or found its datastore locked. It may be sent again.
@@ -123,7 +125,7 @@ def build_delete_request(path: str) -> etree._Element:
 
 
 async def send_package(shell: DeviceShell, spec: AppSpec, size: int, chunks: AsyncIterator[bytes]) -> CallOutcome:
-    """Copy the package of an application to the device.
+    """Upload an application's package to `spec.package` on the device with SCP. Raises GitopsError if that fails.
 
     The device could fetch the URL itself, but no RPC replies with the SHA-256 of a file.
     """
@@ -132,7 +134,10 @@ async def send_package(shell: DeviceShell, spec: AppSpec, size: int, chunks: Asy
 
 
 async def send_files(session: NetconfSession, shell: DeviceShell, app: str, spec: AppSpec) -> CallOutcome:
-    """Copy each file through flash. After a failure, the removal of the application deletes what is left there."""
+    """Copy `spec.files` into the application `app`, each through a temporary file on flash, and return the outcome.
+
+    It stops at the first failure. The removal of the application then deletes what is left on flash.
+    """
     staged = get_staging_path(app)
     for path, content in spec.files.items():
         await shell.put_file(staged, len(content), _iter_once(content))
@@ -166,7 +171,7 @@ async def _edit(editor: NetconfEditor, config: etree._Element) -> None:
 
 
 def build_request(step: AppStep, workload: AppWorkload) -> etree._Element:
-    """Return the configuration or the RPC of a step."""
+    """Return the XML for an application's step: an edit that creates or removes its configuration, or an RPC."""
     spec = workload.spec if isinstance(workload.spec, AppSpec) else None
     if step not in CONFIGURING | UNCONFIGURING:
         package = {"package": spec.package} if spec is not None and step is AppStep.INSTALL else {}
@@ -179,9 +184,10 @@ def build_request(step: AppStep, workload: AppWorkload) -> etree._Element:
 
 
 def _build_settings(spec: AppSpec) -> dict[str, object]:
-    """Return the configuration of an application.
+    """Return an application's network, resources and run options, as the leaves of its YANG configuration.
 
-    `start` is left out: with it, the device would activate and start the application outside the mutation Lease.
+    `start` is left out: with it, the device would activate and start the application by itself, while the worker may
+    not hold the Lease that allows changes.
     """
     cpu, memory, disk = spec.resources
     profile = {"cpu-units": cpu, "memory-capacity-mb": memory, "disk-size-mb": disk}
@@ -227,7 +233,10 @@ def _add_children(parent: etree._Element, content: Mapping[str, object]) -> None
 
 
 async def read_inventory(session: NetconfSession) -> DeviceReading[AppInventory]:
-    """Read the inventory. Only a complete one proves that an application is absent."""
+    """Read the device's applications and resources, and whether its configuration is saved.
+
+    Only a complete reading proves that an application is absent.
+    """
     present, configured, error_text = await queries.read_app_trees(session)
     saved = await queries.read_saved_configuration(session)
     reading = parse_inventory(present, configured)
@@ -236,7 +245,7 @@ async def read_inventory(session: NetconfSession) -> DeviceReading[AppInventory]
 
 
 def parse_inventory(operational: XmlTrees, configuration: XmlTrees) -> DeviceReading[AppInventory]:
-    """Parse Cisco-IOS-XE-app-hosting-oper and -cfg."""
+    """Return a device's applications and resources, from its Cisco-IOS-XE-app-hosting-oper and -cfg data."""
     reader = LeafReader()
     data = reader.find_container(operational, "app-hosting-oper", "app-hosting-oper-data")
     apps = {get_leaf(entry, "name"): _parse_app(entry) for entry in iter_entries(data, "app")}

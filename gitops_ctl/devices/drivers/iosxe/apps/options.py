@@ -26,14 +26,20 @@ _PROBE_DEFAULTS: Final = {"periodSeconds": 10, "timeoutSeconds": 1, "failureThre
 
 
 def check_variable(name: str, value: str) -> str:
-    """Return why a variable cannot be an option, or "". The message lacks the value, which may be a Secret's."""
+    """Return why an environment variable's name or value cannot go into a Docker run option, or "" if it can.
+
+    The message lacks the value, which may be a Secret's.
+    """
     if not _NAME.fullmatch(name):
         return f"variable {name} needs a name of letters, digits and _.- that starts with a letter or _"
     return "" if _QUOTABLE.fullmatch(value) else f"variable {name} {TEXT_RULE}"
 
 
 def list_unsupported_probes(container: JsonObject) -> Iterator[tuple[str, str]]:
-    """Yield a JSON pointer below the container, and a description. IOx has one Docker health check per application."""
+    """Yield a JSON pointer below the container and a description for each probe feature that a device lacks.
+
+    IOx has one Docker health check per application, which runs a command.
+    """
     if container.get("startupProbe"):
         yield "startupProbe", "a startupProbe (it has one health check; set initialDelaySeconds on the livenessProbe)"
     probes = _collect_probes(container)
@@ -49,7 +55,7 @@ def list_unsupported_probes(container: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def check_probes(container: JsonObject) -> Iterator[tuple[str, str]]:
-    """Yield a JSON pointer below the container and a message for each command that cannot be an option."""
+    """Yield a JSON pointer below the container and a message for each probe whose command has forbidden characters."""
     for name, probe in _collect_probes(container).items():
         if not all(_QUOTABLE.fullmatch(str(word)) for word in get_list(probe, "exec", "command")):
             yield f"{name}/exec/command", f"the command of the {name} {TEXT_RULE}"
@@ -75,7 +81,11 @@ def read_probe(container: JsonObject) -> AppProbe | None:
 
 
 def build_options(pod: JsonObject, variables: Mapping[str, str], *, uses_flash: bool) -> tuple[str, ...]:
-    """Return the lines of options. `is_within_limits` says whether a device takes them."""
+    """Return the lines of Docker run options for a Pod: its labels, its probe and `variables`.
+
+    `uses_flash` adds a label that says that files must be deleted from flash later. `is_within_limits` says whether a
+    device takes the lines.
+    """
     labels = {
         NODE_LABEL: get_str(pod, "spec", "nodeName"),
         **{f"io.kubernetes.pod.{key}": get_str(pod, "metadata", key) for key in ("namespace", "name", "uid")},
@@ -89,7 +99,7 @@ def build_options(pod: JsonObject, variables: Mapping[str, str], *, uses_flash: 
 
 
 def is_within_limits(lines: tuple[str, ...]) -> bool:
-    """Return True if the lines fit Cisco-IOS-XE-app-hosting-cfg."""
+    """Return True if a device accepts these lines of Docker run options: at most 30, of 235 characters each."""
     return len(lines) <= _MAX_LINES and all(len(line) <= _MAX_LINE_LENGTH for line in lines)
 
 

@@ -61,7 +61,10 @@ _CONTAINER_FIELDS: Final = (
 
 
 def translate_pod(pod: JsonObject, hosting: JsonObject, inputs: PodInputs | None = None) -> AppSpec | AppProblem:
-    """Return the application for a Pod on a device with this `spec.appHosting`."""
+    """Return the application for a Pod on a device with this `spec.appHosting`, or why the device cannot run it.
+
+    `inputs` has the Pod's resolved variables and files. Without it, only literal variables are used.
+    """
     if unsupported := [what for _, what in list_unsupported(pod)]:
         return AppProblem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
     if invalid := next(iter(check_values(pod)), None):
@@ -139,7 +142,10 @@ def check_values(pod: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def _collect_requests(container: JsonObject) -> dict[str, tuple[str, JsonValue]]:
-    """Return the JSON pointer and amount of each request. As in the API server, a limit is the default."""
+    """Return the JSON pointer and amount of a container's request for each resource, by the resource's name.
+
+    As in the API server, a limit stands in for a missing request.
+    """
     return {
         name: (pointer_to(f"{_CONTAINER}/resources/{part}", name), amount)
         for part in ("limits", "requests")

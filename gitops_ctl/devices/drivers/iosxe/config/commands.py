@@ -36,7 +36,7 @@ Commands: TypeAlias = dict[tuple[str, int], "Command"]
 class _Placeholder:
     """A variable in a command template.
 
-    `word` is set for a flag. `spellings` has the words for values; `*` stands for any other value.
+    For a flag, `word` is printed if it is true. Otherwise `spellings` maps values to words; `*` stands for any other.
     """
 
     variable: TableVariable
@@ -49,7 +49,7 @@ _Parts: TypeAlias = tuple["str | _Placeholder | _Parts", ...]
 
 @dataclass(frozen=True, slots=True)
 class DataScope:
-    """The values that a command template can refer to: a row's own value, and the mappings above it."""
+    """Fills a command template with Network as Code data: `own`, the value of its key, and the mappings above that."""
 
     mappings: tuple[DataNode, ...]
     own: DataNode | None = None
@@ -60,7 +60,7 @@ class DataScope:
         return self.mappings[-1 - variable.up].find(tuple(map(DataStep, variable.keys)))
 
     def check(self, conditions: str) -> list[DataNode] | None:
-        """Return the values that the conditions read, or None if one does not hold."""
+        """Evaluate a template's conditions. Return the data values that they read, or None if one does not hold."""
         read = []
         for condition in parse_conditions(conditions, VOCABULARY):
             node = self.find(condition.variable)
@@ -125,17 +125,17 @@ def _parse_placeholder(text: str) -> _Placeholder:
 
 
 def list_variables(template: str) -> Sequence[TableVariable]:
-    """Return the variables of all placeholders."""
+    """Return the variable of each `{...}` placeholder in a command template."""
     return [_parse_placeholder(token[1:-1]).variable for token in _TOKEN.findall(template) if token.startswith("{")]
 
 
 @dataclass(slots=True, eq=False)
 class Command:
-    """One line, or a mode with its commands.
+    """One IOS command line, or a configuration mode, such as an interface, with its commands as `children`.
 
     Attributes:
         undo: the line that removes it; empty if there is none, as for a physical interface.
-        values: those that the line shows.
+        values: the data values that the line shows.
         is_replaced: to change it, it must be removed first.
         is_implied: the mode is only entered for its commands.
     """
@@ -158,7 +158,7 @@ class Command:
 
 
 def build_commands(configuration: DataNode) -> Commands:
-    """Return the top-level commands, in the order of the table."""
+    """Convert a device's Network as Code data into a tree of IOS commands, in the order of `commands.yaml`."""
     top: Commands = {}
     _add_members(load_command_table(), DataScope((configuration,)), top, top)
     return top
@@ -166,7 +166,7 @@ def build_commands(configuration: DataNode) -> Commands:
 
 @cache
 def load_command_table() -> Rule:
-    """Return the table in its long form: each key has a list of mappings."""
+    """Load `commands.yaml`, the templates of IOS commands, with its shorthands expanded to a list of rules per key."""
     # Our own data file, which needs YAML's merge keys and no positions.
     return _expand(yaml.load(TABLE_FILE.read_bytes(), Loader=yaml.CSafeLoader))[0]  # noqa: TID251
 
@@ -255,7 +255,7 @@ def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
 def render_commands(
     before: DataNode, after: DataNode, changes: Sequence[DataChange]
 ) -> tuple[list[str], list[DataChange]]:
-    """Return the commands, and the changes that none of them shows."""
+    """Return the IOS commands that lead from the data `before` to `after`, and those of `changes` that none shows."""
     writer = _CommandWriter()
     lines = list(writer.compare(build_commands(before), build_commands(after)))
     entered = {key[:length] for key in writer.shown for length in range(1, len(key))}
@@ -269,7 +269,7 @@ def render_commands(
 
 @dataclass(slots=True)
 class _CommandWriter:
-    """Compares trees of commands, and collects the keys of the data that the result shows."""
+    """Generates the IOS lines that turn one tree of commands into another, and collects the data keys they show."""
 
     shown: set[DataKey] = field(default_factory=set)
 
@@ -318,7 +318,10 @@ class _CommandWriter:
 
 
 def _format_vlan_delta(old: Command, new: Command) -> list[str]:
-    """Return the commands that add and remove VLANs; none if a whole list says it better."""
+    """Return the commands that add and remove VLANs to turn the list of `old` into that of `new`.
+
+    The result is empty if the command has no such form, or if its whole new list is clearer.
+    """
     if "$delta" not in new.rule:
         return []
     try:

@@ -1,4 +1,4 @@
-"""The converters and sets of values that the tables name."""
+"""The converters between Network as Code and YANG values, and the sets of values, that IOS-XE's mapping tables use."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -50,7 +50,10 @@ def _expand_range(first: JsonValue, last: JsonValue) -> range:
 
 
 def parse_vlans(value: JsonValue) -> set[int]:
-    """Read `{ids, ranges}`, a text such as "10,20-29", or a list of ids and texts."""
+    """Return the VLAN IDs in `{ids, ranges}`, a text such as "10,20-29", or a list of IDs and texts.
+
+    Raises ValueError for an invalid ID or range.
+    """
     if isinstance(value, Mapping):
         ids, ranges = value.get("ids") or [], value.get("ranges") or []
         if value.keys() - {"ids", "ranges"} or not isinstance(ids, list) or not isinstance(ranges, list):
@@ -77,7 +80,10 @@ def _group_runs(vlans: Iterable[int]) -> list[list[int]]:
 
 
 def format_vlans(value: JsonValue) -> str | None:
-    """Return the text for a set of VLANs in any form, or None if it is empty."""
+    """Return VLANs as IOS-XE writes them, such as "10,11,20-29", or None if there are none.
+
+    `value` has any form that `parse_vlans` takes.
+    """
     runs = _group_runs(parse_vlans(value))
     # IOS-XE writes two neighbours as "10,11", and a range from three on.
     separators = {0: "{0}", 1: "{0},{1}"}

@@ -121,7 +121,10 @@ def load_facts(profile: DeviceProfile | None = None) -> YangNode:
 
 
 def resolve_synonym(node_id: tuple[str, ...]) -> tuple[str, ...]:
-    """Return one id for sibling nodes that are the same command."""
+    """Return the canonical ID of a YANG node, so that two forms of the same command compare as equal.
+
+    `wait-start` becomes `start-stop`, and a BGP network with its classful mask becomes one without a mask.
+    """
     if node_id == ("wait-start",):
         return ("start-stop",)
     if node_id[0] == "with-mask" and len(node_id) == 3 and node_id[2] == _find_classful_mask(node_id[1]):
@@ -137,7 +140,7 @@ def _find_classful_mask(network: str) -> str | None:
 
 
 def upgrade_record(ownership: Ownership) -> None:
-    """Convert the node ids in an ownership record of an earlier version, in place.
+    """Convert the node IDs in an ownership record from an earlier version of gitops-ctl, in place.
 
     Earlier versions recorded a node under the form that they sent, and a range of VLANs as one entry.
     """

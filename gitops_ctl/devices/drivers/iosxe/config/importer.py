@@ -1,4 +1,4 @@
-"""Imports `native` with the telemetry subscriptions beside it, and measures how much of it the import covers."""
+"""Reads an IOS-XE configuration, `native` and its telemetry subscriptions, for an import, and measures coverage."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -51,9 +51,10 @@ IMPORTER: Final = NativeImporter(IosXeDriver())
 def measure_coverage(
     native: etree._Element | None, unmapped: Collection[str], profile: DeviceProfile
 ) -> ImportCoverage:
-    """Compare what a device sent with the `unmapped` paths of its import.
+    """Count the leaves that a device sent and those that its import covers, and list what was left out.
 
-    IOS-XE shows many settings in two nodes. A leaf that only repeats an imported one counts as covered.
+    `unmapped` has the paths that the import could not map. IOS-XE shows many settings in two nodes, so a leaf that only
+    repeats an imported one counts as covered.
     """
     if native is None:
         return ImportCoverage(0, 0, 0, ())
@@ -70,7 +71,7 @@ def measure_coverage(
 
 
 class _ImportedLeaves:
-    """Finds the imported leaf that another one repeats."""
+    """Tells whether a YANG leaf only repeats an imported one, because IOS-XE shows many settings in two nodes."""
 
     def __init__(self, leaves: dict[etree._Element, bool]) -> None:
         self._leaves = leaves
@@ -95,7 +96,7 @@ class _ImportedLeaves:
 
 
 def _describe(leaf: etree._Element) -> tuple[str, str]:
-    """Return the path of a leaf without keys and positions, and its value."""
+    """Return the path of a leaf without keys and positions, and its value, which is "" if it only means "present"."""
     path = "/".join(get_name(element) for element in (*reversed(list(leaf.iterancestors())), leaf))
     value = (leaf.text or "").strip()
     return re.sub(r"/a[1-4]/", "/a#/", path), "" if value in _SET else value

@@ -1,6 +1,7 @@
 """Detects changes that can cut the access of the worker, or of an administrator, to a device. No I/O.
 
-The rules err on the side of caution: a false alarm costs a consent, a miss can cost a trip to the device.
+The rules err on the side of caution: a false alarm only asks for a signed consent, but a miss can make the device
+unreachable.
 """
 
 import re
@@ -115,9 +116,10 @@ class NativeManagementPath:
 
 
 def find_management_path(native: etree._Element | None, address: str, username: str = "") -> NativeManagementPath:
-    """Return the management path of the device that the worker reaches at `address`, as `username`.
+    """Return the interfaces, VRFs, VLANs, definitions and logins in `native` that management access depends on.
 
-    If no interface holds the address, as with a host name, DHCP or NAT, every interface with an address counts.
+    The worker reaches the device at `address`, as `username`. If no interface holds that address, as with a host name,
+    DHCP or NAT, every interface with an address counts.
     """
     root = native if native is not None else etree.Element("native")
     interfaces = list(_list_interfaces(root))
@@ -144,7 +146,7 @@ def find_management_path(native: etree._Element | None, address: str, username: 
 
 
 def is_login_change(change: Change) -> bool:
-    """Return True if a change alters or removes any login."""
+    """Return True if a change is at or below `username` or `enable`, other than a description."""
     entry, *below = change.steps
     return entry.partition("[")[0] in ("username", "enable") and below != ["description"]
 
@@ -173,7 +175,7 @@ def is_management_change(path: str, management: NativeManagementPath) -> bool:
 
 
 def is_management_cli(text: str, management: NativeManagementPath) -> bool:
-    """Return True if a CLI block has a command for the management path. Commands may be abbreviated."""
+    """Return True if a CLI block has a command that can cut management access. Commands may be abbreviated."""
     commands = (*_ACCESS, *_ROUTES, *_CLI_ONLY, *(_SWITCHING if management.vlans else ()))
     commands += _FORWARDING if _GLOBAL_VRF in management.vrfs else ()
     names = {name.lower() for name in management.vrfs | management.references}
@@ -189,7 +191,10 @@ def is_management_cli(text: str, management: NativeManagementPath) -> bool:
 
 
 def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:
-    """Yield the logins of the worker and of the administrators. With an enable secret, any user may be one."""
+    """Yield the path step, such as `username[name=admin]`, of the worker's login and of each with privilege 15.
+
+    With an enable secret or password, it yields `enable` and every user, because any may be an administrator.
+    """
     has_enable = bool(collect_texts(root, "enable secret", "enable password"))
     if has_enable:
         yield "enable"
@@ -200,7 +205,10 @@ def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:
 
 
 def _follow_references(root: etree._Element, texts: set[str]) -> frozenset[str]:
-    """Return the texts, and those of every definition that one of them names. An entry starts with its key."""
+    """Return `texts` and, recursively, the values of each ACL, policy or other definition that one of them names.
+
+    The first child of a definition is taken as its name.
+    """
     definitions: dict[str, list[etree._Element]] = {}
     for entry in find_all(root, _DEFINITIONS):
         definitions.setdefault((entry.findtext("*") or "").strip(), []).append(entry)
@@ -259,7 +267,10 @@ def _find_channel(port: etree._Element) -> str:
 
 
 def _carries(port: etree._Element, vlans: frozenset[str]) -> bool:
-    """Return True if a switch port may carry one of the VLANs. Only an access port in another VLAN is ruled out."""
+    """Return True if an interface is a switch port that may carry one of the VLANs.
+
+    Among switch ports, only an access port in another VLAN, without a template, is ruled out.
+    """
     if not vlans or _identify(port)[0] in ("Vlan", "Loopback", "Tunnel") or _find_addresses(port):
         return False
     if port.find(".//{*}switchport/{*}mode/{*}access") is None or port.find("{*}source/{*}template") is not None:
