@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.app.logins.data_edit import PasswordEdit, find_password_key, plan_password_edits, resolve_devices
 from gitops_ctl.app.logins.probe import read_data, try_logins
-from gitops_ctl.app.logins.progress import LiveConfig, LoginResult, LoginState
+from gitops_ctl.app.logins.progress import LoginResult, LoginState, RotationConfigSummary
 from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.logins.users import LocalUser, asks_server_first, find_user
 from gitops_ctl.app.projects.trees import RepositoryTree
@@ -63,7 +63,7 @@ class RotationPlanner:
     """Plans how each device gets a new password. `configs` has the live configurations by device name."""
 
     def __init__(
-        self, tree: RepositoryTree, store: LoginStore, configs: Mapping[str, LiveConfig], new: NewLogin
+        self, tree: RepositoryTree, store: LoginStore, configs: Mapping[str, RotationConfigSummary], new: NewLogin
     ) -> None:
         self._tree, self._store, self._configs, self._new = tree, store, configs, new
         self._plan = RotationPlan()

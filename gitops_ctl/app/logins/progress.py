@@ -59,7 +59,7 @@ _PASSING_BLOCKS: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class LiveConfig:
+class RotationConfigSummary:
     """The settings and status of a device configuration object that a password change needs, without its data.
 
     `keys` are the Secret keys that it reads, `secret` is its first Secret, and `request` its reconcile request.
@@ -78,7 +78,7 @@ class LiveConfig:
     status: IOSXEConfigStatus
 
     @classmethod
-    def from_object(cls, obj: JsonObject) -> "LiveConfig":
+    def from_object(cls, obj: JsonObject) -> "RotationConfigSummary":
         config = view_as(IOSXEConfig, obj)
         spec, refs = config.spec, config.spec.secret_refs
         status = {key: value for key, value in get_object(obj, "status").items() if key != "ownership"}
@@ -121,7 +121,7 @@ class LiveConfig:
 
 
 def judge_write(
-    config: LiveConfig, *, user: str, key: str, consented: str, is_opted_in: bool, is_new_user: bool = False
+    config: RotationConfigSummary, *, user: str, key: str, consented: str, is_opted_in: bool, is_new_user: bool = False
 ) -> LoginState:
     """Return how far a device is with getting the password of `user` that is stored under the Secret key `key`.
 
@@ -145,7 +145,7 @@ def judge_write(
     return obstacle or _judge_plan(config, user, consented, is_new_user=is_new_user)
 
 
-def _judge_save(config: LiveConfig) -> LoginState:
+def _judge_save(config: RotationConfigSummary) -> LoginState:
     """Return the state of a device that has the new password: `WRITTEN` only once it is saved for a reload."""
     if not config.writes_startup:
         return LoginState(LoginResult.UNSAVED, "a reload would bring the old password back")
@@ -154,7 +154,7 @@ def _judge_save(config: LiveConfig) -> LoginState:
     return LoginState(LoginResult.WRITTEN)
 
 
-def _find_obstacle(config: LiveConfig, *, is_opted_in: bool) -> LoginState | None:
+def _find_obstacle(config: RotationConfigSummary, *, is_opted_in: bool) -> LoginState | None:
     status, grant, outcome = config.status, config.status.grant, config.status.outcome
     assert grant is not None
     if grant.reason in _HOLD_REASONS:
@@ -173,7 +173,7 @@ def _find_obstacle(config: LiveConfig, *, is_opted_in: bool) -> LoginState | Non
     return None
 
 
-def _judge_plan(config: LiveConfig, user: str, consented: str, *, is_new_user: bool) -> LoginState:
+def _judge_plan(config: RotationConfigSummary, user: str, consented: str, *, is_new_user: bool) -> LoginState:
     plan, grant = config.status.plan, config.status.grant
     assert grant is not None
     if plan is None or plan.generation != config.generation or plan.blockers:

@@ -22,7 +22,7 @@ from gitops_ctl.app.changes.secret_values import store_value
 from gitops_ctl.app.checkout.sources import list_checkout_sources, reads_checkout
 from gitops_ctl.app.logins.planner import NewLogin, RotationPlan, RotationPlanner
 from gitops_ctl.app.logins.probe import confirm_access, try_logins
-from gitops_ctl.app.logins.progress import LiveConfig, LoginResult, LoginState, judge_write
+from gitops_ctl.app.logins.progress import LoginResult, LoginState, RotationConfigSummary, judge_write
 from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.pause.scope import list_owners
 from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
@@ -70,7 +70,7 @@ class LoginRotation:
     ) -> None:
         self._checkout, self._store, self._options, self._new = checkout, store, options, options.new
         self._selected = {item.device: item for item in selected}
-        self._configs: dict[str, LiveConfig] = {}
+        self._configs: dict[str, RotationConfigSummary] = {}
         self._plan = RotationPlan()
         self._states: dict[str, LoginState] = {}
         self._held: dict[str, LoginState] = {}
@@ -302,7 +302,7 @@ class LoginRotation:
 
     async def _read_configs(self, client: "KubeClient") -> None:
         """Refresh each device's configuration object from the cluster. Of several, keep the one named after it."""
-        listed = await list_configs(client, self._store.namespace, keep=LiveConfig.from_object)
+        listed = await list_configs(client, self._store.namespace, keep=RotationConfigSummary.from_object)
         self._configs |= {item.device: item for item in sorted(listed, key=lambda item: item.name == item.device)}
 
     def _list_devices(self, result: LoginResult) -> list[str]:

@@ -13,7 +13,7 @@ import pytest
 from gitops_ctl.app.logins import planner as planning
 from gitops_ctl.app.logins.data_edit import resolve_devices
 from gitops_ctl.app.logins.planner import NewLogin, RotationPlan, RotationPlanner
-from gitops_ctl.app.logins.progress import LiveConfig, LoginResult, LoginState, judge_write
+from gitops_ctl.app.logins.progress import LoginResult, LoginState, RotationConfigSummary, judge_write
 from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.projects.trees import apply_edits, open_work_tree
 from gitops_ctl.cli.device import rotation
@@ -78,7 +78,7 @@ def plan(tmp_path, monkeypatch, capsys):
         tree = open_work_tree(tmp_path)
         devices = list(resolve_devices(tree))
         configs = {
-            name: LiveConfig.from_object(build_config({}, name=name, device=name, driftPolicy=policy))
+            name: RotationConfigSummary.from_object(build_config({}, name=name, device=name, driftPolicy=policy))
             for name in devices
         }
         logins = {
@@ -229,7 +229,7 @@ def judge(*entries, consented="", grant=None, spec=None, **status):
     } | status
     config = build_config({}, driftPolicy="revert", secretRefs=[{"name": "s", "key": KEY}], **(spec or {}))
     config["metadata"]["generation"] = 2
-    live = LiveConfig.from_object(config | {"status": status})
+    live = RotationConfigSummary.from_object(config | {"status": status})
     return judge_write(live, user="admin", key=KEY, consented=consented, is_opted_in=False).result
 
 
@@ -299,7 +299,7 @@ def test_the_next_password_of_an_earlier_run_is_replaced_only_if_no_device_needs
     )
     store = LoginStore("net", {name: decode_observed_secret(obj) for name, obj in secrets.items()}, {"sw1": device})
     config = build_config({}, secretRefs=[{"name": "values", "key": KEY}]) | {"status": status}
-    monkeypatch.setattr(rotation, "list_configs", AsyncMock(return_value=[LiveConfig.from_object(config)]))
+    monkeypatch.setattr(rotation, "list_configs", AsyncMock(return_value=[RotationConfigSummary.from_object(config)]))
     monkeypatch.setattr(rotation, "try_logins", try_logins)
     monkeypatch.setattr(rotation, "open_work_tree", lambda _path: None)
     monkeypatch.setattr(

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from gitops_ctl.app.logins.progress import LiveConfig, judge_write
+from gitops_ctl.app.logins.progress import RotationConfigSummary, judge_write
 from gitops_ctl.devices.access.credentials import LoginRejected
 from gitops_ctl.devices.access.netconf.client import open_with_either_login
 from gitops_ctl.devices.access.passwords import encode_password
@@ -57,7 +57,7 @@ def check_logins(rig):
 
 async def judge(rig, user="operator"):
     """Return what `device login` makes of the worker's status."""
-    config = LiveConfig.from_object(await rig.admin.get(f"{rig.configs}/{DEVICE}"))
+    config = RotationConfigSummary.from_object(await rig.admin.get(f"{rig.configs}/{DEVICE}"))
     return judge_write(
         config, user=user, key="LOGIN", consented="", is_opted_in=True, is_new_user=user != "operator"
     ).result
