@@ -1,4 +1,4 @@
-"""Starts the switches of a lab."""
+"""Starts the background process that serves the simulated switches of a lab."""
 
 import os
 import signal
@@ -14,10 +14,10 @@ _POLL_S = 0.05
 
 
 async def start_switches(lab: LabDirectory, plan: LabPlan, *, clock: Clock) -> int:
-    """Serve the switches in the background, and return the id of that process once they listen.
+    """Start a background process that serves the switches of `plan`, and return its process id once they listen.
 
     Raises:
-        TerminalError: LOCAL_SYSTEM, it ended first.
+        TerminalError: LOCAL_SYSTEM, the process ended before that.
     """
     lab.write_plan(plan)
     for file in (lab.known_hosts, lab.requests, lab.log):

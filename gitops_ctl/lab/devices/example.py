@@ -24,7 +24,7 @@ _WITHOUT_CANDIDATE: Final = "access-4"
 
 
 def build_example_switches() -> tuple[LabSwitch, ...]:
-    """Return the five switches. They have two releases, and the last one has no candidate datastore."""
+    """Return the five switches of the example lab. They run two releases, and the last has no candidate datastore."""
     switches = []
     for number, (name, release) in enumerate(_RELEASES.items()):
         address = f"192.0.2.{10 + number}"

@@ -25,7 +25,7 @@ _TIMEOUT_S: Final = 60.0
 
 
 class LabFailures:
-    """Carries out the requests of the `lab` subcommands on running switches. Each public method is one request."""
+    """Reads, configures, powers or replaces a lab's running switches. Each public method is one request of `lab`."""
 
     def __init__(self, lab: LabDirectory, server: SwitchServer, switches: Mapping[str, SimulatedSwitch]) -> None:
         self._lab = lab
@@ -34,7 +34,10 @@ class LabFailures:
         self._replacements = 0
 
     def read(self, name: str) -> str:
-        """Return the running configuration as XML. A console needs no login, so this works after a lockout."""
+        """Return a switch's running configuration as XML. Raises Refused if the switch is powered off.
+
+        Like a console, this needs no login, so it works after a lockout.
+        """
         native = self._require_power(name).read()
         assert native is not None
         return etree.tostring(native, encoding="unicode")
@@ -51,7 +54,10 @@ class LabFailures:
         return True
 
     def replace(self, name: str) -> dict[str, str]:
-        """Put a blank chassis in the place of a switch, and return its serial number and host key."""
+        """Put a blank chassis in the place of a switch, and return its `serial` and `hostKey` fingerprint.
+
+        The lab's known_hosts file gets the new key.
+        """
         switch = self._switches[name]
         self._replacements += 1
         serial = f"LAB{90_000_000 + self._replacements}"
@@ -71,7 +77,10 @@ class LabFailures:
 
 
 def listen_for_requests(lab: LabDirectory, failures: LabFailures) -> socketserver.UnixStreamServer:
-    """Return a server that listens. The caller runs and closes it."""
+    """Return a server on the lab's Unix socket, which calls the method of `failures` that each request names.
+
+    The caller runs and closes it.
+    """
 
     class Handler(socketserver.StreamRequestHandler):
         timeout = _TIMEOUT_S
@@ -90,10 +99,10 @@ def listen_for_requests(lab: LabDirectory, failures: LabFailures) -> socketserve
 
 
 def send_request(lab: LabDirectory, action: str, **arguments: object) -> Any:
-    """Have the server of a lab call a method of `LabFailures`, and return its result.
+    """Have the server process of a lab call the method `action` of `LabFailures`, and return its result.
 
     Raises:
-        Refused: USAGE, the request is wrong or the lab takes none.
+        Refused: USAGE, the method refused the request, or the lab does not answer.
     """
     try:
         with socket.socket(socket.AF_UNIX) as connection:

@@ -19,7 +19,7 @@ _TO_LETTERS: Final = str.maketrans("0123456789", "GHIJKLMNOP")
 def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: Profile) -> dict[str, str]:
     """Return a made-up secret for each JSON pointer in `keys`, in the form that its encryption type requires.
 
-    Pointers with the same Secret key get the same secret.
+    `keys` maps each pointer into `configuration` to its Secret key. The same key and type give the same secret.
     """
     values = {pointer: hashlib.sha256(key.encode()).hexdigest()[:16] for pointer, key in keys.items()}
     if not values:
@@ -35,6 +35,9 @@ def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: 
 
 
 def render_seed(configuration: JsonObject, profile: DeviceProfile, secrets: Mapping[str, str] | None = None) -> str:
-    """Return the XML of a device that has this configuration."""
+    """Render a device's Network as Code configuration as the XML that a simulated switch starts with.
+
+    `secrets` has the values by JSON pointer. They are not redacted.
+    """
     tree = render_configuration(configuration, profile, secrets=secrets)
     return etree.tostring(build_xml(tree, redact=False), encoding="unicode")

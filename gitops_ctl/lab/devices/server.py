@@ -44,7 +44,7 @@ _CAPABILITIES: Final = {
 
 
 def build_switch(planned: LabSwitch) -> SimulatedSwitch:
-    """Return a switch whose first configuration is running and saved."""
+    """Return a simulated switch with the planned configuration as both its running and its startup configuration."""
     switch = SimulatedSwitch(
         planned.name,
         serial=planned.serial,
@@ -60,7 +60,7 @@ def build_switch(planned: LabSwitch) -> SimulatedSwitch:
 
 
 def build_router(planned: LabSwitch) -> SimulatedRouter:
-    """Return a router whose first configuration is committed."""
+    """Return a simulated IOS-XR router with the planned configuration committed."""
     management = ManagementPort(*planned.management) if planned.management else None
     router = SimulatedRouter(planned.name, serial=planned.serial, management=management, release=planned.release)
     router.edit(planned.native)
@@ -76,7 +76,10 @@ def build_devices(plan: LabPlan) -> list[SimulatedSwitch | SimulatedRouter]:
 
 
 def serve(lab: LabDirectory) -> None:
-    """Serve the switches of the lab's plan."""
+    """Serve a lab's simulated devices over SSH until SIGTERM or SIGINT, on the ports of the last start if free.
+
+    Once they listen, their ports and host keys are written to the lab's directory.
+    """
     signals = {signal.SIGTERM, signal.SIGINT}
     # Each switch has a socket.
     with suppress(ValueError, OSError):

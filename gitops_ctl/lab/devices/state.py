@@ -46,10 +46,10 @@ class LabSwitch:
 
 @dataclass(frozen=True, slots=True)
 class LabPlan:
-    """The switches of a lab, with the password and the seed of the host key that they share.
+    """The simulated switches and cables of a lab, with the password and the seed of the host key that they share.
 
     Attributes:
-        source: the checkout that is rehearsed.
+        source: for a rehearsal of a repository, the path of the user's checkout.
     """
 
     switches: tuple[LabSwitch, ...]

@@ -20,7 +20,7 @@ from gitops_ctl.trust.signatures.signing import load_signer
 
 @dataclass(frozen=True, slots=True)
 class DemoSigner:
-    """A signer, with the path of their private key."""
+    """A person who signs a demo's commits, with the path of their private SSH key."""
 
     name: str
     key: Path
@@ -37,7 +37,9 @@ class DemoSigner:
 
 @dataclass(slots=True)
 class DemoCheckout:
-    """One checkout and the people who commit in it.
+    """A demo's Git checkout, with an SSH signing key for each person who commits in it.
+
+    Creating it deletes the checkout and the keys of an earlier run.
 
     Args:
         directory: parent directory of the keys and the checkout.

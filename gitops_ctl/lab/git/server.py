@@ -25,7 +25,7 @@ REQUEST_TIMEOUT_S: Final = 120.0
 
 @dataclass(frozen=True, slots=True)
 class GitLogin:
-    """The server's only account."""
+    """A user name and password for a Git server's basic authentication."""
 
     user: str
     password: str = field(repr=False)

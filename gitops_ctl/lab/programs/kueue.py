@@ -33,6 +33,6 @@ async def find_kueue(*, progress: ProgressDisplay) -> Path:
 
 
 def build_kueue_process(program: Path, *, kubeconfig: Path, log: Path) -> ProcessSpec:
-    """Return the Kueue process, which logs its scheduling decisions."""
+    """Return the spec of a Kueue process with topology-aware scheduling, which logs its decisions to `log`."""
     flags = (f"--kubeconfig={kubeconfig}", "--enableTAS", "--metricsPort=0", "--zap-log-level=2")
     return ProcessSpec("kueue", (str(program), *flags), log)

@@ -1,6 +1,7 @@
-"""Cables between simulated switches and routers, with CDP, LLDP, pings and IPv4 BGP between directly connected addresses.
+"""Cables between simulated switches and routers, with CDP, LLDP, pings and IPv4 BGP between the two ends.
 
-A session is established only while both configurations agree, and follows a change at once. Only the global table counts.
+A BGP session is established only while both configurations agree, and follows a change at once. Addresses in a VRF are
+ignored.
 """
 
 from collections.abc import Iterator
@@ -41,16 +42,20 @@ class _Routing:
     neighbors: dict[str, _Neighbor] = field(default_factory=dict)
 
     def list_addresses(self, port: str) -> list[IPv4Interface]:
-        """Return the active addresses of a port and its subinterfaces, or else those of all VLAN interfaces."""
+        """Return the addresses of a port and its subinterfaces or, if it has none, those of all VLAN interfaces.
+
+        An address is left out if its interface or the port is shut down.
+        """
         names = [name for name in self.addresses if name.partition(".")[0] == port]
         names = names or [name for name in self.addresses if name.startswith("Vlan")]
         return [self.addresses[name] for name in names if self.shut.isdisjoint((name, port))]
 
 
 def connect_devices(device: Device, port: str, other: Device, other_port: str, *, has_cdp: bool = False) -> None:
-    """Add a cable. The ports have their full names, such as `GigabitEthernet1/0/1`.
+    """Connect two simulated devices with a cable. The ports have full names, such as `GigabitEthernet1/0/1`.
 
-    With `has_cdp`, a switch has only its cabled ports, and sees the switches on them instead of the usual two cores.
+    With `has_cdp`, a switch reports only its cabled ports and the CDP neighbors on them, instead of the simulator's
+    defaults. A device's first cable decides that.
     """
     for near, cable in ((device, (port, other, other_port)), (other, (other_port, device, port))):
         if not isinstance(near.network, _Cables):

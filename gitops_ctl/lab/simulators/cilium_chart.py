@@ -77,20 +77,20 @@ spec:
 
 @dataclass(frozen=True, slots=True)
 class ChartRepository:
-    """A running repository, and the certificate of the CA that signed its own."""
+    """The URL of a running Helm repository, and the path of the CA certificate for its TLS."""
 
     url: str
     ca_path: Path
 
 
 def build_chart_files() -> Mapping[str, bytes]:
-    """Return the files of the chart by path."""
+    """Return the files of the stand-in for Cilium's Helm chart, by path."""
     files = {"Chart.yaml": json.dumps(_METADATA), "templates/config.yaml": _CONFIG, "templates/pods.yaml": _WORKLOADS}
     return {name: text.encode() for name, text in files.items()}
 
 
 def pack_chart(files: Mapping[str, bytes]) -> bytes:
-    """Return the chart archive."""
+    """Return a Helm chart archive (.tgz) with these files under `cilium/`."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w:gz") as archive:
         for name, data in files.items():
@@ -102,7 +102,7 @@ def pack_chart(files: Mapping[str, bytes]) -> bytes:
 
 @asynccontextmanager
 async def serve_chart(directory: Path, *, clock: Clock) -> AsyncIterator[ChartRepository]:
-    """Serve the chart over HTTPS. `directory` keeps the CA."""
+    """Serve a Helm repository with the stand-in Cilium chart, over HTTPS on loopback. `directory` keeps the CA."""
     index = {"apiVersion": "v1", "entries": {"cilium": [{**_METADATA, "urls": ["cilium.tgz"]}]}}
     bodies = {"/index.yaml": json.dumps(index).encode(), "/cilium.tgz": pack_chart(build_chart_files())}
 

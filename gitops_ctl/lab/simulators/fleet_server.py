@@ -31,7 +31,10 @@ _REBOOT_S = 1.0
 
 
 async def serve(config: dict[str, Any], ready: Path) -> None:
-    """Serve until SIGTERM or SIGINT."""
+    """Serve gNOI for the simulated switches of `config`, and their images over HTTPS, until SIGTERM or SIGINT.
+
+    Once all listen, the file `ready` is written, with the digest and size of each image.
+    """
     directory = Path(config["folder"])
     images = [_write_image(directory / "images", item) for item in config["images"]]
     tls = TlsSettings(Path(config["certificate"]), Path(config["key"]), Path(config["clients"]))

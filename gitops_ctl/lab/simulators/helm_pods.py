@@ -30,11 +30,11 @@ class PodResult:
 
 @dataclass(frozen=True, slots=True)
 class HelmPodRunner:
-    """Runs the Pods of Helm Jobs in one cluster.
+    """Runs the command of a pending Pod of Cilium's Helm Job on this machine, in place of a kubelet.
 
     Attributes:
         client: an administrator's client.
-        helm: the program.
+        helm: the path of the Helm program.
         issue_kubeconfig: returns a kubeconfig for a user. It takes the place of the mounted ServiceAccount token.
         ca_path: the CA of the chart repository.
     """
@@ -45,7 +45,10 @@ class HelmPodRunner:
     ca_path: Path
 
     async def run_pending(self) -> PodResult | None:
-        """Run a pending Pod to its end and report that in its status. Return None if there is none."""
+        """Run one pending Pod of Cilium's Helm Job to its end, and write the result into the Pod's status.
+
+        Returns the exit code and output, or None if no such Pod is pending.
+        """
         pods = await self.client.list_all(f"{_SYSTEM}/pods", label_selector="batch.kubernetes.io/job-name")
         for pod in pods.items:
             name = get_str(pod, "metadata", "name")
@@ -63,7 +66,10 @@ class HelmPodRunner:
         mounts = _mount_volumes(pod, container, root)
 
         def relocate(text: str) -> str:
-            """Move a mount path, alone or as the value of an option, below `root`."""
+            """Prefix a path inside a volume mount with the Pod's temporary root, also in `--option=PATH`.
+
+            Other text is returned unchanged.
+            """
             option, equals, path = text.rpartition("=")
             is_mounted = any(Path(path).is_relative_to(mount) for mount in mounts)
             return f"{option}{equals}{root}{path}" if is_mounted else text
@@ -94,7 +100,10 @@ class HelmPodRunner:
         return PodResult(await process.wait(), output.decode(errors="replace"))
 
     async def _read_variables(self, container: JsonObject) -> dict[str, str]:
-        """Return the container's variables, except for the address of KubePrism, which does not listen here."""
+        """Return the container's environment variables, with references to ConfigMaps resolved.
+
+        A literal `KUBERNETES_SERVICE_*` is left out: it names Talos's local API proxy, which does not listen here.
+        """
         variables: dict[str, str] = {}
         for variable in get_objects(container, "env"):
             name, reference = get_str(variable, "name"), get_object(variable, "valueFrom", "configMapKeyRef")
@@ -107,7 +116,7 @@ class HelmPodRunner:
 
 
 def build_installer_rbac(account: str) -> tuple[JsonObject, JsonObject]:
-    """Return the ServiceAccount of the Helm Job and its binding."""
+    """Return the Helm Job's ServiceAccount in kube-system, and its binding to cluster-admin."""
     return (
         {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": account, "namespace": "kube-system"}},
         {
@@ -121,7 +130,10 @@ def build_installer_rbac(account: str) -> tuple[JsonObject, JsonObject]:
 
 
 def _mount_volumes(pod: JsonObject, container: JsonObject, root: Path) -> list[str]:
-    """Create each mount below `root`, with the files that come from annotations. Return the mount paths."""
+    """Create a directory below `root` for each volume mount, and return the mount paths as the container sees them.
+
+    Files that the downward API takes from the Pod's annotations are written into them.
+    """
     volumes = {get_str(volume, "name"): volume for volume in get_objects(pod, "spec", "volumes")}
     mounts = {get_str(mount, "mountPath"): get_str(mount, "name") for mount in get_objects(container, "volumeMounts")}
     for path, name in mounts.items():

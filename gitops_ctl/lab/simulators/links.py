@@ -1,7 +1,7 @@
-"""How the state of a simulated device's interfaces follows its configuration and its cables.
+"""Derives the operational state of a simulated device's interfaces from its configuration and its cables.
 
-The state lists the ports. Bundles, subinterfaces and VLAN interfaces that it does not list follow their ports. These
-keys of the state say what happens to a port:
+The given state lists the physical ports. The state of bundles, subinterfaces and VLAN interfaces that it does not list
+follows from their ports. These keys of the state name ports with a special condition:
 
     darkPorts       have no link
     disabledPorts   are error-disabled. Without this key, a switch reports no errors of ports, as a router with IOS-XE.
@@ -33,10 +33,11 @@ _LACP_STATES: Final = {"active": "bndl", "standby": "hot-sby", "negotiating": "s
 
 @dataclass(slots=True)
 class _Settings:
-    """What the configuration says about one interface.
+    """What a simulated device's configuration says about one interface.
 
     Attributes:
         is_held_down: it is down without being shut down itself, as is the interface of a VLAN that is shut down.
+        is_held_up: a VLAN interface stays up without a forwarding port.
         gateways: the VLAN interfaces or BVIs that the port carries.
     """
 
@@ -88,9 +89,9 @@ class _Links:
         return (gateway in gateways or _EVERY_VLAN in gateways) and self.find_oper(port) == "up"
 
     def list_members(self, bundle: str) -> dict[str, str]:
-        """Return the state of each member, in the words of IOS XR.
+        """Return the LACP state of each member port of a bundle: `active`, `standby`, `negotiating` or `configured`.
 
-        The members of a bundle that is shut down keep their link. They leave it with the reason "Bundle has been shut down":
+        These are the terms of IOS XR. The members of a bundle that is shut down keep their link, but leave the bundle:
         https://github.com/YangModels/yang/blob/main/vendor/cisco/xr/2442/Cisco-IOS-XR-pfi-im-cmd-oper-sub1.yang
         """
         own = self.settings.get(bundle, _Settings())
@@ -105,9 +106,9 @@ class _Links:
         return members
 
     def build_state(self) -> State:
-        """Return the state with the status of each interface derived from the configuration.
+        """Return the device's operational state with the status of each interface derived from the configuration.
 
-        A port without a link shows no CDP or LLDP neighbor.
+        A port that goes down by this derivation loses its CDP and LLDP neighbors.
         """
         records = [record | {"oper": self.find_oper(name)} for name, record in self.listed.items()]
         for name, own in self.settings.items():
@@ -124,7 +125,7 @@ class _Links:
         return self.state | neighbors | {"interfaces": records}
 
     def _list_known_down(self) -> set[str]:
-        """Return the ports that the given state already lists as down.
+        """Return the ports that the device's input state lists as not up, before the configuration is considered.
 
         Their neighbors are kept, because that state also decides whether they have aged out yet.
         """
@@ -132,7 +133,7 @@ class _Links:
 
 
 def is_derived(name: str) -> bool:
-    """Return True for an interface whose state follows that of others."""
+    """Return True for the name of a subinterface, bundle, VLAN interface or BVI, whose state follows its ports."""
     return bool("." in name or _BUNDLE.fullmatch(name) or _GATEWAY.fullmatch(name))
 
 

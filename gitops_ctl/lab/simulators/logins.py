@@ -18,9 +18,9 @@ from gitops_ctl.lab.simulators.netconf.tree import get_node
 
 
 class LoginBlock(NamedTuple):
-    """`login block-for QUIET_S attempts ATTEMPTS within WITHIN_S`.
+    """The IOS setting `login block-for QUIET_S attempts ATTEMPTS within WITHIN_S`, which limits failed logins.
 
-    In the quiet period, the device refuses every login, also a right one:
+    After that many failures within that time, the device refuses every login for `quiet_s` seconds, also a right one:
     https://www.tenable.com/audits/items/CIS_Cisco_IOS_16_v1.1.2_Level_2.audit:6050397643b8e9fe7b85c3afa7e2dc0a
     """
 
@@ -31,7 +31,7 @@ class LoginBlock(NamedTuple):
 
 @dataclass(slots=True)
 class AaaServer:
-    """The accounts that several devices share. An account is locked after `max_failures` wrong passwords in a row."""
+    """A simulated TACACS+ or RADIUS server. It locks an account after `max_failures` wrong passwords in a row."""
 
     passwords: dict[str, str] = field(repr=False)
     max_failures: int = 3
@@ -48,10 +48,10 @@ class AaaServer:
 
 
 class DeviceLogins:
-    """The logins of one device. With a `server`, its local users do not count, as long as that server answers.
+    """Checks the password logins of one simulated device, against `server` if it is set, else its local users.
 
     Attributes:
-        rejections: the number of logins that failed.
+        rejections: the number of logins that failed, apart from those in a quiet period of `block`.
         last_user: the user of the last login that succeeded.
     """
 
@@ -75,7 +75,10 @@ class DeviceLogins:
         return self._device.clock.boot_s() < self._quiet_until_s
 
     def check(self, username: str, password: str) -> bool:
-        """Return True if the device admits this login now. A wrong login is counted as a failure."""
+        """Return True if the device admits this login now. A rejected login counts as a failure.
+
+        In the quiet period after too many failures, every login is refused and none is counted.
+        """
         with self._mutex:
             if self.is_quiet():
                 return False
@@ -86,7 +89,7 @@ class DeviceLogins:
             return False
 
     def has_local_user(self, username: str, password: str) -> bool:
-        """Return True if the running configuration has this user with this password. Nothing is counted."""
+        """Return True if the running configuration has this user with this password. No failure is counted."""
         if isinstance(self._device, SimulatedRouter):
             users = find_all(self._device.peek_view(), "aaa/usernames/username")
             named = (user for user in users if get_text(user, "name") == username)

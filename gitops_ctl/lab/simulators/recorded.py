@@ -1,8 +1,8 @@
-"""A simulated device with the hello, the configuration and the state of a recording.
+"""A simulated device that replays the NETCONF hello, configuration and state that `selftest --record` captured.
 
 The simulator holds the part of the configuration that it knows, so locks, edits and commits work as usual. A read shows
 the recorded configuration with the changes since, and so also what the simulator would refuse or store in another form.
-The state stays as it was recorded.
+The operational state stays as it was recorded.
 """
 
 import re
@@ -45,7 +45,10 @@ _MARKED_BYTE: Final = re.compile(rf"{MARK}\(([0-9A-F]{{2}})\)".encode())
 
 
 def require_servable(recording: Recording, subject: str) -> None:
-    """Raise Refused if no device can be built from a recording."""
+    """Raise Refused unless a recording has a hello and a configuration, and is of an IOS-XE or IOS-XR device.
+
+    `subject` names the recording in the error.
+    """
     if not recording.hello or not recording.configuration:
         cause = f": {recording.gaps[0]}" if recording.gaps else ""
         hint = "read its results, or record the device again once it can be read"
@@ -56,7 +59,7 @@ def require_servable(recording: Recording, subject: str) -> None:
 
 
 def build_recorded_device(recording: Recording, *, clock: Clock | None = None) -> SimulatedSwitch | SimulatedRouter:
-    """Return the device of a recording that `require_servable` has accepted."""
+    """Return a simulated switch or router that replays a recording, which `require_servable` must have accepted."""
     standard = tuple(item.removeprefix(_STANDARD) for item in recording.hello if item.startswith(_STANDARD))
     options: dict[str, Any] = {"capabilities": standard, "management": None, "clock": clock}
     options |= {"release": recording.release} if recording.release else {}
@@ -76,7 +79,7 @@ def build_recorded_device(recording: Recording, *, clock: Clock | None = None) -
 
 
 def _select_known(element: etree._Element, schema: YangNode) -> etree._Element:
-    """Return a copy with only what the simulator takes in an edit."""
+    """Return a copy of a configuration element with only the nodes and values that are valid in `schema`."""
     result, nodes = etree.Element(element.tag), set[YangNode]()
     for child in element:
         node = find_child_schema(schema, child)
@@ -96,7 +99,7 @@ def _select_known(element: etree._Element, schema: YangNode) -> etree._Element:
 
 
 def _index_children(element: etree._Element, schema: YangNode | None) -> dict[tuple[object, ...], etree._Element]:
-    """Return the children by their names and keys. Without keys, those of one name are told apart by their order."""
+    """Return an element's children by `(tag, *YANG key values, n)`, where n numbers those that are otherwise equal."""
     children, seen = dict[tuple[object, ...], etree._Element](), Counter[tuple[object, ...]]()
     for child in element:
         node = find_child_schema(schema, child)
@@ -107,7 +110,10 @@ def _index_children(element: etree._Element, schema: YangNode | None) -> dict[tu
 
 
 def _apply_changes(shown: etree._Element, old: etree._Element, new: etree._Element, schema: YangNode | None) -> None:
-    """Make in `shown` the changes that lead from `old` to `new`."""
+    """Apply to the XML element `shown`, in place, the changes that lead from `old` to `new`.
+
+    Nodes that only `shown` has are kept, unless their list entry is removed.
+    """
     targets, before, after = (_index_children(element, schema) for element in (shown, old, new))
     for key in (before.keys() - after.keys()) & targets.keys():
         if (node := find_child_schema(schema, before[key])) and node.kind == "container":
@@ -130,7 +136,7 @@ def _apply_changes(shown: etree._Element, old: etree._Element, new: etree._Eleme
 
 
 class _RecordedContent:
-    """What all sessions of one recorded device show."""
+    """The recorded hello, configuration and state replies that all NETCONF sessions of one replayed device share."""
 
     def __init__(self, recording: Recording, schema: YangNode, first: Tree) -> None:
         self.hello = list(dict.fromkeys((*recording.hello, SIMULATOR_CAPABILITY)))
@@ -140,7 +146,10 @@ class _RecordedContent:
         self._reads = [read for item in (*recording.state, *recording.exchanges) if (read := _parse_read(item))]
 
     def show_configuration(self, tree: Tree, render: Callable[[Tree], str]) -> list[etree._Element]:
-        """Return the top-level elements of the recorded configuration, with the changes that `tree` has had since."""
+        """Return the top-level elements of the recorded configuration, with the edits made in the simulator applied.
+
+        The edits are the difference between the simulator's initial tree and `tree`. `render` turns a tree into XML.
+        """
         if self._shown[0] is not tree:
             shown = deepcopy(self._recorded)
             old, new = (etree.fromstring(f"<data>{render(item)}</data>") for item in (self._first, tree))
@@ -149,7 +158,11 @@ class _RecordedContent:
         return list(self._shown[1])
 
     def show_state(self, request: etree._Element) -> str | None:
-        """Return the content of the reply to a `get`; None if the device was never asked for any of these models."""
+        """Return the content of the reply to a NETCONF `get`, taken from the recorded replies.
+
+        An identical recorded request gets its own reply. Otherwise the recorded data is filtered. Returns None if the
+        recording has no request for any of these models.
+        """
         for asked, reply in self._reads:
             if not list_differences(asked, request):
                 return reply if isinstance(reply, str) else _format(reply)
@@ -164,7 +177,10 @@ class _RecordedContent:
 
 
 def _parse_read(exchange: RecordedExchange) -> tuple[etree._Element, etree._Element | str] | None:
-    """Return the request and the reply of a `get`. Of a malformed reply, return the text inside its root."""
+    """Return the parsed request and reply of a recorded NETCONF `get`, or None for another or incomplete exchange.
+
+    A malformed reply is returned as the text inside its `rpc-reply`.
+    """
     if not exchange.request or not exchange.reply or (request := parse_lines(exchange.request)).tag != f"{BASE}get":
         return None
     try:
@@ -186,7 +202,7 @@ def _format(elements: Iterable[etree._Element]) -> str:
 
 
 class _RawWire:
-    """Wraps a wire, and replaces the byte marks in a recorded reply with the bytes that the device sent."""
+    """Wraps a NETCONF transport. On sending, it turns a recording's placeholders for raw bytes back into the bytes."""
 
     def __init__(self, wire: Wire) -> None:
         self.wire, self.receive = wire, wire.receive

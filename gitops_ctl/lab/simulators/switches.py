@@ -69,7 +69,7 @@ class ServedImage:
 
 
 class SimulatedFleet:
-    """Runs the simulators, which die with this process.
+    """Runs simulated IOS-XE switches and their image server as child processes, which end with this process.
 
     Attributes:
         ports: TCP ports by switch name; set by `start`.
@@ -132,7 +132,7 @@ class SimulatedFleet:
         }
 
     def build_tls_secret(self) -> Mapping[str, str]:
-        """Return the data of the gNOI Secret, which all switches share."""
+        """Return the data of the gNOI Secret that all switches share: the CA, and a client certificate and key."""
         certificate, key = self._ca.issue_client("caller", user="gitops-ctl")
         files = {"ca.crt": self.ca_file, "tls.crt": certificate, "tls.key": key}
         return {name: path.read_text(encoding="ascii") for name, path in files.items()}
@@ -199,7 +199,7 @@ class SimulatedFleet:
         return ProcessSpec("sshd", (program, "-D", "-e", "-f", str(config)), self._directory / "logs/sshd.log")
 
     def _render_subsystems(self, pairs: Mapping[str, SwitchPorts]) -> bytes:
-        """Render one listen port per switch; the port selects the state file."""
+        """Render the sshd configuration that gives each switch a port, on which the NETCONF simulator runs for it."""
         listen = "".join(f"ListenAddress {ports.address}:{ports.netconf}\n" for ports in pairs.values())
         run = f"{sys.executable} -P -m gitops_ctl.lab.simulators.iosxe.netconf"
         blocks = "".join(

@@ -45,7 +45,7 @@ class MachineSpec:
 
 
 class TalosMachines:
-    """The machines of one cluster, which die with this process.
+    """Runs the simulated Talos machines of one cluster as child processes, which end with this process.
 
     Attributes:
         addresses: `host:port` of the Talos API by machine name; set by `start`.

@@ -30,7 +30,7 @@ _SYSTEM: Final = "kube-system"
 def build_target_options(
     nodes: Sequence[str] = (*CONTROL_PLANES, *WORKERS), *, audit: bool = False
 ) -> ControlPlaneOptions:
-    """Return the control plane options of a target cluster."""
+    """Return the options of a control plane for a kube-proxy migration: simulated `nodes`, and Services on loopback."""
     return ControlPlaneOptions(
         durable=False,
         nodes=len(nodes),
@@ -43,7 +43,7 @@ def build_target_options(
 
 @dataclass(frozen=True, slots=True)
 class CiliumValues:
-    """The Helm values that affect a migration.
+    """The Helm values of Cilium that affect a migration from or to kube-proxy.
 
     Attributes:
         replacement: `kubeProxyReplacement`.
@@ -59,7 +59,7 @@ class CiliumValues:
 
 
 def build_cilium_objects(values: CiliumValues) -> tuple[JsonObject, ...]:
-    """Return the ConfigMap, the agent DaemonSet and the operator Deployment in apply order."""
+    """Return Cilium's ConfigMap, agent DaemonSet and operator Deployment for these Helm values, in apply order."""
     data: JsonObject = {"kube-proxy-replacement": str(values.replacement).lower(), "cluster-name": "default"}
     config: JsonObject = {
         "apiVersion": "v1",
@@ -147,7 +147,10 @@ def _get_path(obj: JsonObject) -> str:
 
 
 def build_worker_rbac(user: str, *, helm_account: str = "") -> tuple[JsonObject, ...]:
-    """Return the minimal RBAC objects for a cluster worker in its target cluster, with a Helm Job if it has an account."""
+    """Return the RBAC objects that the cluster worker, as `user`, needs in the cluster that it migrates.
+
+    With `helm_account`, it may also manage Helm Jobs and read that ServiceAccount.
+    """
     everywhere = (
         _build_rule("", ["nodes"], "get"),
         _build_rule("", ["namespaces"], "get", names=[_SYSTEM]),

@@ -27,7 +27,7 @@ _MACHINES_FILE: Final = f"{DIRECTORY}/machines.yaml"
 
 @dataclass(frozen=True, slots=True)
 class ExampleMachine:
-    """A machine of the example. The demo replaces `address` with that of a simulator."""
+    """A Talos machine of the example repository. The demo replaces `address` with that of a simulator."""
 
     name: str
     role: Role
@@ -35,7 +35,7 @@ class ExampleMachine:
 
 
 def list_example_machines() -> tuple[ExampleMachine, ...]:
-    """Return the machines that the example declares, in order."""
+    """Return the Talos machines that the example repository declares, in order."""
     return tuple(map(_parse_machine, load_example_documents(_MACHINES_FILE)))
 
 
@@ -45,7 +45,7 @@ def _parse_machine(obj: JsonObject) -> ExampleMachine:
 
 
 def write_cluster(repository: DemoRepository, addresses: Mapping[str, str]) -> None:
-    """Write the cluster, with the simulators' addresses, and its Cilium values."""
+    """Copy the example's Talos cluster and Cilium values into the checkout. `addresses` replaces each machine's."""
     repository.copy(DIRECTORY, "values")
     moved = {
         f"address: {machine.address}\n": f"address: {addresses[machine.name]}\n" for machine in list_example_machines()

@@ -37,7 +37,7 @@ _CLUSTER: Final = f"/apis/{ICHOR_GROUP}/{VERSION}/namespaces/{NAMESPACE}/taloscl
 
 
 def parse_cilium_values(text: bytes) -> CiliumValues:
-    """Parse the Helm values that the simulated cluster supports."""
+    """Parse from Cilium's Helm values the four settings that the simulated cluster supports."""
     names = ("kubeProxyReplacement", "rollOutCiliumPods", "k8sServiceHost", "k8sServicePort")
     replacement, restarts, host, port = (read_value(text, document=0, pointer=f"/{name}") for name in names)
     return CiliumValues(
@@ -198,7 +198,10 @@ class MigrationScenario:
     # Checks.
 
     async def _wait_for_phase(self, expected: str, target: str) -> None:
-        """Wait for a phase, showing each step that is observed in the meantime."""
+        """Wait until the migration to the kube-proxy mode `target` is in the phase `expected`, and show its progress.
+
+        Raises TerminalError if it is paused or cancelled, or on a timeout.
+        """
 
         async def reached() -> bool:
             operation = await self._demo.find_operation(target) or EMPTY

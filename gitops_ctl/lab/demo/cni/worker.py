@@ -1,6 +1,6 @@
-"""Run the cluster worker in a local system.
+"""The RBAC objects, credential files and command line with which the CNI demo runs the cluster worker as a process.
 
-This module does what the chart and a kubelet do in a real cluster, with the same RBAC rules and the same mounted files.
+They replace what the chart and a kubelet provide in a real cluster, with the same RBAC rules and file layout.
 """
 
 import sys
@@ -21,7 +21,7 @@ _KINDS: Final = ("talosclusters", "talosmachines", "talosoperations")
 
 
 def get_worker_user(namespace: str) -> str:
-    """Return the worker's user name, which the admission policies list under `workers`."""
+    """Return the user name of the cluster worker's ServiceAccount, as the admission policies list it."""
     return f"system:serviceaccount:{namespace}:{WORKER_ACCOUNT}"
 
 
@@ -77,7 +77,7 @@ def build_worker_process(  # noqa: PLR0913 - one parameter per option
     interval_s: float = 10.0,
     write_s: float = 10.0,
 ) -> ProcessSpec:
-    """Return the worker process of a namespace, with its own kubeconfig.
+    """Issue a kubeconfig for the cluster worker of a namespace, and return the spec of its process, not yet started.
 
     Args:
         url: API server of the management cluster, whose state is in `directory`.

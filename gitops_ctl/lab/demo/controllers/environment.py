@@ -27,7 +27,7 @@ _TEAM: Final = Team(
 
 
 class ControllersDriver(DemoDriver):
-    """Drives the controllers demo."""
+    """The demo driver of `gitops-ctl demo controllers`, with its simulated Catalyst Center."""
 
     kinds = "gsrc,gsync,netctrl,nccfg"
     collections = (NETWORK_CONTROLLER.path(NAMESPACE), NETWORK_CONTROLLER_CONFIG.path(NAMESPACE))
@@ -46,7 +46,10 @@ class ControllersDriver(DemoDriver):
 
 
 async def start_controllers(env: DemoEnvironment) -> ControllersDriver:
-    """Start everything, with the endpoint signed and pushed."""
+    """Start the controllers demo: a control plane, manager and worker, a Git server and a simulated Catalyst Center.
+
+    Its NetworkController is signed and pushed.
+    """
     cluster = await env.start_cluster("system", ControlPlaneOptions(durable=False), manager=True, controllers=NAMESPACE)
     env.write_line(f"control plane: {cluster}")
     repository = create_plain_repository(env, _TEAM, name="network")

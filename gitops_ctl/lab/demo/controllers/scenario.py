@@ -1,4 +1,4 @@
-"""The steps of `gitops-ctl demo controllers`. Each checks its result on the controller, not only in the status."""
+"""The steps of `gitops-ctl demo controllers`. All but the first also check the simulated Catalyst Center itself."""
 
 import asyncio
 from collections.abc import Iterator
@@ -119,7 +119,7 @@ class ControllersScenario:
         return config
 
     def _show_status(self, config: JsonObject) -> list[JsonObject]:
-        """Show the state of each section, and return the drift."""
+        """Show the state and drift of each section of a NetworkControllerConfig, and return its `status.drift`."""
         demo, drift = self._demo, list(get_objects(config, "status", "drift"))
         demo.kubectl("get", "networkcontrollerconfigs", "-n", NAMESPACE)
         for section in get_objects(config, "status", "sectionStatus"):

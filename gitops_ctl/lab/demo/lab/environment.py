@@ -42,7 +42,10 @@ _TEAM: Final = Team(
 
 
 async def start_lab(env: DemoEnvironment) -> DemoDriver:
-    """Start everything, with the platform's documents signed and pushed."""
+    """Start `gitops-ctl demo lab`: a control plane with the manager, and a Git server.
+
+    The example's namespaces, roles, policies, CRDs and workloads are signed and pushed.
+    """
     cluster = await env.start_cluster(".", ControlPlaneOptions(nodes=1, durable=False), manager=True)
     env.write_line(f"control plane: {cluster}")
     env.write_line("manager: runs with its own ServiceAccount and default RBAC")

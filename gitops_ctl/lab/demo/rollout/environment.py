@@ -62,7 +62,10 @@ class RolloutDriver(ForgeDriver):
 
 
 async def start_rollout(env: DemoEnvironment, *, small: bool) -> RolloutDriver:
-    """Start everything, with the fleet signed and pushed. `small` selects `SMALL_FLEET`."""
+    """Start the rollout demo: simulated switches, a control plane, Gitea, the manager and the two device workers.
+
+    The switches' documents are signed and pushed. `small` uses five switches instead of twelve.
+    """
     fleet = list_example_switches({FAILING: (SECOND.image.version,)})
     demo = await start_rollout_site(
         env, [item for item in fleet if item.name in SMALL_FLEET or not small], hosts_apps=True
@@ -88,7 +91,10 @@ async def start_rollout_cluster(env: DemoEnvironment) -> DemoCluster:
 async def start_rollout_site(
     env: DemoEnvironment, fleet: Sequence[SwitchSpec], *, hosts_apps: bool = False
 ) -> RolloutDriver:
-    """Start everything except the manager and the workers."""
+    """Start the simulated switches of `fleet`, a control plane and Gitea, and push the switches' documents.
+
+    The manager and the workers are not started. `hosts_apps` lets two switches run Pods, and allows drains.
+    """
     switches = SimulatedFleet(env.home / "switches", clock=env.clock)
     env.stack.push_async_callback(switches.stop)
     await switches.start(fleet, (FIRST.image, SECOND.image))
@@ -105,14 +111,14 @@ async def start_rollout_site(
 
 
 async def _install(cluster: DemoCluster, switches: SimulatedFleet) -> None:
-    """Install managed topology and the Secrets of the switches."""
+    """Install the chart's objects for managing devices, and the Secrets with the switches' logins and TLS keys."""
     await install_topology(cluster.client, NAMESPACE, create_fleet_policy=False)
     logins = (build_secret(NAMESPACE, name, switches.build_login_secret(name)) for name in switches.ports)
     await cluster.apply((build_secret(NAMESPACE, "access-tls", switches.build_tls_secret()), *logins))
 
 
 def build_rollout_manager(cluster: DemoCluster) -> ProcessSpec:
-    """Return a manager process that accepts images from the loopback network."""
+    """Return the spec of a manager process that manages devices and allows images from the loopback network."""
     return enable_topology(
         build_manager_process(cluster.directory, url=cluster.state.url, clock=cluster.client.clock), _ALLOW
     )
@@ -121,7 +127,10 @@ def build_rollout_manager(cluster: DemoCluster) -> ProcessSpec:
 async def build_rollout_workers(
     env: DemoEnvironment, cluster: DemoCluster, switches: SimulatedFleet
 ) -> AsyncIterator[ProcessSpec]:
-    """Yield a worker process for the Pod of each plane."""
+    """Yield the process specs of the network worker and the node worker.
+
+    For each, it waits for the worker's Pod and writes a kubeconfig whose token is bound to that Pod.
+    """
     host = WorkerHost(NAMESPACE, env.home, {"SSL_CERT_FILE": str(switches.ca_file)}, _WORKERS)
     for plane in host.options:
         pod = await wait_for_worker_pod(cluster.client, namespace=NAMESPACE, plane=plane)

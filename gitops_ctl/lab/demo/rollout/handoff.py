@@ -1,4 +1,4 @@
-"""The step of `gitops-ctl demo rollout` in which a signed commit releases a switch."""
+"""The step of `gitops-ctl demo rollout` in which a signed commit releases a switch from management."""
 
 from typing import Final
 

@@ -42,7 +42,10 @@ _IMAGE_BYTES: Final = 4_000_000
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """A version to roll out. `plan` overrides fields of the example's plan, and `device` limits it to one switch."""
+    """A software version that the demo rolls out.
+
+    `plan` overrides fields of the example rollout's plan. If `device` is set, only that switch is upgraded.
+    """
 
     version: str
     build: str
@@ -95,7 +98,10 @@ def _list_inventory_files() -> list[str]:
 
 
 def write_fleet(repository: DemoRepository, ports: Mapping[str, SwitchPorts], *, hosts_apps: bool = False) -> None:
-    """Write the fleet policy and the documents of the simulated switches. `hosts_apps` prepares the workload."""
+    """Write the fleet policy, and the CiscoDevices of the switches in `ports` with their simulators' addresses.
+
+    `hosts_apps` turns on app hosting on two switches, and allows drains in the policy.
+    """
     repository.copy(f"{_DIRECTORY}/policy")
     if hosts_apps:
         repository.replace(f"{_DIRECTORY}/policy/fleet.yaml", ALLOW_DRAIN)
@@ -120,7 +126,10 @@ def point_to_simulator(obj: JsonObject, ports: Mapping[str, SwitchPorts]) -> Jso
 
 
 def render_rollout(release: Release, image: ServedImage) -> str:
-    """Render the example's rollout for a simulated image, with soak times of one second."""
+    """Return the YAML of the example's rollout for a simulated image, with soak times of one second.
+
+    For a release that names one device, return an IOSXESoftwareUpgrade instead.
+    """
     if release.device:
         return _render_upgrade(release, image)
     (example,) = load_example_documents(f"{_DIRECTORY}/rollouts/to-17-18.yaml")

@@ -1,6 +1,6 @@
 """The steps of `gitops-ctl demo rollout`: a rollout succeeds, a second fails, and one switch is upgraded alone.
 
-The state of a switch is always checked on its simulator, not taken from the status.
+The version of a switch, and whether it was changed, are checked on its simulator, not taken from the status.
 """
 
 from collections.abc import Iterator, Mapping
@@ -156,7 +156,7 @@ class RolloutScenario:
     # User actions.
 
     def _write_rollout(self, release: Release) -> None:
-        """Write the rollout of `release`, which the following steps refer to."""
+        """Write the rollout of `release` into the checkout, and make it the one that the following steps check."""
         switches = self._demo.switches
         self._release, self._calls_before = release, switches.count_mutations()
         self._demo.repository.write(release.file, render_rollout(release, switches.images[release.image.name]))
@@ -192,7 +192,7 @@ class RolloutScenario:
         )
 
     async def _get_status(self) -> JsonObject:
-        """Return the status of the current rollout, which must not have failed."""
+        """Return the status of the current rollout. Fail the demo if its phase is Failed."""
         status = await self._demo.get_rollout_status(self._release.name)
         require(get_str(status, "phase") != "Failed", f"{self._release.name} failed: {get_str(status, 'message')}")
         return status
@@ -213,9 +213,9 @@ class RolloutScenario:
         return get_str(await self._get_status(), "phase") == "Succeeded"
 
     async def _has_failed(self) -> bool:
-        """Return True once the rollout has failed, and `FAILING` is its only failed switch.
+        """Return True once the rollout has failed, and the switch that was set to fail is its only failed one.
 
-        That switch is settled by then, so its budget is free and only the fence holds back the others.
+        By then that switch no longer uses the rollout's budget, so only the failure holds back the others.
         """
         status = await self._demo.get_rollout_status(self._release.name)
         failed = [

@@ -78,10 +78,10 @@ spec:
 
 
 class ProbeWorkload:
-    """Deploys the workload, and watches every change of its Pods and its PodDisruptionBudget.
+    """Runs the rollout demo's Deployment on two switches, and watches its Pods and PodDisruptionBudget.
 
     Attributes:
-        counts: each number of healthy Pods since `start_counting`, by the Pods and by the budget's status.
+        counts: each number of healthy Pods seen since `start_counting`, from the Pods and from the budget's status.
         evicted_from: the Node of each Pod that was evicted, by UID.
     """
 
@@ -93,7 +93,7 @@ class ProbeWorkload:
         self.evicted_from: dict[str, str] = {}
 
     async def deploy(self) -> None:
-        """Apply the namespace, the chart's objects for draining it, and the workload."""
+        """Apply the Deployment, its budget, its namespace and the permissions to drain that, and start watching."""
         namespace: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}}
         rights = load_rendered_objects(DRAIN_FILE, NAMESPACE)
         await self._cluster.apply((namespace, *rights, *yaml.safe_load_all(_OBJECTS)))
@@ -101,7 +101,7 @@ class ProbeWorkload:
             self._stack.push_async_callback(cancel_tasks, asyncio.create_task(informer.run()))
 
     async def can_schedule(self) -> bool:
-        """Return True if both switches offer Pods and have only the taint of app hosting."""
+        """Return True if the Nodes of both hosting switches have room for Pods, and only the taint of app hosting."""
         nodes = [await self._cluster.client.get(f"/api/v1/nodes/{name}") for name in HOSTS]
         return all(
             get_str(node, "status", "allocatable", "pods") not in {"", "0"}
@@ -110,7 +110,7 @@ class ProbeWorkload:
         )
 
     async def is_spread(self) -> bool:
-        """Return True if each switch runs one healthy Pod, and the budget has seen both."""
+        """Return True if each of the two switches runs one healthy Pod, and the PodDisruptionBudget counts both."""
         return self.list_hosts() == list(HOSTS) and [count for _, count in self._budgets.cache.items()] == [len(HOSTS)]
 
     def list_hosts(self) -> list[str]:

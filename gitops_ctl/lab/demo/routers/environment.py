@@ -25,7 +25,7 @@ _TEAM: Final = replace(TEAM, rbac_rules={**TEAM.rbac_rules, DEVICE_NAMESPACE: _R
 
 
 class RoutersDriver(DemoDriver):
-    """Drives the demo, and holds its two simulators."""
+    """The demo driver of `gitops-ctl demo routers`. `devices` holds the simulated switch and router."""
 
     kinds = "gsrc,gsync,iosxeconfigs,iosxrconfigs"
     collections = (IOSXE_CONFIG.path(DEVICE_NAMESPACE), IOSXR_CONFIG.path(DEVICE_NAMESPACE))
@@ -41,13 +41,16 @@ class RoutersDriver(DemoDriver):
         self.devices = devices
 
     async def list_configs(self) -> dict[str, JsonObject]:
-        """Return the configurations of both kinds by name."""
+        """Return the IOSXEConfigs and IOSXRConfigs by name."""
         configs = [config for path in self.collections for config in (await self.client.list_all(path)).items]
         return {get_str(config, "metadata", "name"): config for config in configs}
 
 
 async def start_routers(env: DemoEnvironment) -> RoutersDriver:
-    """Start everything, with the inventory and the fleet policy signed and pushed."""
+    """Start the routers demo: a control plane with manager and worker, a Git server, and a switch cabled to a router.
+
+    The devices are simulated. Their CiscoDevices and the fleet policy are signed and pushed.
+    """
     options = ControlPlaneOptions(durable=False)
     cluster = await env.start_cluster("system", options, manager=True, devices=DEVICE_NAMESPACE)
     env.write_line(f"control plane: {cluster}")

@@ -1,4 +1,4 @@
-"""The steps of `gitops-ctl demo routers`. Each checks its result on both devices, not only in the status."""
+"""The steps of `gitops-ctl demo routers`: a BGP session is added, and a commit that breaks it is undone."""
 
 from collections.abc import Iterator
 from typing import Final

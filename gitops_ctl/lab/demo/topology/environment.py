@@ -76,7 +76,7 @@ class WorkloadRunner:
         self._task: asyncio.Task[None] | None = None
 
     def start(self) -> None:
-        """Start the loop. Until then evictions stay pending, as they do for slowly terminating Pods."""
+        """Start stopping evicted Workloads in the background. Until then, evictions stay pending as for slow Pods."""
         self._task = asyncio.create_task(self._run(), name="run workloads")
 
     async def stop(self) -> None:
@@ -102,7 +102,10 @@ class WorkloadRunner:
 
 
 def build_stopped_workload(obj: JsonObject, *, now: datetime) -> JsonObject | None:
-    """Return the Workload with its Pods stopped, or None unless it is evicted and still holds quota."""
+    """Return an evicted Kueue Workload with its admission removed, as once its Pods have stopped.
+
+    Returns None unless it is evicted and still holds quota.
+    """
     status = get_object(obj, "status")
     if not is_true(status, "Evicted") or "admission" not in status:
         return None
@@ -124,7 +127,10 @@ def build_stopped_workload(obj: JsonObject, *, now: datetime) -> JsonObject | No
 
 
 async def start_topology(env: DemoEnvironment) -> TopologyDriver:
-    """Start everything, with the hall signed and pushed."""
+    """Start the topology demo: four simulated Nodes, the manager, Kueue, Node Feature Discovery and a Git server.
+
+    The example's Node inventory and queues are signed and pushed.
+    """
     with open_progress(sys.stderr) as progress:
         nfd, kueue = await find_nfd(progress=progress), await find_kueue(progress=progress)
     cluster = await env.start_cluster("system", ControlPlaneOptions(nodes=len(NODES), node_names=NODES, durable=False))

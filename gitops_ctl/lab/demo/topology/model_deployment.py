@@ -20,7 +20,7 @@ _PODS: Final = 3
 
 
 async def commit_model(demo: TopologyDriver) -> None:
-    """Commit a ModelDeployment of which only one role fits beside the training job."""
+    """Commit a ModelDeployment of which only one role fits beside the training job. Require that neither starts."""
 
     async def list_pods() -> Sequence[JsonObject]:
         return (await demo.client.list_all(POD.path(TRAINING))).items
@@ -47,7 +47,7 @@ async def commit_model(demo: TopologyDriver) -> None:
 
 
 async def admit_model(demo: TopologyDriver) -> None:
-    """End the training job, which makes room for both roles."""
+    """Delete the training job's Workload, and wait until both roles of the ModelDeployment are admitted."""
 
     async def is_admitted() -> bool:
         return _count_admitted(await _get_status(demo)) == [1, 1]

@@ -1,4 +1,4 @@
-"""The repository of `gitops-ctl demo topology`, with the example's data hall."""
+"""The repository of `gitops-ctl demo topology`: the example's Node inventory and queues for one data center hall."""
 
 from typing import Final
 
@@ -36,13 +36,13 @@ _ZONE_LEVEL: Final = "    - topology.gpustack.ai/zone\n"
 
 
 def write_hall(repository: DemoRepository) -> None:
-    """Write the example's data hall, and the NodeFeatureRule that labels its machine types, into the checkout."""
+    """Write the example's Node inventory and queues, and the NodeFeatureRule for machine types, into the checkout."""
     repository.copy(DIRECTORY)
     repository.write(f"{DIRECTORY}/inventory/machine-types.yaml", read_example(_RULE))
 
 
 def add_racks(source: str, snapshot: str) -> tuple[str, str]:
-    """Return the TopologySource and its snapshot with an additional rack level."""
+    """Return the YAML texts of the TopologySource and its snapshot, with a rack level and each Node's rack added."""
     wider = source.replace(_ZONE_LEVEL, f"{_ZONE_LEVEL}    - topology.gpustack.ai/rack\n")
     lines = [_add_rack(line) for line in snapshot.replace("hall-7/1", "hall-7/2").splitlines(keepends=True)]
     return wider, "".join(lines)

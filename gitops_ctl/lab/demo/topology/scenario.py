@@ -190,9 +190,9 @@ class TopologyScenario:
         return ManagedQueue.from_json(await self._demo.get_queue()).managed.annotations.get(PHASE) == "draining"
 
     async def _is_admitted(self, name: str) -> bool:
-        """Return True once the Workload is admitted and the queue counts it.
+        """Return True once the Workload is admitted, is not evicted, and the queue counts an admitted Workload.
 
-        Kueue's counters lag, and plans use them.
+        Kueue's counters lag, and the queue's plans use them.
         """
         status = get_object(await self._demo.get_workload(name), "status")
         counted = get_int(await self._demo.get_queue(), "status", "admittedWorkloads")

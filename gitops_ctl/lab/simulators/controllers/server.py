@@ -50,7 +50,10 @@ _STATUSES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class LoggedRequest:
-    """A request as it arrived. `is_login` is true for the requests that start or end a session."""
+    """An HTTP request that a simulated controller received.
+
+    `is_login` marks a request that starts or ends a session, and `is_query` one to a path where a POST only reads.
+    """
 
     method: str
     path: str
@@ -74,7 +77,7 @@ class _Injection:
 
 @dataclass(slots=True)
 class RateWindow:
-    """A limit on the requests in a window that starts with its first one.
+    """A rate limit: `allowed` requests per window of `seconds`. A window starts with its first request.
 
     Catalyst Center allows 100 a minute: https://github.com/cisco-en-programmability/dnacentersdk/issues/120
 
@@ -179,14 +182,17 @@ class ControllerSimulator(ABC):
         times: int | None = 1,
         skip: int = 0,
     ) -> None:
-        """Let `skip` matching requests pass, then fail `times` of them, or all if that is None."""
+        """Make the requests that `matches` accepts fail with `fault`: let `skip` pass, then fail `times` of them.
+
+        If `times` is None, all later ones fail.
+        """
         self._injections.append(_Injection(fault, matches, times, skip))
 
     def clear_faults(self) -> None:
         self._injections.clear()
 
     async def start(self, port: int = 0, *, address: str = LOOPBACK) -> None:
-        """Listen, with a certificate for the address."""
+        """Start serving HTTPS with a certificate for `address`, and set `url`. Port 0 picks a free one."""
         application = web.Application(middlewares=[self._handle], client_max_size=_MAX_REQUEST_BYTES)
         self.add_routes(application.router)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -1,5 +1,5 @@
-"""The gNOI server of a simulated switch: the OS and System services, with fault injection.
+"""The gNOI server of a simulated switch: the OS, System, File and certificate services, with fault injection.
 
-It follows the specification strictly. Its state is a device file that it shares with the NETCONF server in
+By default it follows the specification strictly. Its state is a JSON file that it shares with the NETCONF server in
 `simulators.iosxe`.
 """

@@ -26,7 +26,10 @@ _LOAD_S = 0.02
 
 
 class CertificateService(cert_pb2_grpc.CertificateManagementServicer):
-    """The certificate service of one switch. It also answers before the switch is provisioned."""
+    """The gNOI certificate service of one simulated switch. It also answers before the switch is provisioned.
+
+    Installing the first certificate provisions the switch.
+    """
 
     def __init__(self, file: DeviceFile, *, faults: GnoiFaults, guard: CallGuard) -> None:
         self._file = file

@@ -33,7 +33,7 @@ from gitops_ctl.lab.simulators.iosxe.state import DeviceFile
 
 
 class GnoiFaults:
-    """The pending gNOI faults of one switch."""
+    """Injects into gNOI calls the faults that are listed in one simulated switch's state file."""
 
     def __init__(self, file: DeviceFile, guard: CallGuard) -> None:
         self._file = file
@@ -41,11 +41,14 @@ class GnoiFaults:
         self.tls_proxy: GnoiTlsProxy | None = None
 
     def take(self, point: str) -> dict[str, Any] | None:
-        """Consume and return the fault for this point, if there is one."""
+        """Consume and return the fault that is pending at `point`, such as `Verify` or `Install:end`, or else None."""
         return self._file.take_fault("gnoi", point)
 
     async def inject(self, point: str, context: Any) -> dict[str, Any] | None:
-        """Inject the fault for this point. A fault that only the caller can apply is returned instead."""
+        """Consume the fault pending at `point`, and drop, hang, delay or fail the gRPC call as it says.
+
+        A fault of another kind is returned, for the caller to apply. Otherwise the result is None.
+        """
         fault = self.take(point)
         if fault is None:
             return None

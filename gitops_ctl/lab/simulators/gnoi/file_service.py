@@ -1,4 +1,4 @@
-"""Get of gnoi.file.File, following file/file.proto of openconfig/gnoi."""
+"""The simulated switch's gNOI File service, with the method Get, following file/file.proto of openconfig/gnoi."""
 
 import hashlib
 from typing import Any

@@ -1,4 +1,4 @@
-"""Checks before every gNOI call: the switch is provisioned and the caller is authenticated."""
+"""The checks before a simulated gNOI call: the switch is provisioned, and the caller's login is right."""
 
 import time
 from typing import Any
@@ -12,7 +12,10 @@ _REPLY_FLUSH_S = 0.1
 
 
 class CallGuard:
-    """Counts and authenticates calls. `login` is the required user name and password, or None."""
+    """Counts and authenticates gNOI calls, and tracks the replies that a reboot must not cut off.
+
+    `login` is the required user name and password, or None.
+    """
 
     def __init__(self, file: DeviceFile, *, login: tuple[str, str] | None) -> None:
         self._file = file
@@ -24,12 +27,12 @@ class CallGuard:
         self._replied_s = -_REPLY_FLUSH_S
 
     def begin_reply(self, context: Any) -> None:
-        """Keep the switch reachable until the reply to this call is sent."""
+        """Mark a gRPC call as replying, so that a reboot leaves the switch reachable until the reply is sent."""
         self._replying.add(id(context))
         context.add_done_callback(lambda _: self.end_reply(context))
 
     def end_reply(self, context: Any) -> None:
-        """Record that the reply was sent, or never will be."""
+        """Record that the reply to a gRPC call was sent, or never will be, so that a reboot may cut the connection."""
         if id(context) in self._replying:
             self._replying.discard(id(context))
             self._replied_s = time.monotonic()

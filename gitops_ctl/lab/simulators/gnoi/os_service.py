@@ -21,7 +21,7 @@ _STANDBY = {"absent": os_pb2.StandbyState.NON_EXISTENT, "unavailable": os_pb2.St
 
 
 class OsService(os_pb2_grpc.OSServicer):
-    """The OS service of one switch."""
+    """The gNOI OS service of one simulated switch: Install, Activate and Verify."""
 
     def __init__(self, file: DeviceFile, *, faults: GnoiFaults, guard: CallGuard) -> None:
         self._file = file
@@ -68,7 +68,7 @@ class OsService(os_pb2_grpc.OSServicer):
 
 
 class _InstallStream:
-    """One Install stream, after its first message."""
+    """Handles one gNOI OS.Install call of the simulated switch, after its `transfer_request` has been read."""
 
     def __init__(self, request: os_pb2.TransferRequest, context: Any, *, file: DeviceFile, faults: GnoiFaults) -> None:
         self._request = request
@@ -145,7 +145,10 @@ class _InstallStream:
         await self._finish(fields["version"], failing=bool(fields.get("fail_activation")), size=self._received.size)
 
     async def _receive(self, reading: "asyncio.Future[Any]") -> bool:
-        """Receive all content. Return False if an injected fault ended the stream."""
+        """Receive the package until `transfer_end`, and report progress. Return False if a fault ended the stream.
+
+        `reading` is the pending read of the first message.
+        """
         fault = self._faults.take("Install:content")
         interval = self._file.read()["gnoi"]["progressBytes"]
         reported = 0
@@ -223,7 +226,7 @@ class _InstallStream:
 
 
 async def _abort_invalid(context: Any, file: DeviceFile, message: str) -> None:
-    """Abort a stream whose messages are out of order."""
+    """Abort a gRPC stream whose messages are out of order, with INVALID_ARGUMENT, or UNKNOWN if `quirks` is set."""
     if file.read()["gnoi"]["quirks"]:
         await context.abort(grpc.StatusCode.UNKNOWN, "EOF")
     await context.abort(grpc.StatusCode.INVALID_ARGUMENT, message)

@@ -16,7 +16,7 @@ _BLOCK = 2**20
 
 @dataclass(frozen=True)
 class Package:
-    """A package file, with the values that a rollout plan needs."""
+    """A simulated software image file, with the version, size and digest that a rollout plan needs."""
 
     path: Path
     version: str
@@ -33,7 +33,7 @@ class PackageError(Exception):
 
 
 def write_package(path: Path, version: str, *, filler: int = 1000, **fields: Any) -> Package:
-    """Write a package file.
+    """Write a simulated software image, which is a header line followed by zeros, and return its description.
 
     Args:
         path: the file to write.

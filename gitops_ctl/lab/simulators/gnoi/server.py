@@ -25,15 +25,15 @@ _POLL_S = 0.02
 
 
 class GnoiServer:
-    """Serves gNOI inside `async with`. The device file must already exist; the gNOI state is added to it.
+    """Serves gNOI for one simulated switch inside `async with`, and carries out its reboots.
 
     Args:
-        path: the device file, with the content of `new_device`.
+        path: the switch's state file, with the content of `new_device`. It must exist; the gNOI state is added to it.
         tls: the certificates.
         host: address to listen on.
         port: port to listen on.
         login: user name and password that every call must carry.
-        system: builds a replacement System service from `faults` and `guard`. There is then no OS service.
+        system: builds a replacement System service from `faults` and `guard`. No other service is then offered.
     """
 
     def __init__(
@@ -90,19 +90,22 @@ class GnoiServer:
             raise ended
 
     async def set_listening(self, on: bool) -> None:
-        """Accept or refuse connections while the switch is up."""
+        """Turn the gNOI port on or off. Off also aborts open connections. During a reboot it is closed either way."""
         self._is_enabled = on
         await self._update_listener()
 
     async def set_tls(self, tls: TlsSettings) -> None:
-        """Use other certificates from the next connection on."""
+        """Switch to other TLS settings. Open connections are aborted."""
         async with self._lock:
             self.tls_proxy.tls = tls
             await self.tls_proxy.listen(False)
         await self._update_listener()
 
     async def _run(self) -> None:
-        """Start and finish reboots, and refuse connections during them."""
+        """Poll the state file for ever: start and finish reboots, and refuse connections during them.
+
+        It also switches to a certificate that was installed over gNOI.
+        """
         last_mtime, due, was_replying = 0, 0.0, False
         while True:
             changed, is_replying = self.file.path.stat().st_mtime_ns, self.guard.is_replying

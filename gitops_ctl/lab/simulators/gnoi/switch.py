@@ -53,12 +53,15 @@ class RefusedError(Exception):
 
 
 def add_gnoi_state(device: dict[str, Any], **settings: Any) -> dict[str, Any]:
-    """Return the device with the gNOI state added. `settings` override `SETTINGS`."""
+    """Return a copy of a simulated switch's state with the key `gnoi` filled in.
+
+    `settings` override the values that it already has, which override the defaults in `SETTINGS`.
+    """
     return {"downUntil": 0, **device, "gnoi": {**SETTINGS, **device.get("gnoi", {}), **settings}}
 
 
 def record(device: dict[str, Any], method: str, arguments: dict[str, Any], *, now: float) -> None:
-    """Record a mutating call.
+    """Record a gNOI call that changes the switch in its state `device`, so that tests can count such calls.
 
     One with the same method and arguments as an earlier one is also recorded as a violation.
     """
@@ -70,22 +73,25 @@ def record(device: dict[str, Any], method: str, arguments: dict[str, Any], *, no
 
 
 def list_installed(device: dict[str, Any], *, standby: bool = False) -> list[str]:
-    """Return the versions on one supervisor."""
+    """Return the software versions that are installed on the active supervisor, or on the standby."""
     if standby:
         return list(device["gnoi"]["standbyVersions"])
     return [package["version"] for package in device["packages"]]
 
 
 def match_version(versions: list[str], desired: str) -> str:
-    """Return the installed version that equals or extends the requested one, or ""."""
+    """Return the first of `versions` that equals `desired` or starts with it and a dot, or else ""."""
     return next((item for item in versions if desired and (item == desired or item.startswith(f"{desired}."))), "")
 
 
 def require_installable(device: dict[str, Any], version: str, *, standby: bool, size: int) -> str:
-    """Return `ready` if the package must be sent, `sync` if the other supervisor has it, or the installed version.
+    """Decide how a gNOI install of `version` goes on, and return `ready`, `sync` or a version.
+
+    `ready` means that the package must be sent, and `sync` that it is copied from the other supervisor. A version means
+    that it is installed already.
 
     Raises:
-        RefusedError: the install is not possible.
+        RefusedError: another operation is running, the standby cannot take it, or flash lacks space for `size`.
     """
     gnoi = device["gnoi"]
     if device["operation"] is not None:
@@ -108,7 +114,7 @@ def require_installable(device: dict[str, Any], version: str, *, standby: bool, 
 
 
 def _list_receivers(device: dict[str, Any], standby: bool) -> list[dict[str, Any]]:
-    """Return the supervisors and stack members that one install writes to."""
+    """Return the supervisors and stack members whose flash one software install writes to."""
     supervisors = device["supervisors"]
     if device["gnoi"]["layout"] != "whole":
         supervisors = supervisors[1:2] if standby else supervisors[:1]
@@ -116,7 +122,10 @@ def _list_receivers(device: dict[str, Any], standby: bool) -> list[dict[str, Any
 
 
 def store(device: dict[str, Any], version: str, *, standby: bool, size: int, failing: bool, now: float) -> None:
-    """Add a package, after the delay `listedAfterS` if one is set."""
+    """Add an installed software package to the switch's state, after the delay `listedAfterS` if one is set.
+
+    It takes up flash in proportion to `size`. With `failing`, this version will fail to boot.
+    """
     gnoi = device["gnoi"]
     if gnoi["listedAfterS"]:
         arguments = {"version": version, "standby": standby, "size": size, "failing": failing}
@@ -141,7 +150,7 @@ def _store(device: dict[str, Any], version: str, *, standby: bool, size: int, fa
 
 
 def require_activatable(device: dict[str, Any], version: str, *, standby: bool) -> None:
-    """Raise RefusedError if the version cannot be activated."""
+    """Raise RefusedError unless `version` is installed or running, or if the standby takes no activation of its own."""
     gnoi = device["gnoi"]
     if standby and gnoi["layout"] != "individual":
         raise RefusedError("NOT_SUPPORTED_ON_BACKUP", "one activation serves the whole system")
@@ -150,7 +159,10 @@ def require_activatable(device: dict[str, Any], version: str, *, standby: bool) 
 
 
 def activate(device: dict[str, Any], version: str, *, standby: bool, no_reboot: bool, now: float) -> None:
-    """Set the next boot version and reboot unless `no_reboot`, after the delay `effectAfterS` if one is set."""
+    """Set the next boot version and reboot unless `no_reboot`, after the delay `effectAfterS` if one is set.
+
+    Activating the running version on the active supervisor does nothing. `ignoreNoReboot` forces the reboot.
+    """
     gnoi = device["gnoi"]
     if gnoi["effectAfterS"]:
         arguments = {"version": version, "standby": standby, "no_reboot": no_reboot}
@@ -175,7 +187,7 @@ def _activate(device: dict[str, Any], version: str, *, standby: bool, no_reboot:
 
 
 def reboot(device: dict[str, Any], *, now: float) -> None:
-    """Reboot into the pending version, or else the running one."""
+    """Start a reboot of the simulated switch into its pending version, or else the running one."""
     gnoi = device["gnoi"]
     into = device["pending"] or device["running"]
     gnoi["reboot"] = {"until": now + gnoi["rebootS"], "into": into}
@@ -183,7 +195,7 @@ def reboot(device: dict[str, Any], *, now: float) -> None:
 
 
 def advance_time(device: dict[str, Any], now: float) -> None:
-    """Apply delayed actions, and start and finish the reboots that are due."""
+    """Bring a simulated switch's state up to `now`: run delayed installs and activations, and start or end reboots."""
     gnoi = device["gnoi"]
     for item in [item for item in gnoi["later"] if item["at"] <= now]:
         gnoi["later"].remove(item)
@@ -201,7 +213,7 @@ def advance_time(device: dict[str, Any], now: float) -> None:
 
 
 def get_next_due(device: dict[str, Any]) -> float:
-    """Return the time of the next scheduled change, or infinity."""
+    """Return the time of the next scheduled change in a simulated switch's state, or infinity if there is none."""
     gnoi = device["gnoi"]
     times = [item["until"] for item in (gnoi["reboot"], gnoi["standbyReboot"], device["committing"]) if item]
     times += [item["at"] for item in gnoi["later"]]

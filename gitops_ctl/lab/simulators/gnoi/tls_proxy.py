@@ -26,7 +26,7 @@ class TlsSettings:
 
 
 class GnoiTlsProxy:
-    """Forwards connections to the gRPC server on `inner_port`."""
+    """Terminates TLS on `host` and `port`, and forwards each connection to the gRPC server on `inner_port`."""
 
     def __init__(self, tls: TlsSettings, *, inner_port: int, host: str, port: int) -> None:
         self.tls = tls

@@ -33,7 +33,10 @@ _PROGRESS: Final = "Use 'show app-hosting list' for progress."
 
 
 def edit_apps(device: dict[str, Any], config: etree._Element) -> None:
-    """Apply the `config` of an edit-config, which may only create and remove applications. Raises RpcFailure."""
+    """Apply the `config` of an edit-config, which configures or removes hosted applications, to the switch's state.
+
+    Raises RpcFailure for any other configuration, or for creating an application that is configured already.
+    """
     if any(tree.tag != f"{{{CONFIG}}}app-hosting-cfg-data" for tree in config):
         raise RpcFailure("operation-not-supported", "only applications can be configured")
     for entry in config.iterfind("*/{*}apps/{*}app"):
@@ -49,7 +52,10 @@ def edit_apps(device: dict[str, Any], config: etree._Element) -> None:
 
 
 def run_lifecycle(device: dict[str, Any], request: etree._Element, *, now: float) -> str:
-    """Execute an `app-hosting` RPC and return its result."""
+    """Execute an `app-hosting` RPC, such as install, activate or start, on the state of a simulated switch.
+
+    Returns the text that the command would print. A failure is reported in that text, not raised.
+    """
     step, name = etree.QName(request[0]).localname, request[0].findtext("{*}appid") or ""
     device["appRequests"].append([step, name])
     if not device["iox"]["enabled"]:
@@ -74,13 +80,13 @@ def run_lifecycle(device: dict[str, Any], request: etree._Element, *, now: float
 
 
 def put_file(device: dict[str, Any], path: str, content: bytes) -> None:
-    """Receive a file by SCP."""
+    """Store a file that was uploaded by SCP in the simulated switch's state, and log the upload."""
     device["appRequests"].append(["upload", path])
     device.setdefault("flashFiles", {})[path] = content.hex()
 
 
 def delete_file(device: dict[str, Any], request: etree._Element) -> str:
-    """Execute a `delete` RPC and return its result."""
+    """Delete the uploaded file that a `delete` RPC names. Return "", or IOS's error text if it does not exist."""
     path = request.findtext("{*}filename-drop-node-name") or ""
     if device.get("flashFiles", {}).pop(path, None) is None:
         return f"%Error deleting {path} (No such file or directory)"
@@ -89,7 +95,10 @@ def delete_file(device: dict[str, Any], request: etree._Element) -> str:
 
 
 def run_command(device: dict[str, Any], command: str) -> str:
-    """Execute `app-hosting data ... copy`. As on a real device, an application takes files only once it is activated."""
+    """Execute `app-hosting data ... copy`, which copies an uploaded file into an application, and return its output.
+
+    As on a real device, an application takes files only once it is activated. Any other command gets IOS's error text.
+    """
     if (match := _DATA_COPY.fullmatch(command)) is None:
         return "% Invalid input detected at '^' marker."
     name, source, target = match.groups()
@@ -102,14 +111,14 @@ def run_command(device: dict[str, Any], command: str) -> str:
 
 
 def list_options(app: dict[str, Any], flag: str) -> list[str]:
-    """Return the argument of each use of a flag in the run options, split as a shell does."""
+    """Return the value after each use of `flag` in a hosted application's Docker run options, split as a shell does."""
     lines = etree.fromstring(app.get("config") or "<app/>").iterfind(".//{*}line-run-opts")
     words = shlex.split(" ".join(line.text or "" for line in lines))
     return [words[index + 1] for index, word in enumerate(words) if word == flag]
 
 
 def _find_probe_output(app: dict[str, Any]) -> str:
-    """Return what the health check prints if it passes."""
+    """Return what an application's health check prints if it passes: the text after `&& echo` in `--health-cmd`."""
     return "".join(f"{command.partition('&& echo ')[2]}\n" for command in list_options(app, "--health-cmd"))
 
 

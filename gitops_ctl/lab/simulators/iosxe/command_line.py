@@ -1,4 +1,4 @@
-"""The answers of a simulated switch to a few commands that only read."""
+"""The output of a simulated switch for `ping`, `traceroute` and a few `show` commands."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -8,7 +8,10 @@ from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
 
 
 def answer_command(switch: SimulatedSwitch, command: str) -> str:
-    """Return the output of an SSH `exec` request. IOS calls the command of such a request an autocommand."""
+    """Return a simulated switch's output for a command sent as an SSH `exec` request, and log the command.
+
+    An unknown command gets IOS's error "Line has invalid autocommand".
+    """
     switch.commands.append(command)
     with switch.access() as datastores:
         native = datastores.running.get("native", {})
@@ -23,7 +26,11 @@ def answer_command(switch: SimulatedSwitch, command: str) -> str:
 
 
 def is_reachable(switch: SimulatedSwitch, native: Tree, vrf: str, address: str) -> bool:
-    """Return True if a ping is answered: by the switch's own address in the VRF, or by one that `reachable` lists."""
+    """Return True if the simulated switch's ping to `address` in `vrf` is answered.
+
+    That is so for the address of one of its own interfaces in the VRF that is not shut down, and for an address in
+    `reachable` of its operational state. `native` is its running configuration.
+    """
     own = [found for _, found, entry in _list_interfaces(native) if "shutdown" not in entry and _get_vrf(entry) == vrf]
     return address in (*own, *switch.observe().get("reachable", {}).get(vrf, ()))
 

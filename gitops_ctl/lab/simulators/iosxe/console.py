@@ -15,10 +15,10 @@ from gitops_ctl.lab.simulators.netconf.tree import NETCONF
 
 
 class _Command(NamedTuple):
-    """A console command that the simulator knows.
+    """A configuration command that the simulated console knows, such as `hostname NAME`.
 
-    `path` leads from the mode to the node that the command sets. The argument is that node's value, or the key of its
-    list.
+    `mode` is the command whose submode it belongs to, or "" for a global one. `path` leads from there to the YANG node
+    that it sets. The argument is that node's value, or the key of its list.
     """
 
     words: str
@@ -56,7 +56,7 @@ SYNOPSIS: Final = (
 
 
 def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) -> None:
-    """Enter the lines as one change by `user`.
+    """Apply IOS configuration commands to a simulated switch's running configuration, as one change by `user`.
 
     Raises:
         Refused: USAGE, a line is unknown or the switch rejects it. Nothing is changed.
@@ -89,9 +89,9 @@ def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) 
 
 
 def _parse_command(line: str, mode: str, *, is_removal: bool) -> tuple[_Command, _Steps] | None:
-    """Return the command that a line is and the path of the node that it sets, or None if it is unknown.
+    """Match a console line to a known command. Return it with the YANG nodes that it sets, or None if none matches.
 
-    As on IOS, a global command is also understood within a mode.
+    `mode` is the current submode. As on IOS, a global command is also understood within one.
     """
     for command in _COMMANDS:
         if command.mode not in ("", mode) or not f"{line} ".startswith(f"{command.words} ") or not line.isprintable():

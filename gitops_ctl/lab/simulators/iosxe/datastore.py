@@ -1,4 +1,4 @@
-"""The schema of the simulated switch, and edits and reads of its trees."""
+"""The YANG schema of the simulated switch, and functions that edit its configuration trees and render them as XML."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -14,7 +14,10 @@ from gitops_ctl.lab.simulators.netconf.tree import NETCONF, Tree, edit_tree, ren
 
 @cache
 def load_schema(profile: Profile | None = None) -> YangNode:
-    """Return the root of a datastore, with the nodes of the mapping tables and those that every switch has."""
+    """Return the schema of the simulated switch's configuration: the nodes that the mapping tables use, and a few more.
+
+    With `profile`, it has only the nodes of that release and platform.
+    """
     native = load_facts(profile)
     own = {
         name: YangNode(name, native.namespace, "leaf", type=(YangType("string"),)) for name in ("version", "hostname")
@@ -26,7 +29,10 @@ def load_schema(profile: Profile | None = None) -> YangNode:
 
 
 def _build_snmp_nodes(server: YangNode) -> dict[str, YangNode]:
-    """Add the two nodes of Cisco-IOS-XE-snmp in which a device keeps settings that the tables name elsewhere."""
+    """Return the schema nodes `snmp` and `snmp-server`, with `snmp ifmib ifindex` and `trap-source` added.
+
+    A real device stores two settings there that the mapping tables write at other paths.
+    """
     ifindex, traps = server.children["ifindex"], server.children["source-interface"].children["traps"]
     ifmib = YangNode("ifmib", ifindex.namespace, "container", children={"ifindex": ifindex})
     return {
@@ -43,5 +49,5 @@ def apply_edit(
 
 
 def render_xml(tree: Tree, filters: Sequence[etree._Element] | None = None) -> str:
-    """Return the XML of what the subtree filters select; without filters, of everything."""
+    """Return as XML the parts of a configuration tree that the NETCONF subtree `filters` select. None selects all."""
     return render_tree(load_schema(), tree, filters)

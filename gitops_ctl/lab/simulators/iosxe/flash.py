@@ -27,7 +27,10 @@ def read_file(device: dict[str, Any], path: str) -> bytes | None:
 
 
 def start_add(device: dict[str, Any], path: str, *, uuid: str, now: float) -> None:
-    """Start an add. It takes `addSeconds`."""
+    """Start `install add` for the image at `path` on flash. It is due after the switch's `addSeconds`.
+
+    If another operation is running, the request is dropped without an error.
+    """
     if device["operation"] is None:
         until = now + device.get("addSeconds", 0)
         operation = {"kind": "add", "by": "netconf", "startedAt": now, "until": until}
@@ -35,7 +38,11 @@ def start_add(device: dict[str, Any], path: str, *, uuid: str, now: float) -> No
 
 
 def finish_add(device: dict[str, Any], now: float) -> None:
-    """Finish an add that is due. It copies the file to the other supervisors and members, and unpacks it on all."""
+    """Finish the running `install add` if it is due, and record it in the install history.
+
+    A valid image of a new version becomes an installed package, and takes up flash on every supervisor and stack
+    member. Otherwise the add is recorded as failed.
+    """
     add = device["operation"]
     if add is None or add.get("until", now + 1) > now:
         return

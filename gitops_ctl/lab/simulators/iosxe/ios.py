@@ -1,6 +1,6 @@
-"""IOS behind the datastore: the commands that it refuses, what they do on the side, and how long they take.
+"""Simulates IOS behind the NETCONF datastore: the changes that it refuses, their side effects, and their duration.
 
-Numbers refer to https://github.com/CiscoDevNet/terraform-provider-iosxe.
+Numbers of issues and pull requests refer to https://github.com/CiscoDevNet/terraform-provider-iosxe.
 """
 
 from collections.abc import Iterator
@@ -43,10 +43,11 @@ class _Address:
 
 @dataclass(frozen=True, slots=True)
 class IosState:
-    """What IOS has done and the datastore does not show.
+    """Side effects of changes that IOS has applied, but that the NETCONF datastore does not show.
 
     Attributes:
-        lost_addresses: removed by IOS; they leave the datastore with the next sync.
+        lost_addresses: interface addresses that IOS removed on a change of VRF. They leave the datastore when it is
+            next synchronized with IOS.
         without_spanning_tree: the VLANs for which the protocol is off. No datastore ever shows them.
     """
 
@@ -54,7 +55,7 @@ class IosState:
     without_spanning_tree: frozenset[int] = frozenset()
 
     def enter(self, old: Tree, new: Tree) -> "IosState":
-        """Return the state after the commands for the difference between two datastores."""
+        """Return the side effects that are in force after the configuration changes from `old` to `new`."""
         # Issue 183 and https://github.com/annetutil/annet/issues/229. A new address is entered after the VRF.
         addresses = [
             _Address(kind, name, family, value)
@@ -73,14 +74,21 @@ class IosState:
         )
 
     def show(self, tree: Tree) -> Tree:
-        """Return the configuration that IOS has while the datastore has `tree`."""
+        """Return the configuration that IOS really has while the datastore has `tree`.
+
+        Lost addresses are removed, and values are rewritten to the form in which IOS stores them.
+        """
         for address in self.lost_addresses:
             tree = address.remove_from(tree) if address.is_in(tree) else tree
         return rewrite_configuration(tree)
 
 
 def check_commands(old: Tree, new: Tree) -> None:
-    """Raise RpcFailure for a change that IOS takes only in two steps."""
+    """Raise RpcFailure if IOS would refuse the change from `old` to `new` when it is sent in one step.
+
+    That is a user with both a password and a secret, a tunnel key or `mpls nhrp` added with the multipoint mode, or
+    `dot1x pae` added with the access mode.
+    """
     check_users(old, new)
     for _, _, before, after in _list_changed_interfaces(old, new):
         # Pull requests 592 and 643
@@ -93,7 +101,10 @@ def check_commands(old: Tree, new: Tree) -> None:
 
 
 def check_users(old: Tree, new: Tree) -> None:
-    """Raise RpcFailure if a user would get both kinds of password: https://github.com/ansible/ansible/pull/47656."""
+    """Raise RpcFailure if a new or changed user would have both a `password` and a `secret`.
+
+    IOS refuses that: https://github.com/ansible/ansible/pull/47656.
+    """
     for key, user in (get_node(new, "native", "username") or {}).items():
         if user.keys() >= {"password", "secret"} and user != get_node(old, "native", "username", key):
             response = "ERROR: Can not have both a user password and a user secret."
@@ -101,9 +112,9 @@ def check_users(old: Tree, new: Tree) -> None:
 
 
 def starts_sync(old: Tree, new: Tree) -> bool:
-    """Return True if the change sets `source template` on an interface.
+    """Return True if the change from `old` to `new` sets or changes `source template` on an interface.
 
-    The device then reads its whole configuration again (issue 201).
+    The device then synchronizes its whole datastore with IOS (issue 201 of terraform-provider-iosxe).
     """
     return any(
         get_node(after, "source", "template") not in (None, get_node(before, "source", "template"))
@@ -112,7 +123,7 @@ def starts_sync(old: Tree, new: Tree) -> bool:
 
 
 def estimate_seconds(old: Tree, new: Tree) -> float:
-    """Return how long a change takes."""
+    """Return the seconds that IOS takes for a change. Only changed spanning-tree VLAN entries take any time."""
     before, after = _get_spanning_tree(old), _get_spanning_tree(new)
     return _SPANNING_TREE_ENTRY_S * len([key for key in {*before, *after} if before.get(key) != after.get(key)])
 

@@ -8,7 +8,10 @@ from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
 
 @dataclass(frozen=True, slots=True)
 class ManagementPath:
-    """The interface through which clients arrive. Only the configuration has these addresses, not the socket."""
+    """The management interface of a simulated switch, which decides whether a configuration locks clients out.
+
+    The addresses are compared with the configuration only. The real socket does not use them.
+    """
 
     interface_type: str = "GigabitEthernet"
     interface_name: str = "0/0"
@@ -16,13 +19,16 @@ class ManagementPath:
     client_address: str = "192.0.2.1"
 
     def to_xml(self) -> str:
-        """Return the `interface` element of a switch that can be reached."""
+        """Return the XML that configures the management interface with its address, so that the switch is reachable."""
         address = f"<primary><address>{self.address}</address><mask>255.255.255.0</mask></primary>"
         entry = f"<name>{self.interface_name}</name><ip><address>{address}</address></ip>"
         return f"<interface><{self.interface_type}>{entry}</{self.interface_type}></interface>"
 
     def is_open(self, native: Tree) -> bool:
-        """Return True if the interface is up with its address, and no ACL or vty setting keeps SSH out."""
+        """Return True if the configuration `native` lets a client reach the switch.
+
+        The management interface must have its address and not be shut down, and no ACL or vty setting may keep SSH out.
+        """
         interface = get_node(native, "interface", self.interface_type, (self.interface_name,))
         if get_node(interface, "ip", "address", "primary", "address") != self.address or "shutdown" in interface:
             return False
@@ -62,7 +68,7 @@ class ManagementPath:
 
 
 def _read_rule(entry: Tree) -> Tree | None:
-    """Return a rule of either kind of ACL in the form of an extended one; None for a remark."""
+    """Return an entry of a standard or extended ACL as a rule in the extended form, or None for a remark."""
     for action in ("permit", "deny"):
         if action in entry:
             return {"action": action, **entry[action].get("std-ace", {})}

@@ -44,9 +44,9 @@ _FLASH_DIRECTORY = "/mnt/sd3/user"
 def build_operational_data(
     device: dict[str, Any], *, now: float = 0.0, roots: Collection[str] | None = None
 ) -> list[etree._Element]:
-    """Return one XML tree per model, in unspecified order.
+    """Return a simulated switch's operational data as one XML tree per YANG model, in unspecified order.
 
-    `now` is the base of the device's clock. `roots` limits the result to these root elements.
+    `now` is the time, to which the switch adds its clock offset. `roots` limits the result to these root elements.
     """
     builders: dict[str, Callable[[], etree._Element]] = {
         "interfaces": lambda: _build_interfaces(device),
@@ -63,13 +63,13 @@ def build_operational_data(
 
 
 def build_configuration(device: dict[str, Any], text: str) -> list[etree._Element]:
-    """Return the XML trees of a datastore: those in `text`, plus the hosted applications."""
+    """Return a switch's configuration as XML trees: those in `text`, and one for any hosted applications."""
     trees = list(etree.fromstring(f"<config>{text}</config>"))
     return trees + ([_build_app_configuration(device)] if any(app["configured"] for app in device["apps"]) else [])
 
 
 class _XmlBuilder:
-    """Builds elements of one namespace."""
+    """Builds an XML tree whose elements are all in the namespace of one YANG model."""
 
     def __init__(self, model: str, name: str, *, prefix: str = CISCO) -> None:
         self._namespace = prefix + model
@@ -82,7 +82,10 @@ class _XmlBuilder:
         return element
 
     def add_path(self, parent: etree._Element, path: str, **fields: object) -> etree._Element:
-        """Add nested elements, and leaves to the innermost, which is returned."""
+        """Add a nested element for each `/`-separated name in `path`, and return the innermost.
+
+        `fields` become its leaves, with `_` in a name written as `-`.
+        """
         for name in path.split("/"):
             parent = self.add_child(parent, name)
         self.add_leaves(parent, **fields)
@@ -219,7 +222,10 @@ def _build_routes(prefixes: dict[str, list[str]]) -> etree._Element:
 
 
 def _build_pings(jobs: list[dict[str, Any]]) -> etree._Element:
-    """Build the results of ping jobs. An echo without an answer takes two seconds, and the first is lost to ARP."""
+    """Build the operational data of ping jobs, with each echo's result once the job is done.
+
+    A reachable target loses only the first echo, to ARP. Each lost echo takes two seconds.
+    """
     xml = _XmlBuilder("livetools-oper", "livetools-oper-data")
     for job in jobs:
         lost = 1 if job["isAnswered"] else job["echoes"]
@@ -296,7 +302,10 @@ def _format_time(device: dict[str, Any], at: float) -> str:
 
 
 def _list_packages(device: dict[str, Any], number: int) -> list[tuple[str, str, str]]:
-    """Return (version, state, file) for one supervisor. With individual installs, the standby has its own list."""
+    """Return (version, state, file) for each software package on the supervisor `number`, where 0 is the active one.
+
+    The standby has its own list only if the supervisors are installed individually.
+    """
     gnoi = device.get("gnoi", {})
     if number == 0 or gnoi.get("layout") != "individual":
         listed = [(item["version"], _get_version_state(device, item), item["file"]) for item in device["packages"]]
@@ -346,7 +355,10 @@ def _build_filesystems(device: dict[str, Any]) -> etree._Element:
 
 
 def _add_files(xml: _XmlBuilder, partition: etree._Element, device: dict[str, Any], files: dict[str, Any]) -> None:
-    """Add the files of a flash partition. Paths start with the mount point (cisco-virtual-kubelet, swim/flash.json)."""
+    """Add `files` and `packages.conf` to the XML of a flash partition.
+
+    Paths start with the mount point (cisco-virtual-kubelet, swim/flash.json).
+    """
     for name, file in {"packages.conf": {"modified": 0}, **files}.items():
         entry = xml.add_child(partition, "partition-content")
         size = len(flash.read_file(device, f"flash:{name}") or b"")
@@ -392,7 +404,7 @@ def _build_apps(device: dict[str, Any]) -> etree._Element:
 
 
 def _add_iox(xml: _XmlBuilder, device: dict[str, Any]) -> None:
-    """Add the resources of app hosting, its last failure, and whether it is enabled.
+    """Add to the operational data the resources of app hosting (IOx), its last failure, and whether it is enabled.
 
     The names are those of a capture (cisco-virtual-kubelet, tests/yang/operational/app-host-data.xml).
     """

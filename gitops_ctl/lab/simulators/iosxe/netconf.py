@@ -56,11 +56,11 @@ OPERATIONAL_MODULES = (
 
 
 class SessionClosed(Exception):
-    """Ends the session without a reply."""
+    """Raised to end a simulated NETCONF session without a reply."""
 
 
 class OperationalSession:
-    """The session of one client."""
+    """One NETCONF session with an upgradable simulated switch: reads, software installs, app hosting and faults."""
 
     def __init__(
         self,
@@ -78,7 +78,10 @@ class OperationalSession:
         self._candidate: list[etree._Element] = []
 
     def serve(self) -> None:
-        """Serve until the client closes the session or disconnects."""
+        """Exchange hellos, and answer requests until the client closes the session or a fault ends it.
+
+        Returns at once if the switch is rebooting or has reached its session limit.
+        """
         with self._file.change() as device:
             if device.get("downUntil", 0) > self._now():
                 return
@@ -230,9 +233,10 @@ class OperationalSession:
             raise SessionClosed
 
     def _edit(self, device: dict[str, Any], operation: etree._Element, *, name: str) -> None:
-        """Handle a request that locks, edits, commits or unlocks the configuration of applications.
+        """Handle a request that locks, edits, commits or unlocks the configuration of hosted applications.
 
-        Each session has its own candidate, so a lock is always granted.
+        Each session has its own candidate, so locks never conflict. Raises RpcFailure if the request is for a datastore
+        that this switch does not write to.
         """
         is_candidate = name == "commit" or operation.find("{*}target/{*}candidate") is not None
         if is_candidate != device["candidate"]:
@@ -294,7 +298,10 @@ def _is_peer_closed(stream: int) -> bool:
 
 
 def main() -> None:
-    """Serve one session for the state file in the process arguments."""
+    """Serve one NETCONF session on stdin and stdout, for the switch whose state file is the process's argument.
+
+    If the SSH client asked for `scp` or `app-hosting`, run that command instead.
+    """
     if _is_peer_closed(sys.stdin.fileno()):
         # The client disconnected during startup; leave the device state untouched.
         return

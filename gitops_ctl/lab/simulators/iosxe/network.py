@@ -1,4 +1,4 @@
-"""What a simulated switch is cabled to."""
+"""A simulated BGP neighbor for a simulated switch."""
 
 from dataclasses import dataclass, field
 from typing import Any
@@ -8,7 +8,10 @@ from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
 
 @dataclass(slots=True)
 class BgpPeer:
-    """A simulated BGP neighbor. Its session is up while the switch configures its address with the right AS number."""
+    """A simulated BGP neighbor of a switch.
+
+    Its session is up while the switch configures its address with the right AS number, and has not shut it down.
+    """
 
     address: str
     as_number: int

@@ -19,14 +19,17 @@ _ALPHABET: Final = str.maketrans(
 
 
 def encrypt_type_7(text: str, offset: int = 0) -> str:
-    """Return the reversible form that `service password-encryption` gives."""
+    """Return a password in IOS's reversible type 7 encoding. `offset` is the starting position in the fixed key."""
     digits = (f"{byte ^ _TYPE_7_KEY[index % len(_TYPE_7_KEY)]:02X}" for index, byte in enumerate(text.encode(), offset))
     return f"{offset:02}{''.join(digits)}"
 
 
 @lru_cache(maxsize=64)
 def hash_secret(password: str, salt: str = "", kind: str = "9") -> str:
-    """Return a secret of type 8 or 9. Without a salt, it is derived from the password, so that a run can be repeated."""
+    """Return the IOS hash of a password: type 8 (PBKDF2) or type 9 (scrypt), as `kind` says.
+
+    An empty `salt` is derived from the password, so that the result is repeatable.
+    """
     salt = salt or hashlib.sha256(password.encode()).hexdigest()[:14]
     if kind == "8":
         key = hashlib.pbkdf2_hmac("sha256", password.encode(), salt.encode(), 20_000)
@@ -36,7 +39,10 @@ def hash_secret(password: str, salt: str = "", kind: str = "9") -> str:
 
 
 def matches_password(password: str, kind: str, stored: str) -> bool:
-    """Return True if a stored value of the encryption type `kind` is this password. Types 5 and 6 match nothing."""
+    """Return True if `stored`, a value of the IOS encryption type `kind`, is this password.
+
+    Only types 0, 7, 8 and 9 can match.
+    """
     if kind in ("8", "9") and stored.count("$") == 3:
         password = hash_secret(password, stored.split("$")[2], kind)
     elif kind == "7" and stored[:2].isdecimal():

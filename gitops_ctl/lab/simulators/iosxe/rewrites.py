@@ -1,7 +1,7 @@
-"""The form in which IOS keeps a configuration, and which the datastore shows after the next sync.
+"""Rewrites a configuration into the form in which IOS stores it, which NETCONF shows after the device's next sync.
 
-Each rule follows a public report. They share no code with the worker's comparison, which they exist to test.
-Numbers refer to https://github.com/CiscoDevNet/terraform-provider-iosxe.
+Each rule follows a public report. The rules share no code with the worker's comparison, which they exist to test.
+Numbers of issues and pull requests refer to https://github.com/CiscoDevNet/terraform-provider-iosxe.
 """
 
 import re
@@ -29,7 +29,11 @@ def rewrite_configuration(tree: Tree) -> Tree:
 
 
 def update_nodes(tree: Tree, path: str, rule: Callable[[Any], Any]) -> Tree:
-    """Replace each node at `path` with the result of `rule`; None drops it. `*` is any name, and a list is each entry."""
+    """Return a configuration tree with each node at `path` replaced by `rule(node)`. A result of None drops the node.
+
+    The steps of `path` are separated by `/`. `*` matches any name, and a list on the way stands for each of its
+    entries. `tree` is not changed.
+    """
     return _update(load_schema(), tree, path.split("/"), rule)
 
 
@@ -135,7 +139,7 @@ def _merge_priorities(entries: dict[Keys, Tree]) -> dict[Keys, Tree]:
 def _compute_trunk_list(allowed: Tree) -> Tree:
     """Replace `add`, `except` and `remove` of a trunk's allowed VLANs with the resulting list (pull request 427).
 
-    A long list is split into several lines (issue 164).
+    A long list continues in `add` lines (issue 164). If all VLANs are allowed, the result is empty.
     """
     if not allowed.keys() - {"vlan-choices"}:
         return allowed

@@ -43,7 +43,10 @@ _BUFFER_BYTES: Final = 4096
 def start_session(
     device: SimulatedSwitch | SimulatedRouter, wire: Wire, disconnect: Callable[[], None], user: str = ""
 ) -> SwitchSession | RouterSession:
-    """Return a new NETCONF session with a device of either kind."""
+    """Create the NETCONF session for a simulated switch or router on the transport `wire`. The caller serves it.
+
+    `disconnect` closes the connection. The device's `session_factory` is used if it has one.
+    """
     if device.session_factory:
         return cast("SwitchSession | RouterSession", device.session_factory(wire, disconnect, user))
     if isinstance(device, SimulatedRouter):
@@ -52,7 +55,9 @@ def start_session(
 
 
 class SwitchServer:
-    """An SSH server whose switches share one account and one host key. Both are random unless given.
+    """An SSH server for simulated switches and routers, with a port for each. Use it in a `with` block.
+
+    By default they share one account and one host key. The password and the key are random unless given.
 
     Attributes:
         logins: by name, the devices that decide about a login themselves, in place of the shared account.
@@ -110,7 +115,7 @@ class SwitchServer:
         return key
 
     def build_credentials(self) -> dict[str, bytes]:
-        """Return the data of a credential Secret that is valid for every switch of this server."""
+        """Return the data of a credential Secret with the server's shared account and host key."""
         known_hosts = f"{self.address} {self._host_key.get_name()} {self._host_key.get_base64()}\n"
         values = {"username": self.username, "password": self.password, "known_hosts": known_hosts}
         return {key: value.encode() for key, value in values.items()}
@@ -168,7 +173,11 @@ class SwitchServer:
 
 
 class _Login(paramiko.ServerInterface):
-    """Admits one account to NETCONF or to one command. Like a device, it takes the password at a prompt too."""
+    """The SSH server side of one connection: checks the password, and accepts NETCONF or one exec command.
+
+    The device's own `logins` decide if they are given, and else the one account. Like a device, it also takes the
+    password by keyboard-interactive authentication.
+    """
 
     def __init__(self, username: str, password: str, logins: DeviceLogins | None = None) -> None:
         self.user = username

@@ -22,7 +22,7 @@ FLASH = 11_353_194_496
 
 
 class DeviceFile:
-    """The state file at `path`, locked through `path.lock`."""
+    """The JSON state file of one simulated switch, which several processes share under a file lock."""
 
     def __init__(self, path: Path, *, now: Callable[[], float] = time.time) -> None:
         self.path = path
@@ -33,13 +33,16 @@ class DeviceFile:
             self._save(device)
 
     def read(self) -> dict[str, Any]:
-        """Return the current state."""
+        """Return the switch's current state, after applying and saving the timed changes that are due."""
         with self.change() as device:
             return device
 
     @contextmanager
     def change(self) -> Iterator[dict[str, Any]]:
-        """Yield the state for modification in place. Nothing is saved if the block raises."""
+        """Lock the file, and yield the switch's state for modification in place. It is saved unless the block raises.
+
+        The timed changes that are due are applied first.
+        """
         with self._locked():
             before = self._load()
             device: dict[str, Any] = msgspec.json.decode(before)
@@ -49,7 +52,11 @@ class DeviceFile:
                 self._save(device)
 
     def take_fault(self, side: str, *points: str) -> dict[str, Any] | None:
-        """Consume and return the first fault for `side` at one of the points. An exhausted fault is removed."""
+        """Return the first injected fault for the server `side`, `gnoi` or `netconf`, at one of `points`, or None.
+
+        A fault without a point matches all. It first lets `skip` matches pass, and is removed once it was taken `times`
+        times.
+        """
         with self.change() as device:
             for fault in device["faults"]:
                 if fault["for"] != side or fault.get("on", "") not in ("", *points):
@@ -80,7 +87,7 @@ class DeviceFile:
 
 
 def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supervisors: int = 1) -> dict[str, Any]:
-    """Return a healthy switch with one committed version, two uplinks and a saved configuration."""
+    """Return the state of a healthy simulated switch: one committed version, two uplinks and a saved configuration."""
     config = (
         f'<native xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-native"><hostname>{serial.lower()}</hostname></native>'
     )
@@ -121,7 +128,7 @@ def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supe
 
 
 def new_member(serial: str, *, number: int, **settings: Any) -> dict[str, Any]:
-    """Return an additional stack member. It follows the active member unless `settings` say otherwise."""
+    """Return the state of an additional stack member. By default it runs the same version as the active member."""
     return {
         "serial": serial,
         "number": number,
@@ -167,7 +174,11 @@ def _build_uplinks() -> dict[str, Any]:
 
 
 def advance_time(device: dict[str, Any], now: float) -> None:
-    """Apply what is due: members rejoin, a slow install or commit completes, or an uncommitted version is reverted."""
+    """Apply to a simulated switch's state the timed changes that are due at `now`.
+
+    Installs of software and applications finish, stack members rejoin, a slow commit completes, or the auto-abort timer
+    reverts an uncommitted version.
+    """
     finish_add(device, now)
     for app in device.get("apps", ()):
         if app["state"] == "INSTALLING" and app.get("installedAt", now + 1) <= now:
@@ -185,7 +196,7 @@ def advance_time(device: dict[str, Any], now: float) -> None:
 
 
 def commit(device: dict[str, Any]) -> None:
-    """Commit the running version and stop the auto-abort timer."""
+    """Mark a simulated switch's running software version as committed, and stop the auto-abort timer."""
     for package in device["packages"]:
         if package["version"] == device["running"]:
             package["state"] = "committed"
@@ -196,7 +207,7 @@ def commit(device: dict[str, Any]) -> None:
 
 
 def boot(device: dict[str, Any], version: str, *, now: float) -> None:
-    """Boot `version` without committing it."""
+    """Change a simulated switch's state to that after booting the software `version`, without committing it."""
     device["previous"], device["running"], device["pending"] = device["running"], version, ""
     device["bootTime"] = now
     for member in device.get("members", ()):
@@ -211,7 +222,10 @@ def boot(device: dict[str, Any], version: str, *, now: float) -> None:
 
 
 def activate(device: dict[str, Any], version: str, *, now: float) -> None:
-    """Boot `version` and start the auto-abort timer if it needs a commit."""
+    """Boot a software `version` and, unless it is committed already, start the timer that reverts it.
+
+    If the switch's `autoAbortSeconds` is 0, the version is committed at once.
+    """
     committed = device["committed"]
     boot(device, version, now=now)
     if not device["autoAbortSeconds"]:

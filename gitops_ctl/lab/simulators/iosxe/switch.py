@@ -38,10 +38,10 @@ _PART_NUMBERS: Final = {"C8000V": "C8000V", "ISR": "ISR4451-X/K9"}
 
 
 class SwitchDatastores(Datastores):
-    """Running, one candidate for all sessions, and startup.
+    """The NETCONF datastores of a simulated IOS-XE switch: running, one candidate for all sessions, and startup.
 
-    Running holds what was sent until the device syncs it from IOS. That waits for every lock and for a clean candidate
-    (the grouping sync-status of cisco-ia.yang).
+    Running holds what was sent until the device syncs it, which replaces it with the form in which IOS stores it. That
+    waits for every lock and for a clean candidate (the grouping sync-status of cisco-ia.yang).
 
     Attributes:
         rewrites_at_once: running shows the form of IOS right after each change.
@@ -72,7 +72,10 @@ class SwitchDatastores(Datastores):
             self._send_commands(tree)
 
     def set_running(self, tree: Tree, *, sync_s: float = 0.0) -> None:
-        """Change running without any check. The sync that follows keeps the device busy for `sync_s`."""
+        """Replace the running configuration, ignoring locks and IOS's checks.
+
+        The device's next sync with IOS then keeps it busy for at least `sync_s` seconds.
+        """
         self.ios = self.ios.enter(self.running, tree)
         self.running, self._is_stale = tree, True
         self._pending_sync_s = max(self._pending_sync_s, sync_s)
@@ -100,7 +103,7 @@ class SwitchDatastores(Datastores):
         return self._clock.boot_s() < self._syncs_until_s
 
     def describe_sync(self) -> dict[str, bool]:
-        """Return the leaves of the reply to `is-syncing`."""
+        """Return the flags of the reply to `is-syncing`: whether a sync runs or waits, and what it waits for."""
         is_waiting = self._pending_sync_s > 0
         return {
             "syncing": self.is_syncing(),
@@ -111,7 +114,7 @@ class SwitchDatastores(Datastores):
         }
 
     def show_ios(self) -> Tree:
-        """Return the configuration that IOS has, which is what it saves."""
+        """Return the running configuration as IOS holds and saves it, which the datastore shows only after a sync."""
         return self.ios.show(self.running) if self._is_stale else self.running
 
     def lock(self, name: str, session_id: int) -> None:
@@ -149,7 +152,7 @@ class SwitchDatastores(Datastores):
             self._ios_backup = ios
 
     def reload(self) -> None:
-        """Start from the saved configuration."""
+        """Reset running to the startup configuration, as a reboot does. The candidate and a pending commit are lost."""
         self.running, self._uncommitted, self.pending, self.ios = self.startup, None, None, IosState()
 
     def _roll_back(self) -> None:
@@ -172,9 +175,9 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         release: str = "17.18",
         platform: str = "C9000",
     ) -> None:
-        """The switch starts with its release, its hostname and the management interface, if it has one.
+        """Create a switch whose configuration has its release, its hostname and the management interface, if any.
 
-        With an empty `platform` it announces none, and takes the nodes of all platforms.
+        With an empty `platform` it announces none, and accepts the YANG nodes of all platforms.
         """
         clock = clock or SystemClock()
         super().__init__(name, SwitchDatastores({}, clock), capabilities, clock)
@@ -195,7 +198,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         self._datastores.startup = self._datastores.running
 
     def read(self, subtree: etree._Element | None = None, *, source: str = "running") -> etree._Element | None:
-        """Return `<native>` of a datastore, or the part that a subtree filter selects."""
+        """Return the datastore `source` as `<native>`, or the part that the filter `subtree` selects; None if empty."""
         with self.access() as datastores:
             text = render_xml(datastores.get(source), None if subtree is None else list_roots(subtree))
         return join_roots(etree.fromstring(f"<data>{text}</data>"))
@@ -203,10 +206,11 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
     def edit(
         self, native: etree._Element | str, *, sync_s: float = 0.0, user: str = "console", is_checked: bool = False
     ) -> None:
-        """Change running as a person at the console would, whatever the locks. Raises RpcFailure.
+        """Change the running configuration as a person at the console would, ignoring locks. Raises RpcFailure.
 
-        `native` is the element of an edit-config, or as text also just its content, in which `nc:` is declared.
-        The sync that follows keeps the device busy for `sync_s`. With `is_checked`, IOS may refuse a command.
+        `native` is the element of an edit-config, or as text also just its content, in which `nc:` is declared. The
+        sync that follows keeps the device busy for `sync_s`. With `is_checked`, a user with both a password and a
+        secret is refused.
         """
         if isinstance(native, str):
             root = f'<native xmlns="{NATIVE}" xmlns:nc="{load_schema().namespace}">{native}</native>'
@@ -226,7 +230,10 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
                 datastores.reload()
 
     def replace_chassis(self, serial: str, *, user: str) -> None:
-        """Become another chassis, of which an engineer has configured only the management address and one user."""
+        """Turn the switch into a new chassis with `serial`, and erase its configuration.
+
+        It keeps only its release, the management address and the local user `user`.
+        """
         self.set_power(is_on=False)
         with self.access() as datastores:
             old = datastores.running["native"]

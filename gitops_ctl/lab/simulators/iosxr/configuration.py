@@ -1,7 +1,7 @@
-"""What a configuration means to the simulated router.
+"""Reads the simulated router's configuration as XML, and decides from it whether the router is reachable.
 
-The kinds, keys and types of its nodes are the facts of Cisco's YANG. All else here reads the XML by the names in those
-models, and knows nothing of the tables or of the driver.
+The schema comes from Cisco's YANG models. The rest reads the XML by the names in those models, and does not use the
+driver's mapping tables.
 """
 
 from collections.abc import Iterator
@@ -19,18 +19,18 @@ MODELS: Final = "http://cisco.com/ns/yang/Cisco-IOS-XR-"
 
 
 def load_schema() -> YangNode:
-    """Return the root of a datastore."""
+    """Return the root of the YANG schema of the simulated IOS-XR router's configuration."""
     return XrProfile().schema
 
 
 def build_view(tree: Tree) -> etree._Element:
-    """Return a datastore as `<config>`."""
+    """Render a router's configuration tree as an XML `<config>` element."""
     text = f'<config xmlns="{NETCONF}">{render_tree(load_schema(), tree)}</config>'
     return etree.fromstring(text, etree.XMLParser(huge_tree=True))
 
 
 def find_all(element: etree._Element, path: str) -> list[etree._Element]:
-    """Return the elements at a path, in any namespace."""
+    """Return the elements at a `/`-separated path below `element`, in any namespace."""
     return element.findall("/".join(f"{{*}}{name}" for name in path.split("/")))
 
 
@@ -45,7 +45,7 @@ def index_interfaces(config: etree._Element) -> dict[str, etree._Element]:
 
 
 def list_inherited(process: etree._Element, neighbor: etree._Element) -> Iterator[etree._Element]:
-    """Yield a BGP neighbor and then the groups that it uses, the nearest first."""
+    """Yield a BGP neighbor, then the session and neighbor groups of `process` that it inherits from, nearest first."""
     chain = [neighbor]
     for entry in chain:
         yield entry
@@ -56,21 +56,28 @@ def list_inherited(process: etree._Element, neighbor: etree._Element) -> Iterato
 
 @dataclass(frozen=True, slots=True)
 class ManagementPort:
-    """The interface through which clients arrive. Only the configuration has these addresses, not the socket."""
+    """The management interface of a simulated router, which decides whether a configuration locks clients out.
+
+    The addresses are compared with the configuration only. The real socket does not use them.
+    """
 
     name: str = "MgmtEth0/RP0/CPU0/0"
     address: str = "192.0.2.10"
     client_address: str = "192.0.2.1"
 
     def to_xml(self) -> str:
-        """Return the `interfaces` element of a router that can be reached."""
+        """Return the XML that configures the management interface with its address, so that the router is reachable."""
         address = f"<address><address>{self.address}</address><netmask>255.255.255.0</netmask></address>"
         ipv4 = f'<ipv4><addresses xmlns="{MODELS}um-if-ip-address-cfg">{address}</addresses></ipv4>'
         entry = f"<interface><interface-name>{self.name}</interface-name>{ipv4}</interface>"
         return f'<interfaces xmlns="{MODELS}um-interface-cfg">{entry}</interfaces>'
 
     def is_open(self, config: etree._Element) -> bool:
-        """Return True if the interface is up with its address, and no ACL on it or on the SSH server is in the way."""
+        """Return True if `config` lets a client reach the router.
+
+        The management interface must have its address and not be shut down, and no ACL on it or on the NETCONF server
+        may deny the client.
+        """
         port = index_interfaces(config).get(self.name)
         if (
             port is None

@@ -44,7 +44,7 @@ _LINE_STATES: Final = {
 
 
 def build_operational_data(state: Record) -> list[etree._Element]:
-    """Return the top-level containers. The router leaves out that of a protocol without neighbors."""
+    """Return a simulated router's operational `state` as XML, with one tree for each YANG model that has data."""
     roots = {name: etree.fromstring(f'<{name} xmlns="{MODELS}{model}"/>') for model, name in OPERATIONAL_MODELS.items()}
     for name, model, serial in (("0/RP0/CPU0", "8800-RP", "FOC0000X0RP"), ("Rack 0", "8808", state["serial"])):
         entity = _add(roots["inventory"], "entities/entity", name=name)
@@ -68,7 +68,10 @@ def build_operational_data(state: Record) -> list[etree._Element]:
 
 
 def _add(parent: etree._Element, path: str, /, **leaves: object) -> etree._Element:
-    """Return the element at a path that has these leaves. It is created if there is none."""
+    """Return the XML element at `path` below `parent` that has these leaf values, and create it if there is none.
+
+    `_` in a leaf's name is written as `-`.
+    """
     namespace, (*above, name) = etree.QName(parent).namespace, path.split("/")
     for step in above:
         parent = _add(parent, step)

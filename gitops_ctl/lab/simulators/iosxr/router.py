@@ -29,7 +29,9 @@ _OTHER_COMMITS: Final = (
 
 
 class RouterDatastores(Datastores):
-    """Running, and a candidate for each session. A commit is permanent.
+    """The NETCONF datastores of a simulated IOS-XR router: running, and a candidate for each session.
+
+    There is no startup datastore, because a commit needs no saving.
 
     Attributes:
         line_cards: the slots that hold a card. A change takes effect with the next commit or `edit`.
@@ -125,7 +127,7 @@ class RouterDatastores(Datastores):
 
 
 class SimulatedRouter(SimulatedDevice[RouterDatastores]):
-    """One router. It starts with its hostname and its management interface, if it has one."""
+    """A simulated IOS-XR router. It starts with its hostname and its management interface, if it has one."""
 
     def __init__(
         self,
@@ -151,14 +153,15 @@ class SimulatedRouter(SimulatedDevice[RouterDatastores]):
         self.edit(management.to_xml() if management else "")
 
     def read(self) -> etree._Element:
-        """Return running as `<config>`, in the unified models."""
+        """Return the running configuration as `<config>`, without the physical ports that have no setting."""
         with self.access() as datastores:
             return build_view(hide_unconfigured_ports(datastores.running))
 
     def edit(self, config: etree._Element | str, *, user: str = "console") -> None:
-        """Commit as a person at the console would, whatever the locks and unverified. Raises RpcFailure.
+        """Commit a change as a person at the console would, ignoring locks and the checks of a commit.
 
-        `config` is the element of an edit-config, or as text also just its content, in which `nc:` is declared.
+        `config` is the element of an edit-config, or as text also just its content, in which `nc:` is declared. Raises
+        RpcFailure if the schema rejects it.
         """
         if isinstance(config, str):
             root = f'<config xmlns="{NETCONF}" xmlns:nc="{NETCONF}">{config}</config>'
@@ -168,7 +171,7 @@ class SimulatedRouter(SimulatedDevice[RouterDatastores]):
             datastores.running = store_commit(edited, datastores.line_cards, renumbers=False)
 
     def peek_view(self) -> etree._Element:
-        """Return running as XML, without waiting for the device.
+        """Return the running configuration as XML, without taking the device's lock.
 
         The result is cached, so the caller must not change it.
         """

@@ -16,8 +16,9 @@ _RPL_LEAF: Final = re.compile(r"rpl.*|.*-set-as-text|policy-global-set")
 
 
 def end_rpl_texts(element: etree._Element) -> None:
-    """Give each policy and set in an edit one line break at its end, as the router shows it.
+    """Strip the text of each route policy and set in `element`, and end it with one line break, as the router does.
 
+    `element` is changed in place, and only if it is `routing-policy`.
     https://github.com/CiscoDevNet/terraform-provider-iosxr/blob/94e95f64f466/gen/definitions/large_community_set.yaml
     """
     for leaf in element.iter("{*}*") if etree.QName(element).localname == "routing-policy" else ():
@@ -36,7 +37,11 @@ def hide_unconfigured_ports(tree: Tree) -> Tree:
 
 
 def store_commit(tree: Tree, line_cards: Collection[int], *, renumbers: bool) -> Tree:
-    """Return what running is after the commit of a tree, on a router with cards in these slots."""
+    """Return a configuration as the router stores it on a commit.
+
+    Ports whose slot is not in `line_cards` become preconfigured interfaces. A user, server or domain that is listed
+    under two numbers is merged. With `renumbers`, those lists are numbered from 0.
+    """
     tree, roots = _sort_ports(tree, line_cards), load_schema().children
     return tree | {
         name: _store_numbered(roots[name], tree[name], renumbers) for name in tree.keys() & {"aaa", "domain"}
@@ -69,11 +74,12 @@ def _replace_lists(tree: Tree, lists: dict[str, dict[Keys, Tree]]) -> Tree:
 
 
 def _store_numbered(schema: YangNode, value: Any, renumbers: bool) -> Any:
-    """Keep one entry for each user, server and domain, also if it was written under a second number.
+    """Return a subtree in which each user, server and domain has one entry, even if written under two index numbers.
 
-    The models describe the number as what sorts the list, and routers count from 0:
-    https://github.com/YangModels/yang/blob/main/vendor/cisco/xr/2442/Cisco-IOS-XR-um-aaa-tacacs-server-cfg.yang.
-    That a commit counts again is an assumption.
+    With `renumbers`, the entries are numbered from 0. The models describe the number as what sorts the list, and
+    routers count from 0:
+    https://github.com/YangModels/yang/blob/main/vendor/cisco/xr/2442/Cisco-IOS-XR-um-aaa-tacacs-server-cfg.yang. That a
+    commit counts again is an assumption.
     """
 
     def store_children(tree: Tree) -> Tree:

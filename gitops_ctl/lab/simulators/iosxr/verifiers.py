@@ -1,4 +1,4 @@
-"""What the router accepts in an edit, and refuses only at the commit. The whole commit then fails."""
+"""The checks that the simulated IOS-XR router makes at a commit, not at an edit. A failure fails the whole commit."""
 
 import re
 from collections.abc import Iterator
@@ -13,7 +13,10 @@ _REMOTE_AS: Final = ("remote-as", "remote-as-list")
 
 
 def verify_commit(old: etree._Element, new: etree._Element) -> None:
-    """Raise the first RpcFailure that the configuration `new` has and `old` does not have already."""
+    """Raise RpcFailure if the configuration `new` breaks an IOS-XR rule for VRFs, route policies or BGP.
+
+    A violation that `old` has already is ignored.
+    """
     known = {(failure.path, str(failure)) for failure in _list_failures(old, old)}
     for failure in _list_failures(old, new):
         if (failure.path, str(failure)) not in known:

@@ -10,7 +10,7 @@ from gitops_ctl.lab.simulators.netconf.tree import Tree
 
 @dataclass(slots=True)
 class PendingCommit:
-    """A confirmed commit that waits for its confirm. `backup` is running as it was before."""
+    """A NETCONF confirmed commit that awaits its confirmation. At `deadline_s`, running returns to `backup`."""
 
     backup: Tree
     deadline_s: float
@@ -19,11 +19,13 @@ class PendingCommit:
 
 
 class Datastores(ABC):
-    """Running, with its locks and its rollback timer. A subclass adds the candidate.
+    """The base class of a simulated device's NETCONF datastores: running, its locks and its rollback timer.
+
+    A subclass adds the candidate.
 
     Attributes:
-        last_read: the tree, the filter and the result of the last get-config.
-        work_s: the time that the changes since the last reply have taken.
+        last_read: a cache of the last get-config: its tree, its filter and its result.
+        work_s: the simulated time that requests have taken since the last reply, by which the next one is delayed.
     """
 
     def __init__(self, initial: Tree, clock: Clock) -> None:
@@ -51,7 +53,10 @@ class Datastores(ABC):
 
     @abstractmethod
     def commit(self, session_id: int, *, persist_id: str | None, timeout_s: int | None, persist: str | None) -> None:
-        """Commit the candidate. With `timeout_s`, it is rolled back unless another commit follows within that time."""
+        """Commit the candidate. With `timeout_s`, it is rolled back unless another commit follows within that time.
+
+        `persist` is a token with which such a commit outlives its session. `persist_id` presents that token later.
+        """
 
     @abstractmethod
     def run_sync(self) -> None:

@@ -18,10 +18,11 @@ D = TypeVar("D", bound=Datastores)
 
 @dataclass(slots=True)
 class Fault:
-    """A fault injected at the request `on`: `hello`, the name of an RPC, or empty for any RPC.
+    """A fault to inject into a simulated device's NETCONF sessions. `on` is `hello`, an RPC's name, or "" for any RPC.
 
     Kinds: `drop-before` and `drop-after` close the connection before or after the request takes effect. `refuse`
-    replies with an error. `ignore` replies `<ok/>` and does nothing. `silent` never replies.
+    replies with an error. `ignore` replies `<ok/>` and does nothing. `silent` never replies. At the hello, every kind
+    closes the connection.
     """
 
     kind: Literal["drop-before", "drop-after", "refuse", "ignore", "silent"]
@@ -39,17 +40,24 @@ class Fault:
 
 
 class Network(Protocol):
-    """Turns the configuration of a device into the state of its neighbors."""
+    """What a simulated device is cabled to. It derives the state of the device's neighbors from its configuration."""
 
     def configure(self, running: Tree, /) -> None:
-        """Take the running configuration. It is the same object for as long as it has not changed."""
+        """Receive the device's running configuration, around each access to the device.
+
+        It is the same object for as long as it has not changed.
+        """
 
     def observe(self) -> dict[str, Any]:
-        """Return keys of the operational state, as `models` reads them."""
+        """Return the entries, such as `bgp` or `cdp`, that override those of the device's operational state."""
 
 
 class SimulatedDevice(ABC, Generic[D]):
-    """One device. Its methods may be called from any thread; its timer follows `clock` and needs no task."""
+    """The base class of the simulated switch and router: datastores, NETCONF sessions, operational state and faults.
+
+    Its methods may be called from any thread. The rollback timer is checked against `clock` on access, and needs no
+    task.
+    """
 
     def __init__(self, name: str, datastores: D, capabilities: tuple[str, ...], clock: Clock) -> None:
         self.name = name
@@ -89,17 +97,23 @@ class SimulatedDevice(ABC, Generic[D]):
         """Return True if the running configuration lets a new connection in."""
 
     def _select_cabled(self, running: Tree) -> Tree:
-        """Return the part of running that `network` is given."""
+        """Return the part of the running configuration that is passed to `network.configure`; by default all of it."""
         return running
 
     def peek_running(self) -> Tree:
-        """Return running without waiting for the device, so that two devices can look at each other."""
+        """Return the running configuration without taking the device's lock, so that two devices can read each other.
+
+        If a confirmed commit has expired, the configuration from before it is returned.
+        """
         pending = self._datastores.pending
         return pending.backup if pending and self.clock.boot_s() >= pending.deadline_s else self._datastores.running
 
     @contextmanager
     def access(self, user: str = "") -> Iterator[D]:
-        """Yield the datastores as they are now, to one thread at a time. Notifications name `user` for a change."""
+        """Lock the device, and yield its datastores. An expired confirmed commit is rolled back first.
+
+        If the block changes the running configuration, subscribers are notified that `user` did it.
+        """
         with self._mutex:
             before = self._datastores.running
             self._datastores.run_timer()
@@ -109,7 +123,7 @@ class SimulatedDevice(ABC, Generic[D]):
             self._settle(before, user)
 
     def subscribe(self, session_id: int, notify: Callable[[str], None]) -> None:
-        """Call `notify` with the user of each change of running, until the session ends."""
+        """Until the session ends, call `notify` with the user's name on each change of the running configuration."""
         self._subscribers[session_id] = notify
 
     def _settle(self, before: Tree, user: str) -> None:
@@ -121,7 +135,7 @@ class SimulatedDevice(ABC, Generic[D]):
             self.network.configure(self._select_cabled(self._datastores.running))
 
     def observe(self) -> dict[str, Any]:
-        """Return the operational state, with what the network overrides."""
+        """Return the device's operational state: `operational`, with the entries of `network` taking precedence."""
         return self.operational | (self.network.observe() if self.network else {})
 
     def inject(self, fault: Fault) -> None:
@@ -129,7 +143,10 @@ class SimulatedDevice(ABC, Generic[D]):
             self.faults.append(fault)
 
     def take_fault(self, request: str) -> Fault | None:
-        """Return the fault that is due at this request, and count it."""
+        """Return the injected fault that is due for `request`, an RPC's name or `hello`, or None.
+
+        The call counts against the fault's `skip` or `times`, and a fault that is used up is removed.
+        """
         with self._mutex:
             for fault in self.faults:
                 if fault.on != request and (fault.on or request == "hello"):
@@ -147,7 +164,7 @@ class SimulatedDevice(ABC, Generic[D]):
             return datastores.pending is not None
 
     def admit_connection(self) -> bool:
-        """Count a new connection, or return False if it is above the rate limit."""
+        """Return True and record a new connection, or False if the last was less than `connection_interval_s` ago."""
         with self._mutex:
             if (now_s := self.clock.boot_s()) < self._admitted_s + self.connection_interval_s:
                 return False

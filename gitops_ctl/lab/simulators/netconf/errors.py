@@ -4,7 +4,7 @@ from xml.sax.saxutils import escape
 
 
 class RpcFailure(Exception):
-    """A request that the device rejects. `info` is the XML content of `error-info`."""
+    """A NETCONF `rpc-error` with which a simulated device rejects a request. `info` is the XML of `error-info`."""
 
     def __init__(self, tag: str, message: str, *, path: str = "", info: str = "") -> None:
         super().__init__(message)

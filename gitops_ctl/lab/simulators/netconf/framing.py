@@ -9,7 +9,7 @@ _HEADER = re.compile(rb"\n#([1-9][0-9]*|#)\n")
 
 
 class Wire:
-    """Sends and receives messages. Set `chunked` once both peers have announced base:1.1."""
+    """Sends and receives framed NETCONF messages on two streams. Set `chunked` once both peers announce base:1.1."""
 
     def __init__(self, incoming: BinaryIO, outgoing: BinaryIO) -> None:
         self._in = incoming
@@ -18,7 +18,7 @@ class Wire:
         self.chunked = False
 
     def receive(self) -> bytes | None:
-        """Return the next message, or None if the client has disconnected."""
+        """Return the next NETCONF message, or None if the client has disconnected or a chunk header is invalid."""
         return self._read_chunks() if self.chunked else self._read_until_end_marker()
 
     def send(self, message: bytes) -> None:
@@ -27,7 +27,7 @@ class Wire:
         self.write(framed)
 
     def write(self, raw: bytes) -> None:
-        """Write raw bytes without framing. A notification comes from the thread that made the change."""
+        """Write and flush raw bytes without framing. It takes a lock, since other threads send notifications."""
         with self._write_lock:
             self._out.write(raw)
             self._out.flush()

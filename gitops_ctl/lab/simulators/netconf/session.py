@@ -22,7 +22,10 @@ T = TypeVar("T", bound=SimulatedDevice[Any])
 
 
 class DeviceSession(ABC, Generic[T, D]):
-    """Answers the requests of one client. `disconnect` closes its connection."""
+    """The base class of one client's NETCONF session with a simulated device. It handles the standard RPCs.
+
+    `disconnect` closes the client's connection.
+    """
 
     def __init__(self, device: T, wire: Wire, disconnect: Callable[[], None], user: str = "") -> None:
         self._device = device
@@ -47,7 +50,7 @@ class DeviceSession(ABC, Generic[T, D]):
 
     @abstractmethod
     def _list_capabilities(self) -> list[str]:
-        """Return the modules, and what else only this kind of device lists in its hello."""
+        """Return the capabilities, such as YANG modules, that this kind of device adds to the common hello."""
 
     @abstractmethod
     def _get(self, datastores: D, request: etree._Element) -> str: ...
@@ -91,7 +94,7 @@ class DeviceSession(ABC, Generic[T, D]):
         return theirs is not None
 
     def _respond(self, rpc: etree._Element) -> bool:
-        """Answer one request; returns False if the session ends."""
+        """Answer one NETCONF request, or inject the fault that is due for it. Return False if the session ends."""
         name = etree.QName(rpc[0]).localname
         if not self._device.note_request(self._id):
             return False

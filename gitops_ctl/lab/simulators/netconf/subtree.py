@@ -18,7 +18,7 @@ def apply_filter(trees: list[etree._Element], subtree: etree._Element | None) ->
 
 
 def _select(pattern: etree._Element, node: etree._Element) -> etree._Element | None:
-    """Return a copy of `node` reduced to the pattern, or None if nothing is selected."""
+    """Return a copy of `node` reduced to what the subtree filter element `pattern` selects, or None if nothing."""
     if len(pattern) == 0:
         return deepcopy(node)
     matches = [part for part in pattern if len(part) == 0 and (part.text or "").strip()]

@@ -23,7 +23,7 @@ _LISTS: Final = ("list", "leaf-list")
 
 
 def get_node(tree: Any, *path: object) -> Any:
-    """Return the node at a path of names and keys, or None."""
+    """Return the node of a configuration tree at a path of child names and list keys, or None if it is missing."""
     for step in path:
         tree = None if tree is None else tree.get(step)
     return tree
@@ -63,9 +63,9 @@ def _edit_children(schema: YangNode, old: Tree, elements: Sequence[etree._Elemen
 
 
 def _get_child(schema: YangNode, name: str) -> YangNode:
-    """Return the schema node of a child, also if this release lacks it.
+    """Return the schema node of the child `name`, even if the device's present release lacks that node.
 
-    The tree can hold nodes of another release, from before the version was changed.
+    The configuration can hold nodes of another release, from before the version was changed.
     """
     return schema.children.get(name) or schema.missing[name]
 
@@ -78,9 +78,9 @@ def _find_child(schema: YangNode, element: etree._Element, path: str) -> str:
 
 
 def _select_case(schema: YangNode, tree: Tree, name: str, written: dict[str, YangNode], path: str) -> None:
-    """Mark the nodes in the other cases of a YANG choice as removed, when the node `name` is written.
+    """Set to None the siblings in `tree` that are in another case of a YANG choice than the node `name`.
 
-    Raises RpcFailure if one edit writes two cases.
+    `written` collects the nodes that this edit has set. Raises RpcFailure if one edit writes two cases.
     """
     node = schema.children[name]
     if any(node.excludes(other) for other in written.values()):
@@ -92,7 +92,10 @@ def _select_case(schema: YangNode, tree: Tree, name: str, written: dict[str, Yan
 
 
 def _edit_node(node: YangNode, old: Any, element: etree._Element, operation: str, path: str) -> Any:
-    """Return the new value of a leaf, a container or an entry; None if it does not exist afterwards."""
+    """Apply an edit-config `operation` to a leaf, container or list entry whose value is `old`.
+
+    Returns the new value, or None if the node does not exist afterwards. Raises RpcFailure.
+    """
     if operation not in ("merge", "replace", "create", "delete", "remove", "none"):
         raise RpcFailure("bad-attribute", f"unknown operation {operation}", path=path)
     if operation == "create" and old is not None:
@@ -119,7 +122,7 @@ def _read_value(node: YangNode, element: etree._Element, path: str) -> str:
 
 
 def _edit_entry(node: YangNode, entries: dict[Keys, Any], element: etree._Element, operation: str, path: str) -> bool:
-    """Edit one entry in `entries`; returns True if it exists afterwards."""
+    """Apply an edit-config element to one entry of a YANG list, in `entries` itself. Return True if it then exists."""
     keys = _read_keys(node, element, path)
     path += "".join(f"[{name}='{value}']" for name, value in zip(node.keys or (".",), keys, strict=True))
     entry = _edit_node(node, entries.get(keys), element, operation, path)
@@ -142,7 +145,7 @@ def _read_keys(node: YangNode, element: etree._Element, path: str) -> Keys:
 
 
 def render_tree(schema: YangNode, tree: Tree, filters: Sequence[etree._Element] | None = None) -> str:
-    """Return the XML of what the subtree filters select; without filters, of everything."""
+    """Return as XML the parts of a configuration tree that the NETCONF subtree `filters` select. None selects all."""
     return _render_children(schema, tree) if filters is None else _select_children(schema, tree, filters)
 
 
@@ -189,7 +192,7 @@ def _select_children(schema: YangNode, tree: Tree, filters: Sequence[etree._Elem
 
 
 def _select(node: YangNode, value: Any, filters: list[etree._Element]) -> str | None:
-    """Return the selected content of one instance, or None if no filter selects it."""
+    """Return the XML content that the subtree filters select from one leaf, container or list entry, or None."""
     if isinstance(value, str):
         is_selected = any((element.text or "").strip() in ("", value) for element in filters)
         return _render(node, value) if is_selected else None

@@ -30,7 +30,10 @@ SENSITIVE = {"MachineConfigs.config.talos.dev"}
 
 
 async def authorize(tls_proxy: TalosTlsProxy, method: str, context: CallContext) -> set[str]:
-    """Return the caller's roles. Abort the call if they are insufficient or it targets another machine."""
+    """Return the Talos roles of the caller's certificate, or abort the gRPC call if they do not permit `method`.
+
+    A call with `node` or `nodes` metadata, which asks to be forwarded, is aborted too.
+    """
     metadata = context.invocation_metadata() or ()
     nodes = [value for key, value in metadata if key == "node"]
     if len(nodes) > 1:

@@ -1,4 +1,4 @@
-"""A minimal Kubernetes client for the manifest controller and the manifest sync."""
+"""A minimal Kubernetes client with which a simulated Talos machine applies its manifests."""
 
 import asyncio
 import base64
@@ -32,7 +32,7 @@ class ClusterError(Exception):
 
 
 class TargetApiClient:
-    """A client with an administrator's kubeconfig, to be used with `async with`."""
+    """A Kubernetes client for a simulated Talos machine, with an administrator's kubeconfig. Use `async with`."""
 
     def __init__(self, kubeconfig: Path) -> None:
         self._path = kubeconfig
@@ -57,7 +57,7 @@ class TargetApiClient:
 
     @asynccontextmanager
     async def mutex(self) -> AsyncIterator[None]:
-        """Let one machine act at a time. Talos uses a mutex in etcd for this."""
+        """Hold a file lock, so that one simulated machine at a time changes the cluster. Talos uses a mutex in etcd."""
         with self._path.with_suffix(".mutex").open("ab") as lock:
             # Poll: a thread blocked in flock cannot be cancelled and would keep the process alive.
             while True:
@@ -79,16 +79,16 @@ class TargetApiClient:
         return await self._call("PATCH", get_object_path(obj) + query, obj, content_type=kind)
 
     async def delete(self, obj: dict[str, Any]) -> None:
-        """Delete an object in the background, if it exists."""
+        """Delete an object if it exists, with background deletion of its dependents."""
         await self._call("DELETE", get_object_path(obj), {"propagationPolicy": "Background"})
 
     async def read_inventory(self, name: str) -> dict[str, str]:
-        """Return the entries of an inventory, or none if it does not exist."""
+        """Return the data of the ConfigMap `name` in kube-system, which lists the applied objects; empty if missing."""
         result = await self.get(_build_inventory(name, {}))
         return dict((result or {}).get("data") or {})
 
     async def write_inventory(self, name: str, entries: dict[str, str]) -> None:
-        """Replace the entries of an inventory."""
+        """Create or replace the data of the ConfigMap `name` in kube-system, which lists the applied objects."""
         obj = _build_inventory(name, entries)
         live = await self.get(obj)
         if live is None:
@@ -113,7 +113,7 @@ class TargetApiClient:
 
 
 def get_object_path(obj: dict[str, Any]) -> str:
-    """Return the API path of an object whose kind is in `_PLURALS`."""
+    """Return the API path of a ConfigMap, DaemonSet, ServiceAccount or ClusterRoleBinding."""
     version, metadata = obj["apiVersion"], obj["metadata"]
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
     space = f"/namespaces/{metadata['namespace']}" if metadata.get("namespace") else ""

@@ -42,13 +42,13 @@ class ProxySettings:
 
     @cached_property
     def file(self) -> str:
-        """The kube-proxy configuration file. Cached, because many responses include its checksum."""
+        """The YAML text of kube-proxy's configuration file. Cached, because many responses include its checksum."""
         head = {"apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration", "mode": self.mode}
         return yaml.safe_dump({**head, **(self.config or {})})
 
 
 class SimulatedConfig:
-    """A parsed machine configuration."""
+    """A parsed Talos machine configuration. Creating it raises ParseError for bad YAML or a duplicate document."""
 
     def __init__(self, text: bytes) -> None:
         try:
@@ -110,7 +110,7 @@ class SimulatedConfig:
         return {name: value for name, value in (self.get_block("machine") or {}).items() if name in _READ_AT_BOOT}
 
     def get_block(self, *path: str) -> dict[str, Any] | None:
-        """Return the mapping at `path` in the legacy v1alpha1 document."""
+        """Return the mapping at `path` in the legacy v1alpha1 document, or None if there is none."""
         result: Any = self.legacy or {}
         for step in path:
             result = result.get(step) if isinstance(result, dict) else None

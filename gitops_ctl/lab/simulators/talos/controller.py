@@ -22,7 +22,10 @@ _RETRY_S = 1.0
 
 
 async def run_manifest_controller(machine: SimulatedMachine, kubeconfig: Path) -> None:
-    """Run until cancelled."""
+    """Create a control plane machine's missing manifest objects in the cluster, whenever its manifests change.
+
+    It waits for a healthy etcd, retries after errors, and runs until cancelled.
+    """
     last_inputs: object = None
     while True:
         await machine.wait_until(partial(_has_new_inputs, machine, last_inputs))
@@ -45,14 +48,17 @@ def _has_new_inputs(machine: SimulatedMachine, last_inputs: object) -> bool:
 
 
 def _get_inputs(machine: SimulatedMachine) -> object:
-    """Return a value that changes with the rendered manifests, or None while etcd is unhealthy."""
+    """Return a value that changes with the machine's manifests. None means a worker, or an unhealthy etcd."""
     if machine.machine_type != "controlplane" or not machine.services()["etcd"].healthy:
         return None
     return repr(machine.manifests())
 
 
 async def apply_manifests(cluster: TargetApiClient, objects: list[dict[str, Any]]) -> None:
-    """Create the missing objects and record them in the inventory."""
+    """Create each object that the cluster lacks, and list all in Talos's inventory ConfigMap.
+
+    An object that the inventory already lists is skipped, even if it was deleted.
+    """
     async with cluster.mutex():
         entries = await cluster.read_inventory(INVENTORY)
         try:

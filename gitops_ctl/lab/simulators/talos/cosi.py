@@ -33,7 +33,7 @@ NAMESPACES = {"config", "controlplane", "k8s", "runtime"}
 
 @dataclass(frozen=True)
 class CosiResource:
-    """One resource. `yaml_value` overrides its YAML form where that differs from `spec`."""
+    """One resource of Talos's COSI API. `yaml_value` overrides its YAML form where that differs from `spec`."""
 
     spec: Message
     yaml_value: object = None
@@ -163,7 +163,7 @@ def _ready(is_ready: bool) -> dict[str, str]:
 
 
 class StateService(state_pb2_grpc.StateServicer):
-    """Serves `RESOURCES`."""
+    """The read-only COSI gRPC service of a simulated Talos machine: Get, List and Watch. Writes are denied."""
 
     def __init__(self, machine: SimulatedMachine, *, tls_proxy: TalosTlsProxy, faults: TalosFaults) -> None:
         self._machine = machine

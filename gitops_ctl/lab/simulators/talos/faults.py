@@ -32,7 +32,7 @@ class TalosFault:
 
 
 class TalosFaults:
-    """The pending faults of one machine."""
+    """The faults that are to be injected into the API calls of one simulated Talos machine."""
 
     def __init__(self, abort_connections: Callable[[], None]) -> None:
         self._faults: list[TalosFault] = []
@@ -48,7 +48,7 @@ class TalosFaults:
         self._faults.clear()
 
     async def before(self, method: str, context: CallContext) -> None:
-        """Inject the faults that occur before a call takes effect."""
+        """Inject the faults for `method` that precede a call's effect: a delay, error, outage or disconnect."""
         for fault in self._list_matching(method):
             if fault.kind == "unavailable":
                 if time.monotonic() < fault.since + fault.seconds:
@@ -66,7 +66,7 @@ class TalosFaults:
                 await self._drop()
 
     async def after(self, method: str) -> None:
-        """Inject the faults that occur after a call takes effect and before its reply."""
+        """Drop all connections if a `drop-after` fault matches `method`. Call it after the effect, before the reply."""
         for fault in self._list_matching(method):
             if fault.kind == "drop-after":
                 self._consume(fault)

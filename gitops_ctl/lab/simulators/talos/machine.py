@@ -22,7 +22,7 @@ _TYPES = {"controlplane": 2, "worker": 3, "init": 1, "unknown": 0}
 
 @dataclass
 class Service:
-    """State of one service."""
+    """Whether one system service of a simulated Talos machine is running and healthy."""
 
     running: bool = True
     healthy: bool = True
@@ -30,7 +30,7 @@ class Service:
 
 @dataclass
 class MachineOverrides:
-    """Behavior that tests override. It is lost when the process restarts."""
+    """Settings with which tests change a simulated Talos machine's health and timing. They are not saved."""
 
     kubeprism_healthy: bool = True
     machine_type: str = ""
@@ -44,7 +44,7 @@ class MachineOverrides:
 
 
 class SimulatedMachine:
-    """The machine behind the Talos API."""
+    """The runtime state of a simulated Talos machine: its configurations, services, static Pods and manifests."""
 
     def __init__(self, state: StateFile) -> None:
         self.state = state
@@ -57,7 +57,7 @@ class SimulatedMachine:
         self.boot()
 
     def boot(self) -> None:
-        """Boot with the saved configuration."""
+        """Boot with the saved configuration and a new boot ID. A configuration that was only being tried is lost."""
         self.cancel_rollback()
         self.state.boots += 1
         self.state.save()
@@ -96,7 +96,10 @@ class SimulatedMachine:
         return self._rollback is not None
 
     def apply_config(self, config: SimulatedConfig, *, mode: str, try_s: float = 60.0) -> None:
-        """Save and activate a configuration. `STAGED` only saves it, and `TRY` only activates it for `try_s`."""
+        """Save and activate a machine configuration.
+
+        Mode `STAGED` only saves it. Mode `TRY` only activates it, and undoes that after `try_s` seconds.
+        """
         if mode == "TRY":
             self._before_try = self._before_try if self.is_trying else self.active.text
             self.cancel_rollback()
@@ -112,13 +115,13 @@ class SimulatedMachine:
             self._activate(config)
 
     def cancel_rollback(self) -> None:
-        """Keep a configuration that was applied in try mode."""
+        """Cancel the timer that would undo a configuration applied in try mode, if one is running."""
         if self._rollback is not None:
             self._rollback.cancel()
             self._rollback = None
 
     def services(self) -> dict[str, Service]:
-        """Return the running services by name. The kubelet is briefly missing after an apply.
+        """Return the running services by name. The kubelet is briefly missing after the configuration changes.
 
         A service that does not run has no resource (machined/pkg/controllers/v1alpha1/service.go).
         """
@@ -128,14 +131,20 @@ class SimulatedMachine:
         return {name: Service(healthy=name not in self.staging.unhealthy_services) for name in names}
 
     def manifests(self) -> dict[str, list[dict[str, Any]]]:
-        """Return the manifests that this machine renders. A worker renders none."""
+        """Return the kube-proxy objects that this machine renders, by manifest name.
+
+        The result is empty on a worker, or if kube-proxy is disabled.
+        """
         if self.machine_type != "controlplane":
             return {}
         proxy = (self._rendered if time.monotonic() < self._render_at else self.active).proxy
         return {MANIFEST: render_kube_proxy(proxy)} if proxy.enabled else {}
 
     def static_pods(self) -> dict[str, bool]:
-        """Return readiness by `namespace/name` (machined/pkg/controllers/k8s/kubelet_static_pod.go)."""
+        """Return whether each static Pod of the control plane is ready, by `namespace/name`. A worker has none.
+
+        Source: machined/pkg/controllers/k8s/kubelet_static_pod.go.
+        """
         if self.machine_type != "controlplane":
             return {}
         return {f"kube-system/{name}-{self.state.nodename}": self.staging.static_pods_ready for name in STATIC_PODS}

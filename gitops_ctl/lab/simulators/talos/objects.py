@@ -16,7 +16,7 @@ _LABELS = {"tier": "node", "k8s-app": "kube-proxy"}
 
 
 def checksum(proxy: ProxySettings) -> str:
-    """Return the checksum of the kube-proxy configuration, or "" for the legacy form."""
+    """Return the SHA-256 of kube-proxy's configuration file, or "" for legacy settings, which have no such file."""
     if proxy.config is None:
         return ""
     return hashlib.sha256(proxy.file.encode()).hexdigest()
@@ -56,7 +56,7 @@ def render_kube_proxy(proxy: ProxySettings) -> list[dict[str, Any]]:
 
 
 def inventory_key(obj: dict[str, Any]) -> str:
-    """Return the key of an object in the inventory."""
+    """Return an object's key in Talos's inventory ConfigMap of applied objects: `NAMESPACE_NAME_GROUP_KIND`."""
     group = obj["apiVersion"].rpartition("/")[0]
     metadata = obj["metadata"]
     name = metadata["name"].replace(":", "__") if group == "rbac.authorization.k8s.io" else metadata["name"]
@@ -64,7 +64,7 @@ def inventory_key(obj: dict[str, Any]) -> str:
 
 
 def with_annotation(obj: dict[str, Any]) -> dict[str, Any]:
-    """Return a copy with the annotation that names its inventory."""
+    """Return a copy of an object with the annotation that names Talos's inventory ConfigMap as its owner."""
     metadata = obj["metadata"]
     return {**obj, "metadata": {**metadata, "annotations": {**metadata.get("annotations", {}), ANNOTATION: INVENTORY}}}
 

@@ -26,7 +26,7 @@ _STAGED = "Staged configuration to be applied after the next reboot"
 
 
 class MachineService(machine_pb2_grpc.MachineServiceServicer):
-    """The machine service of one machine. `calls` counts the calls by method."""
+    """The gRPC MachineService of one simulated Talos machine. `calls` counts the authorized calls by method."""
 
     def __init__(
         self, machine: SimulatedMachine, *, tls_proxy: TalosTlsProxy, faults: TalosFaults, kubeconfig: Path | None
@@ -77,7 +77,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
     async def Reboot(self, request: Any, context: CallContext) -> machine_pb2.RebootResponse:
         """Start a reboot, and reply before it takes effect.
 
-        A second request succeeds too, but does nothing meanwhile.
+        A request during a reboot that has begun succeeds too, but starts no other.
         """
         await authorize(self._tls_proxy, "Reboot", context)
         self._count("Reboot")
@@ -183,7 +183,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
 
 
 def build_unterminated_archive(kubeconfig: bytes) -> bytes:
-    """Return the archive as Talos sends it, without padding or end-of-archive blocks."""
+    """Return a kubeconfig as the gzipped tar archive that Talos sends, without padding or end-of-archive blocks."""
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
         member = tarfile.TarInfo("kubeconfig")

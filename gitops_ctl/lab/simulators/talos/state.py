@@ -16,7 +16,10 @@ from typing import Any
 
 @dataclass
 class StateFile:
-    """The state file of one machine. `applies` lists the applied configurations, oldest first."""
+    """The saved state of one simulated Talos machine, in a JSON file.
+
+    `persistent` is the configuration that it boots with. `applies` has the mode and hash of each apply, oldest first.
+    """
 
     path: Path
     nodename: str
@@ -58,5 +61,5 @@ class StateFile:
 
 
 def sha256(text: bytes) -> str:
-    """Hash a configuration in the format that gitops-ctl uses."""
+    """Return the digest of a machine configuration as `sha256:HEX`, the format that gitops-ctl uses."""
     return f"sha256:{hashlib.sha256(text).hexdigest()}"

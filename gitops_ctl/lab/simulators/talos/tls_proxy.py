@@ -19,7 +19,10 @@ _CHUNK = 64 * 1024
 
 
 class TalosTlsProxy:
-    """Forwards connections to the gRPC server on `inner_port`."""
+    """Terminates mutual TLS for a simulated Talos machine, and forwards to the gRPC server on `inner_port`.
+
+    It remembers the roles in each connection's client certificate.
+    """
 
     def __init__(self, *, ca: Path, certificate: Path, key: Path, inner_port: int) -> None:
         self._files = ca, certificate, key
@@ -37,17 +40,20 @@ class TalosTlsProxy:
         await self._listen()
 
     async def set_alpn(self, offered: bool) -> None:
-        """Enable or disable ALPN for new connections."""
+        """Enable or disable ALPN in the TLS handshake. Open connections are aborted."""
         self._with_alpn = offered
         await self._relisten()
 
     async def set_listening(self, listening: bool) -> None:
-        """Accept or refuse connections."""
+        """Accept or refuse new connections. Open connections are aborted either way."""
         self._listening = listening
         await self._relisten()
 
     def get_roles(self, peer: str) -> tuple[str, ...]:
-        """Return the roles of a connection. `peer` has gRPC's form, `ipv4:127.0.0.1:PORT`."""
+        """Return the Talos roles in the client certificate of a forwarded connection, or none if it is unknown.
+
+        `peer` has gRPC's form, `ipv4:127.0.0.1:PORT`.
+        """
         return self._roles.get(int(peer.rpartition(":")[2]), ())
 
     def abort_connections(self) -> None:

@@ -1,4 +1,4 @@
-"""Device credentials, and the sites that use them."""
+"""The simulated Catalyst Center's API for global device credentials, and for assigning them to sites."""
 
 from collections.abc import Callable
 from functools import partial
@@ -67,9 +67,9 @@ def _read_site(call: ApiCall) -> Record:
 
 
 def _assign(call: ApiCall) -> Callable[[], object]:
-    """Return the change that assigns device credentials to a site.
+    """Validate a request that assigns device credentials to a site, and return the function that carries it out.
 
-    A slot that the request leaves out keeps its value.
+    A credential type that the request leaves out keeps its value. The site Global needs every type.
     """
     site_id, design = call.find("sites")["id"], call.store.design
     if site_id == design.root_id and len(drop_members(call.body)) < len(CREDENTIAL_SLOTS):

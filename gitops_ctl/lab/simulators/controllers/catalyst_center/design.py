@@ -45,7 +45,7 @@ _SPACES: Final = {"ipV4AddressSpace": 4, "ipV6AddressSpace": 6}
 
 
 class Rejection(Exception):
-    """A change breaks a rule, so its task fails."""
+    """Raised when a change breaks a rule of the simulated Catalyst Center. The change's task then fails with `code`."""
 
     def __init__(self, reason: str, code: str = "") -> None:
         super().__init__(reason)
@@ -112,7 +112,7 @@ _SCHEMAS: Final[Mapping[str, type[Struct]]] = {
 
 
 def validate_body(kind: str, body: bytes) -> Record:
-    """Return a request body without its nulls.
+    """Parse and validate the JSON body for an area, building, floor, pool or reservation, and drop its nulls.
 
     Raises:
         msgspec.DecodeError: a member is missing, unknown or of the wrong type.
@@ -122,7 +122,7 @@ def validate_body(kind: str, body: bytes) -> Record:
 
 
 def require(condition: object, reason: str) -> None:
-    """Fail the task unless the condition holds."""
+    """Raise Rejection with `reason`, which fails the simulated task, unless `condition` is true."""
     if not condition:
         raise Rejection(reason)
 
@@ -155,11 +155,13 @@ def _require_unchanged(old: Record | None, new: Record, *members: str) -> None:
 
 
 class NetworkDesign:
-    """Objects by id, in the shape of the API's replies. A method that raises Rejection changes nothing.
+    """The sites, IP pools, reservations and site settings of a simulated Catalyst Center, with their rules.
+
+    Objects are kept by id, as the API's replies show them. A method that raises Rejection changes none.
 
     Attributes:
         sites: the dimensions of a floor are in meters; `render_site` converts them.
-        settings: by site id, the members that the site sets itself.
+        settings: by site id, the settings that the site does not inherit.
         devices: the inventory. A device with a `siteId` keeps that site from being deleted.
     """
 
@@ -193,7 +195,10 @@ class NetworkDesign:
         return {"pool": self.pools, "reservation": self.reservations}.get(kind, self.sites)
 
     def save(self, kind: str, body: Record, identifier: str = "") -> str:
-        """Create an object, or replace the one with `identifier`, and return its id."""
+        """Create a site, pool or reservation, or replace the one with `identifier`, and return its id.
+
+        Raises Rejection if the result would break a rule.
+        """
         records = self.get_records(kind)
         require(not identifier or identifier in records, "The object does not exist")
         record, old = {"id": identifier or self.create_id(), **body}, records.get(identifier)
@@ -268,10 +273,10 @@ class NetworkDesign:
         require(not space.get("slaacSupport") or network.prefixlen == 64, "SLAAC needs a prefix length of 64")
 
     def read_settings(self, site_id: str, members: Iterable[str], *, inherited: bool) -> Record:
-        """Return the named settings of a site, without secrets.
+        """Return the settings `members` of a site by name, without shared secrets.
 
-        With `inherited`, a missing value comes from the sites above. Without it, None means inherited. An empty object
-        means unset.
+        With `inherited`, a setting that the site lacks comes from the nearest site above that has it, and names that
+        site. Without it, such a setting is None. An empty object means that the setting is unset.
         """
         result: Record = {}
         for member in members:
@@ -288,7 +293,10 @@ class NetworkDesign:
 
 
 def render_site(site: Record, unit: str) -> Record:
-    """Return a site as a reply shows it. Like the real controller's, a converted length has a rounding error."""
+    """Return a site as a reply shows it, with a floor's dimensions converted to `unit`, feet or meters.
+
+    Like the real controller's, a converted length has a rounding error.
+    """
     if site["type"] != "floor":
         return site
     return {**site, **{name: round(site[name], 4) / _METERS[unit] for name in _DIMENSIONS}, "unitsOfMeasure": unit}

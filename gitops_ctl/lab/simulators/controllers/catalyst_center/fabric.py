@@ -1,4 +1,4 @@
-"""SD-Access: fabric sites, virtual networks, gateways, device roles, handoffs and ports."""
+"""The simulated Catalyst Center's SD-Access API: fabrics, virtual networks, gateways, roles, handoffs and ports."""
 
 import itertools
 from collections.abc import Callable
@@ -463,9 +463,9 @@ def _update_profiles(call: ApiCall) -> Callable[[], object]:
 
 
 def _update_transits(call: ApiCall) -> Callable[[], object]:
-    """Return the change that updates SD-Access transit handoffs.
+    """Validate a request that updates SD-Access transit handoffs, and return the function that saves them.
 
-    The request has no ids, so each is found by its device.
+    The request has no ids, so each handoff is found by its device.
     """
     for item in call.body:
         for old in call.store.select("sdaTransits", networkDeviceId=item.get("networkDeviceId")):

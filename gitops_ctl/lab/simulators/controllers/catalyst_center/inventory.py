@@ -1,4 +1,4 @@
-"""Devices: their sites, roles, provisioning and tags."""
+"""The simulated Catalyst Center's API for devices: their sites, roles, provisioning and tags."""
 
 from collections.abc import Callable
 from functools import partial

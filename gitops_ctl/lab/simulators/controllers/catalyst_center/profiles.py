@@ -1,4 +1,4 @@
-"""Network profiles, and the sites that they are assigned to."""
+"""The simulated Catalyst Center's API for network profiles, and for assigning them to sites."""
 
 from collections.abc import Callable
 from functools import partial
@@ -92,7 +92,10 @@ def _assign(call: ApiCall) -> Callable[[], object]:
 
 
 def _unassign(call: ApiCall) -> Callable[[], object]:
-    """Return the change that removes a profile from sites. A site that only inherits it keeps it, without an error."""
+    """Return the function that removes a network profile from the sites that the request names.
+
+    A site that only inherits the profile keeps it, without an error.
+    """
     profile = _find_profile(call)
     site_ids = [call.ids["site"]] if "site" in call.ids else call.query.get("siteId", "").split(",")
     assigned = call.store.select("siteAssignments", **{profile["type"]: profile["id"]})

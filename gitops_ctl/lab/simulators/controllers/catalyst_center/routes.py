@@ -1,4 +1,4 @@
-"""Requests as plain functions, and the routes that most tables have."""
+"""Route types of the simulated API, and the standard handlers that list, create, update and delete objects."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -15,12 +15,15 @@ _OTHER_LIMITS: Final = {f"{V1}/lan-automation/status": 10, f"{V1}/global-pool": 
 
 
 class ObjectNotFound(Exception):
-    """The path names an object that does not exist."""
+    """Raised when a request's URL names an object that does not exist. The reply is a 404."""
 
 
 @dataclass(frozen=True, slots=True)
 class ApiCall:
-    """A request whose body has the shape of its route. `ids` are the variable parts of the path."""
+    """A request to the simulated API, as its handler receives it, with the store of all objects.
+
+    `body` has passed the route's schema. `ids` are the variable parts of the URL path.
+    """
 
     store: SimulatedObjects
     path: str
@@ -29,7 +32,7 @@ class ApiCall:
     body: Any
 
     def find(self, table: str, part: str = "id") -> Record:
-        """Return the object that the path names."""
+        """Return the object of `table` whose id is the URL's variable `part`. Raises ObjectNotFound."""
         for record in self.store.select(table, id=self.ids[part]):
             return record
         raise ObjectNotFound
@@ -38,7 +41,7 @@ class ApiCall:
         return self.query.get(parameter, "").lower() == "true"
 
     def filter(self, records: list[Record], members: str) -> list[Record]:
-        """Keep the records that have the values of those query parameters that are among `members`."""
+        """Return the records that match the request's query parameters. Only the space-separated `members` count."""
         for member in self.query.keys() & members.split():
             records = [record for record in records if self.query[member] in map(str, list_values(record, member))]
         return records
@@ -48,10 +51,10 @@ class ApiCall:
 
 
 class Route(NamedTuple):
-    """One route of the simulated API.
+    """One route of the simulated API. `shape` is the schema of its request body, or None for no body.
 
-    `handle` returns the reply, or a function that a task calls later. That function returns the `data` of the task, or
-    a dict of its members.
+    `handle` returns the reply or, for a change, a function that an asynchronous task calls later. That function returns
+    the task's `data`, or a dict of the task's members.
     """
 
     method: str
@@ -61,17 +64,20 @@ class Route(NamedTuple):
 
 
 def wrap(response: object) -> Record:
-    """Return the envelope that most replies have."""
+    """Wrap a value in the `response` and `version` envelope that most replies of Catalyst Center have."""
     return {"response": response, "version": "1.0"}
 
 
 def get_page_limit(path: str) -> int:
-    """Return the largest page of a list."""
+    """Return the largest `limit` that the list at this API path accepts."""
     return _OTHER_LIMITS.get(path, MAX_LIMIT)
 
 
 def select_page(path: str, query: Mapping[str, str], records: list[Record]) -> list[Record]:
-    """Return the records that `offset` and `limit` ask for."""
+    """Return the page of `records` that the query's `offset` (from 1) and `limit` ask for.
+
+    Raises BadRequest if either is invalid. `path` decides the largest limit, which is also the default.
+    """
     most = get_page_limit(path)
     offset, limit = query.get("offset", "1"), query.get("limit", str(most))
     if not (offset.isdecimal() and limit.isdecimal() and int(offset) >= 1 and 1 <= int(limit) <= most):
@@ -80,7 +86,10 @@ def select_page(path: str, query: Mapping[str, str], records: list[Record]) -> l
 
 
 def build_routes(table: ObjectTable) -> list[Route]:
-    """Return a table's standard routes to list, count, create, update and delete; none if it is custom."""
+    """Return the standard routes to list, count, read, create, update and delete one type of object.
+
+    A table that is not editable has no update, and one of style LIST has no read by id. Style CUSTOM has no routes.
+    """
     if table.style is TableStyle.CUSTOM:
         return []
     item, is_list = f"{table.path}/{{id}}", table.style is TableStyle.LIST
@@ -107,9 +116,10 @@ def list_objects(table: ObjectTable, call: ApiCall) -> Record:
 
 
 def save_objects(table: ObjectTable, also_required: str, call: ApiCall) -> Callable[[], object]:
-    """Validate a POST or PUT, and return the change that saves its objects.
+    """Validate a POST or PUT, and return the function that saves its objects when the task runs.
 
-    The change returns the object's id, unless the table takes lists.
+    `also_required` lists required members beyond the table's, separated by spaces. The function returns the object's
+    id, or "" if the table takes lists. Raises BadRequest or ObjectNotFound.
     """
     items = call.body if isinstance(call.body, list) else [call.body]
     if not 1 <= len(items) <= table.most:
@@ -128,12 +138,15 @@ def save_objects(table: ObjectTable, also_required: str, call: ApiCall) -> Calla
 
 
 def delete_object(name: str, call: ApiCall) -> Callable[[], object]:
-    """Return the change that deletes the object that the path names."""
+    """Return the function that deletes, from the table `name`, the object whose id is in the request's URL."""
     return partial(call.store.delete, name, call.find(name)["id"])
 
 
 def delete_selected(table: ObjectTable, call: ApiCall) -> Callable[[], object]:
-    """Return the change that deletes all objects that the query selects. Without a query, that is the whole table."""
+    """Return the function that deletes all objects of `table` that the request's query selects.
+
+    Without a query, that is all of them. Raises BadRequest if a parameter that the table requires is missing.
+    """
     return partial(call.store.delete, table.name, *(record["id"] for record in _select(table, call)))
 
 

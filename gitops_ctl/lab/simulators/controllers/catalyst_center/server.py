@@ -55,7 +55,7 @@ _LOCATION_CODE: Final = "NCND10502"
 
 
 class Quirk(enum.Enum):
-    """A reported behavior of some releases.
+    """A reported misbehavior of some Catalyst Center releases, which the simulator can be set to imitate.
 
     The sources are in https://github.com/CiscoDevNet/terraform-provider-catalystcenter.
     """
@@ -71,7 +71,7 @@ class Quirk(enum.Enum):
 
 
 class CatalystCenterSimulator(ControllerSimulator):
-    """A simulated Catalyst Center.
+    """A simulated Catalyst Center, which serves the Intent API over HTTPS.
 
     It answers a well-formed change with a task, which fails if the change breaks a rule.
 
@@ -81,7 +81,7 @@ class CatalystCenterSimulator(ControllerSimulator):
         tasks: every task by id.
         holds_tasks: while True, a task keeps running and has no effect until `finish_tasks`.
         release: what it reports as its version.
-        quirks: none by default.
+        quirks: the misbehaviors to imitate; none by default.
     """
 
     login_paths = (_LOGIN,)
@@ -120,7 +120,7 @@ class CatalystCenterSimulator(ControllerSimulator):
         return request.headers.get("X-Auth-Token", "")
 
     def finish_tasks(self) -> None:
-        """Perform the changes of the running tasks, in order."""
+        """Carry out the changes of all running tasks in order, and record in each task its result or its error."""
         running, self._running = self._running, []
         for task, change in running:
             self.store.task_id = task["id"]
@@ -232,9 +232,9 @@ class CatalystCenterSimulator(ControllerSimulator):
 
 
 def list_routes() -> list[Route]:
-    """Return the routes of all sections.
+    """Return the routes of the modules for credentials, fabric, inventory and so on, and those that set site settings.
 
-    A section's own route replaces a table's route with the same method and path.
+    A module's own route replaces a standard one with the same method and path.
     """
     shared = [route for section in _SECTIONS for table in section.TABLES for route in build_routes(table)]
     own = [route for section in _SECTIONS for route in section.ROUTES]

@@ -1,7 +1,7 @@
-"""The shapes of request bodies, in a short notation.
+"""A short notation for the schemas ("shapes") of the simulated API's request bodies, and helpers for JSON values.
 
-A shape is a type, a set of types, a tuple of the allowed values, a list of one shape, or a dict of the
-shapes of members.
+A shape is a type, a set of types, a tuple of the allowed values, a list of one shape, or a dict of the shapes of
+members.
 """
 
 from typing import Any, TypeAlias
@@ -10,7 +10,7 @@ Shape: TypeAlias = Any
 
 
 class BadRequest(Exception):
-    """A request is refused at once, without a task."""
+    """Raised to refuse a request to the simulated API at once with a 400, without starting a task."""
 
     def __init__(self, detail: str, code: str = "") -> None:
         super().__init__(detail)
@@ -18,16 +18,22 @@ class BadRequest(Exception):
 
 
 def define(texts: str = "", *, numbers: str = "", flags: str = "", lists: str = "", **others: Shape) -> Shape:
-    """Return the shape of an object. The named arguments list its texts, integers, booleans and lists of texts."""
+    """Return the schema of a JSON object, as a dict from member names to their schemas.
+
+    `texts`, `numbers`, `flags` and `lists` name its strings, integers, booleans and lists of strings, separated by
+    spaces. Any other keyword is a member with its own schema.
+    """
     groups = ((texts, str), (numbers, int), (flags, bool), (lists, [str]))
     return {name: shape for names, shape in groups for name in names.split()} | others
 
 
 def conform(value: Any, shape: Shape, where: str = "body") -> Any:
-    """Return a copy of a value that has the shape. A member may be null.
+    """Validate a JSON value against the schema `shape`, and return a copy. A member may be null or missing.
+
+    `where` names the value in errors.
 
     Raises:
-        BadRequest: a member is unknown or of the wrong type.
+        BadRequest: a member is unknown, or has the wrong type or value.
     """
     if isinstance(shape, dict) and isinstance(value, dict):
         if unknown := sorted(value.keys() - shape.keys()):
@@ -43,21 +49,21 @@ def conform(value: Any, shape: Shape, where: str = "body") -> Any:
 
 
 def require_members(record: dict[str, Any], names: str) -> None:
-    """Refuse the request if one of the members is missing or empty."""
+    """Raise BadRequest if one of the space-separated `names` is missing from `record`, or is null, "" or []."""
     for name in names.split():
         if record.get(name) in (None, "", []):
             raise BadRequest(f"{name} is missing")
 
 
 def drop_members(value: Any, names: frozenset[str] = frozenset()) -> Any:
-    """Return a copy without nulls and without the named members, at any depth."""
+    """Return a copy of a JSON value without its null members and those in `names`, at any depth."""
     if isinstance(value, dict):
         return {k: drop_members(item, names) for k, item in value.items() if item is not None and k not in names}
     return [drop_members(item, names) for item in value] if isinstance(value, list) else value
 
 
 def list_values(value: Any, path: str) -> list[Any]:
-    """Return the values at a dotted path, through any lists on the way."""
+    """Return the values at a dotted path in a JSON value, through any lists on the way, except null and ""."""
     if isinstance(value, list):
         return [found for item in value for found in list_values(item, path)]
     if not path:

@@ -1,4 +1,4 @@
-"""The objects of a simulated Catalyst Center beyond its design, in tables that share their rules."""
+"""Stores a simulated Catalyst Center's objects other than sites, pools and settings, and enforces their rules."""
 
 import enum
 from collections.abc import Callable, Iterable, Mapping
@@ -26,10 +26,12 @@ class TableStyle(enum.Enum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ObjectTable:
-    """One type of object in the simulator, with its rules. A text that lists members separates them with spaces.
+    """The definition of one type of object in the simulated Catalyst Center: its API path, schema and rules.
+
+    A text that lists members separates them with spaces.
 
     Attributes:
-        key: the members that no two objects share.
+        key: the members whose values together are unique among the objects.
         fixed: the members that an update cannot change.
         secrets: the members, at any depth, that no reply has.
         scope: the query parameters that the list needs.
@@ -37,7 +39,7 @@ class ObjectTable:
         defaults: what a reply has if the request did not.
         built_in: the objects that exist from the start and cannot be deleted.
         is_editable: it has a PUT.
-        most: the items in one request.
+        most: the largest number of items in one request.
         prepare: checks and completes an object, given the one that it replaces.
         release: checks that an object can be deleted, and removes what goes with it.
         list_targets: the ids of the devices that a change of the object configures.
@@ -63,12 +65,12 @@ class ObjectTable:
 
 
 class SimulatedObjects:
-    """Objects by table and id, in the shape of the API's replies.
+    """Stores a simulated Catalyst Center's objects by table and id, and enforces each table's rules on changes.
 
     Attributes:
-        rows: a test may change them directly.
+        rows: the objects. A test may change them directly.
         failing_devices: the ids of the devices that refuse every configuration.
-        task_id: that of the task whose change is being made.
+        task_id: the id of the task whose change is being made.
         pushes: each attempt to configure a device, as the table that caused it and the device's id.
     """
 
@@ -86,7 +88,7 @@ class SimulatedObjects:
                 self.rows[table.name][identifier] = deepcopy({"id": identifier, **table.defaults, **record})
 
     def add_device(self, hostname: str, address: str, **members: Any) -> Record:
-        """Put a switch into the inventory, as a discovery does."""
+        """Add a switch to the inventory, as a discovery does, and return its record. `members` override defaults."""
         identifier = self.design.create_id()
         device = {
             "id": identifier,
@@ -108,13 +110,16 @@ class SimulatedObjects:
         return device
 
     def select(self, name: str, /, **members: object) -> list[Record]:
-        """Return the objects with these values. `sites`, `reservations` and `devices` are tables too."""
+        """Return the objects of the table `name` that have these member values.
+
+        `name` may also be `sites`, `reservations` or `devices`.
+        """
         others = {"sites": self.design.sites, "reservations": self.design.reservations}
         records = self.design.devices if name == "devices" else others.get(name, self.rows.get(name, {})).values()
         return [record for record in records if all(record.get(key) == value for key, value in members.items())]
 
     def get(self, name: str, /, **members: object) -> Record:
-        """Return the first object with these values, or raise Rejection."""
+        """Return the first object of the table `name` that has these member values, or raise Rejection."""
         found = self.select(name, **members)
         require(found, f"There is no such object in {name}: {members}")
         return found[0]
@@ -124,7 +129,11 @@ class SimulatedObjects:
         return reply
 
     def save(self, name: str, *bodies: Record) -> str:
-        """Create objects, or replace those that have an id, all or none. Return the last id."""
+        """Create objects in the table `name`, or replace those that have an id. Return the last id.
+
+        If one breaks a rule, none is saved and Rejection is raised. A device that is set to fail also raises it, but
+        the objects then stay saved.
+        """
         before = dict(self.rows[name])
         try:
             records = [self._save_one(self.tables[name], drop_members(body)) for body in bodies]
@@ -135,7 +144,7 @@ class SimulatedObjects:
         return str(records[-1]["id"]) if records else ""
 
     def replace(self, name: str, body: Record) -> None:
-        """Save an object in the place of the one with its key, if there is one."""
+        """Save an object in the table `name`, replacing the one with the same values of the key members, if any."""
         same = self.select(name, **{member: body.get(member) for member in self.tables[name].key.split()})
         self.save(name, body | {"id": same[0]["id"] if same else None})
 
@@ -159,7 +168,10 @@ class SimulatedObjects:
                 require(not is_used, f"The object is in use in {table.name}")
 
     def push(self, what: str, device_ids: Iterable[str]) -> None:
-        """Record an attempt to configure each device, and raise Rejection if one of them is set to fail."""
+        """Record an attempt to configure each device, and raise Rejection if one of them is set to fail.
+
+        `what` names the cause, such as the table that changed.
+        """
         targets = list(dict.fromkeys(device_ids))
         self.pushes += [(what, target) for target in targets]
         if failed := self.failing_devices.intersection(targets):

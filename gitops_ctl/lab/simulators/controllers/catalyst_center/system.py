@@ -1,4 +1,4 @@
-"""Authentication servers and LAN automation."""
+"""The simulated Catalyst Center's API for authentication servers, including ISE, and for LAN automation."""
 
 from collections.abc import Callable
 from typing import Final
@@ -106,7 +106,7 @@ TABLES: Final = (
 def _trust_ise(call: ApiCall) -> Record:
     """Activate a new ISE server if the request accepts its certificate, else mark it as failed.
 
-    The reply names no task.
+    This takes effect at once, without a task, and the reply is empty.
     """
     _set_state(call.find("policyServers"), "ACTIVE" if call.body.get("isCertAcceptedByUser") else "FAILED")
     return {}
@@ -125,7 +125,7 @@ def _start_session(call: ApiCall) -> Callable[[], object]:
 
 
 def _list_sessions(call: ApiCall) -> Record:
-    """Reply with the LAN automation sessions, including those that have ended."""
+    """Reply with a page of the LAN automation sessions, including ended ones, or the one whose id is in the URL."""
     return call.reply_page(
         [call.store.render("lanAutomation", s) for s in call.store.select("lanAutomation", **call.ids)]
     )
@@ -137,7 +137,7 @@ def _list_active(call: ApiCall) -> Record:
 
 
 def _stop_session(call: ApiCall) -> Record:
-    """Mark a LAN automation session as completed. The reply names no task."""
+    """Mark a LAN automation session as completed at once, without a task."""
     call.find("lanAutomation").update(status="Completed", action="Stop")
     return wrap({"message": "The session is being stopped"})
 

@@ -1,4 +1,7 @@
-"""Templates: projects, drafts, committed versions and deployments. Most replies have no `response` around them."""
+"""The simulated Catalyst Center's API for templates: projects, drafts, committed versions and deployments.
+
+Most of its replies are not wrapped in a `response` member.
+"""
 
 from collections.abc import Callable
 from copy import deepcopy
@@ -146,9 +149,9 @@ def _list_details(call: ApiCall) -> Record:
 
 
 def _get_template(call: ApiCall) -> Record:
-    """Return the version with the id in the path, or else the template's draft.
+    """Reply with the committed template version whose id is in the URL, or else with that template's draft.
 
-    With `latestVersion`, a template's last version takes the place of its draft.
+    With the query parameter `latestVersion`, a template's last version, if it has one, takes the place of its draft.
     """
     if version := call.store.rows["versions"].get(call.ids["id"]):
         return version
@@ -175,9 +178,10 @@ def _commit(call: ApiCall) -> Callable[[], object]:
 
 
 def _deploy(store: SimulatedObjects, body: Record) -> Record:
-    """Deploy a template version to devices, and return the members of the task.
+    """Deploy a committed template version to devices, and return the `progress` text for the task.
 
-    The task succeeds whatever the devices do: only the deployment that its `progress` names has the result.
+    A device that already has it with the same parameters is skipped, unless the request forces it. The task succeeds
+    even if a device fails: that shows only in the deployment whose id is in `progress`.
     """
     versions = store.select("versions", id=body["templateId"]) or store.select(
         "versions", parentTemplateId=body["templateId"]

@@ -1,4 +1,4 @@
-"""Wireless: SSIDs, profiles, and the provisioning of controllers."""
+"""The simulated Catalyst Center's wireless API: SSIDs, profiles, and the provisioning of wireless controllers."""
 
 from collections.abc import Callable
 from functools import partial
@@ -216,7 +216,7 @@ def _provision_controller(call: ApiCall) -> Callable[[], object]:
 
 
 def _map_ssids(call: ApiCall) -> Callable[[], object]:
-    """Return the change that replaces the SSIDs of the fabric VLANs that the request names. Other VLANs keep theirs."""
+    """Return the function that replaces the SSIDs of the fabric VLANs that the request names. Others keep theirs."""
     store, fabric = call.store, {"fabricId": call.find("fabricSites")["id"]}
 
     def change() -> None:
