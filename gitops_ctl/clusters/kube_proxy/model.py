@@ -424,7 +424,7 @@ class ClusterAuthorization:
         source, file: the location of the object in Git; `file` is empty if it cannot be edited.
         held: why the Sync does not apply the object; empty if it does.
         helm: the hash of `spec.cni.helm` if it was introduced with the verb `install`; else see `helm_void_reason`.
-        maintenance: the signed requests by kind. `maintenance_void_reasons` explains the declared ones that are not.
+        maintenance: by kind, the requests introduced with the verb `install`. `maintenance_void_reasons` has the rest.
     """
 
     revision: str = ""

@@ -12,7 +12,7 @@ def find_repository(directory: Path) -> pygit2.Repository | None:
     """Return the repository at or above `directory`, or None.
 
     Raises:
-        Refused: the repository has an unsupported format.
+        Refused: the repository cannot be opened, for example because of its format or its owner.
     """
     try:
         path = pygit2.discover_repository(str(directory))

@@ -210,7 +210,7 @@ class ConfigDriver(Protocol):
         """Return True if a change may concern a login. A confirmed commit verifies only the worker's own login."""
 
     def find_management_path(self, running: Payload | None, address: str, username: str) -> ManagementPath:
-        """Find what carries the access to the device at `address`. `running` is its whole configuration."""
+        """Find the parts of `running`, the whole configuration, that a login as `username` at `address` needs."""
 
 
 CONFIG: Final[DriverCapability[ConfigDriver]] = DriverCapability("config")

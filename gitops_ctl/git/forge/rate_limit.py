@@ -1,6 +1,6 @@
-"""Parse and honor forge rate limits.
+"""Parse the rate limits of a forge, and record when they end.
 
-A pause applies to all callers that use the same token and host, because further requests would only extend it.
+Until then, each request with the same token and host fails without being sent, because it would only extend the limit.
 """
 
 import hashlib
