@@ -96,14 +96,14 @@ def parse_time(text: str, now: datetime, *, hint: str = _TIME_HINT) -> datetime:
 
 
 def list_locations(directory: Path, kubeconfig: Path | None = None) -> list[str]:
-    """Return where the configuration history is: the Git setting, or else the directories of the local system."""
+    """Return where the configuration history is: `git config gitops-ctl.history`, or else the local system."""
     if configured := read_git_config(SETTING, directory=directory):
         return [configured]
     return list(map(str, guess_system(directory, kubeconfig).list_histories()))
 
 
 def require_locations(given: str, directory: Path, kubeconfig: Path | None = None) -> list[str]:
-    """Return where the configuration history is: `given`, the Git setting, or the local system's directories.
+    """Return where the configuration history is: `given`, `git config gitops-ctl.history`, or the local system.
 
     The first of these that is not empty is used. Raises NotFound if there is none.
     """

@@ -164,7 +164,7 @@ class PruneBlockers:
         return any(item.group_kind in REFERABLE for item in self._unblocked)
 
     async def block_used(self, users: Iterable[tuple[ObjectId, JsonObject]], delay: PruneBlockReason) -> None:
-        """Postpone the deletion of the objects that the manifests in `users` refer to."""
+        """Postpone the deletion of the objects that the manifests in `users` refer to, with `delay` as the reason."""
         for user, obj in users:
             if needs := [item for item in find_references(user, obj) if item in self._unblocked]:
                 await self.block(needs, PruneBlocker(delay, f"it is used by {user}"))
