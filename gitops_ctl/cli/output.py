@@ -102,6 +102,7 @@ def write_result(result: CommandResult, *, form: OutputFormat, stream: TextIO | 
         case OutputFormat.TABLE | OutputFormat.WIDE:
             width = shutil.get_terminal_size().columns if out.isatty() else None  # a pipe or file gets full lines
             out.write(format_table(result.table, wide=form is OutputFormat.WIDE, width=width))
+    out.flush()  # `--watch` into a pipe must show each result at once
 
 
 def format_json(data: object) -> str:

@@ -3,6 +3,7 @@
 import asyncio
 import base64
 import json
+import os
 import signal
 import sys
 from pathlib import Path
@@ -97,6 +98,7 @@ async def test_status_watch_shows_each_change_and_ends_with_ctrl_c(
         "--kubeconfig",
         str(control_plane.kubeconfig),
         stdout=asyncio.subprocess.PIPE,
+        env={**os.environ, "PYTHONUNBUFFERED": ""},  # a pipe is buffered, as in a user's shell
         # A test run in the background of a shell ignores SIGINT, and its children would too.
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
     )
