@@ -221,6 +221,7 @@ harmful:
     passive by default is set without an exception: {set: {routing ospf_processes 1 passive_interface_default: true}, finds: OSPF}
     a mistyped address leaves the network statement: {set: {interfaces ethernets 1/1/1 ipv4 address: 10.0.11.1}, finds: OSPF}
     the managed neighbor refuses a path with its own AS:
+      without_ping: true  # neighbors are asked only if the switch itself shows no loss, and a lost ping is one
       set: {route_maps EXPORT entries 10 set: {as_path_prepend_as: "64500"}}
       finds: on core-1, BGP 10.0.1.1
   routing router:
