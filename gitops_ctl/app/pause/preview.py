@@ -25,6 +25,7 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.model import GrantReason
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
@@ -157,7 +158,9 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
     if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
         return
     # A device that waits for its grant has been read. One with any other cause may not have been.
-    causes = (*HOLD_REASONS, live.last_grant.reason, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING)
+    # The worker copies the grant's reason into Ready, so Ready can still have that of the grant before the plan.
+    waits = (GrantReason.PLAN_PENDING, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING)
+    causes = (*HOLD_REASONS, live.last_grant.reason, *waits)
     if not is_answered or (phase not in _COMPARED and ready.reason not in causes):
         cause = ready.message if is_answered else "the network worker did not answer"
         preview.lines.append(f"{device}: not compared, so any change by hand would be reverted unseen: {cause}")
