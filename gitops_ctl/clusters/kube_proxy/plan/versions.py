@@ -7,20 +7,22 @@ import re
 from dataclasses import dataclass
 
 _VERSION = re.compile(r"v?(\d{1,9})(?:\.(\d{1,9}|[xX*]))?(?:\.(\d{1,9}|[xX*]))?(?:[-+][0-9A-Za-z.+-]*)?")
-_BOUND = re.compile(rf"(>=|<=|>|<|=|\^|~)?\s*({_VERSION.pattern}|[xX*])")
+_BOUND = re.compile(rf"(>=|<=|!=|>|<|=|\^|~)?\s*({_VERSION.pattern}|[xX*])")
 
 Triple = tuple[int, int, int]
 
 
 @dataclass(frozen=True, slots=True)
 class _Interval:
-    """The half-open interval from `low` to `high`. None means unbounded."""
+    """The half-open interval from `low` to `high`, or all other versions if `is_excluded`. None means unbounded."""
 
     low: Triple | None
     high: Triple | None
+    is_excluded: bool = False
 
     def contains(self, version: Triple) -> bool:
-        return (self.low is None or version >= self.low) and (self.high is None or version < self.high)
+        is_inside = (self.low is None or version >= self.low) and (self.high is None or version < self.high)
+        return is_inside != self.is_excluded
 
 
 def parse_version(text: str) -> Triple | None:
@@ -74,6 +76,7 @@ def _parse_interval(sign: str, text: str) -> _Interval:
         ">": _Interval(after, None),
         "<=": _Interval(None, after),
         "<": _Interval(None, low),
+        "!=": _Interval(low, after, is_excluded=True),
         "^": _Interval(low, _upper_bound(low, _caret_width(low, width))),
         "~": _Interval(low, _upper_bound(low, min(width, 2))),
     }

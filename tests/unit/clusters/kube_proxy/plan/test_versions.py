@@ -26,6 +26,11 @@ from gitops_ctl.clusters.kube_proxy.plan.versions import is_in_range, parse_vers
         ("1.19.9", "<=1.19", True),
         ("1.19.9", ">1.19", False),
         ("1.20.0", ">1.19", True),
+        ("1.19.4", ">=1.19.0 !=1.19.4", False),
+        ("1.19.5", ">=1.19.0 !=1.19.4", True),
+        ("1.18.9", ">=1.19.0 !=1.19.4", False),
+        ("1.19.9", "!= 1.19", False),
+        ("1.20.0", "!=1.19.x", True),
     ],
 )
 def test_a_version_lies_in_a_range_or_not(version: str, ranges: str, inside: bool) -> None:
