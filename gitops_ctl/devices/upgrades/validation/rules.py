@@ -6,7 +6,6 @@ status are made by the planner, by `holds.py` or by the API server.
 
 import re
 from collections.abc import Iterator, Sequence
-from fractions import Fraction
 from typing import Final
 
 from gitops_ctl.api import patterns
@@ -29,6 +28,7 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.rules.set_rules import SetRule
 from gitops_ctl.documents.shape import ObjectDiagnostic
+from gitops_ctl.kube.quantity import parse_quantity
 
 ROLLOUT: Final = GroupKind(OPS_GROUP, "IOSXESoftwareRollout")
 DEVICE: Final = GroupKind(CISCO_GROUP, "CiscoDevice")
@@ -43,9 +43,6 @@ EXTERNAL_HINT: Final = f"annotate the document with {KUBELET}: {EXTERNAL} if cis
 
 _PLAN: Final = "/spec/plan"
 _MAX_PODS: Final = 110
-_QUANTITY: Final = re.compile(r"(-?[0-9]+(?:\.[0-9]*)?|-?\.[0-9]+)(|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)")
-_TENS: Final = {"m": -1, "": 0, "k": 1, "M": 2, "G": 3, "T": 4, "P": 5, "E": 6}
-_TWOS: Final = {"Ki": 1, "Mi": 2, "Gi": 3, "Ti": 4, "Pi": 5, "Ei": 6}
 _RESOURCES: Final = ("cpu", "memory", "ephemeral-storage")
 
 
@@ -218,21 +215,6 @@ def _check_worker(worker: JsonObject) -> Iterator[ObjectDiagnostic]:
     if size is not None and not (parse_quantity(size) or 0) > 0:
         message = f"tmpSizeLimit: {size!r} is not a positive quantity"
         yield ObjectDiagnostic(ErrorCode.RULE, message, format_pointer((*at, "tmpSizeLimit")))
-
-
-def parse_quantity(value: object) -> Fraction | None:
-    """Parse a Kubernetes quantity such as `500m` or `2Gi` exactly.
-
-    Return None if it is invalid, a float, or written with an exponent or the suffix `n` or `u`.
-    """
-    if isinstance(value, bool) or not isinstance(value, (int, str)):
-        return None
-    match = _QUANTITY.fullmatch(str(value))
-    if match is None:
-        return None
-    unit = match[2]
-    factor = Fraction(1024) ** _TWOS[unit] if unit in _TWOS else Fraction(1000) ** _TENS[unit]
-    return Fraction(match[1]) * factor
 
 
 def _try_canonical(text: str) -> str | None:

@@ -10,11 +10,11 @@ import pytest
 
 from gitops_ctl.api.schemas.generate import to_yaml
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.devices.upgrades.validation.rules import parse_quantity
 from gitops_ctl.documents.check.checker import DocumentChecker
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
+from gitops_ctl.kube.quantity import parse_quantity
 from tests.support.api.rollouts import (
     a_device,
     a_full_rollout,
@@ -194,8 +194,9 @@ def test_resources_of_a_worker_make_sense(worker: Any, told: str):
     assert result[2] == told
 
 
-def test_good_resources_are_accepted():
-    fine = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"cpu": 2, "memory": "1Gi"}}
+@pytest.mark.parametrize(("cpu", "memory"), [("100m", "256Mi"), ("500u", "1e9"), ("+1", "129e6")])
+def test_good_resources_are_accepted(cpu, memory):
+    fine = {"requests": {"cpu": cpu, "memory": memory}, "limits": {"cpu": 2, "memory": "1Gi"}}
     assert said(a_device(worker={"resources": fine, "tmpSizeLimit": "3Gi"})) == []
 
 
