@@ -10,6 +10,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import CAMPAIGN_UID
 
 KIND: Final = "IOSXESoftwareRollout"
@@ -82,20 +83,27 @@ def list_device_progress(rollout: JsonObject, upgrades: Mapping[str, JsonObject]
         _build_device_progress(
             target,
             stored.get(get_str(target, "deviceUID"), {}),
-            _get_own_upgrade(upgrades, get_str(target, "childName"), uid),
+            install=_get_upgrade_status(upgrades, get_str(target, "childName"), uid),
+            activation=_get_upgrade_status(upgrades, activation_child_name(get_str(target, "childName")), uid),
         )
         for target in get_objects(status, "frozenPlan", "targets")
     )
 
 
-def _get_own_upgrade(upgrades: Mapping[str, JsonObject], name: str, uid: str) -> JsonObject:
+def _get_upgrade_status(upgrades: Mapping[str, JsonObject], name: str, uid: str) -> JsonObject:
     upgrade = upgrades.get(name, {})
-    return upgrade if get_str(upgrade, "metadata", "labels", CAMPAIGN_UID) == uid else {}
+    return get_object(upgrade, "status") if get_str(upgrade, "metadata", "labels", CAMPAIGN_UID) == uid else {}
 
 
-def _build_device_progress(target: JsonObject, stored: JsonObject, upgrade: JsonObject) -> DeviceUpgradeProgress:
-    status = get_object(upgrade, "status")
-    transfer = get_object(status, "transferProgress")
+def _build_device_progress(
+    target: JsonObject, stored: JsonObject, *, install: JsonObject, activation: JsonObject
+) -> DeviceUpgradeProgress:
+    """Build a target's progress from its entry in the rollout's status and from the statuses of its upgrades.
+
+    Only a PrepareOnly rollout has a second upgrade, the `activation`. Once that reports, the step and times are its own.
+    """
+    status, transfer = activation or install, get_object(install, "transferProgress")
+    claims = (*get_objects(install, "managedMutationClaims"), *get_objects(activation, "managedMutationClaims"))
     return DeviceUpgradeProgress(
         name=get_str(target, "deviceName"),
         wave=get_int(target, "wave"),
@@ -104,10 +112,10 @@ def _build_device_progress(target: JsonObject, stored: JsonObject, upgrade: Json
         message=get_str(stored, "message") or get_str(status, "message"),
         step=get_str(status, "phase"),
         sent=get_int(transfer, "bytesTransferred"),
-        size=get_int(transfer, "totalBytes") or get_int(status, "sourceSize"),
+        size=get_int(transfer, "totalBytes") or get_int(install, "sourceSize"),
         since=get_str(stored, "lastTransitionTime"),
         times=tuple((name, at) for name in _TIMES if (at := get_str(status, name))),
-        claims=tuple(get_str(claim, "stage") for claim in get_objects(status, "managedMutationClaims")),
+        claims=tuple(get_str(claim, "stage") for claim in claims),
     )
 
 

@@ -187,7 +187,7 @@ def _explain_ungranted(
 def _explain_running(inputs: ExplainInputs, rollout: FrozenRollout, upgrade: Upgrade) -> UnmetCondition:
     worker = upgrade.worker_control
     if not upgrade.claims:
-        window = _explain_window(inputs.now, rollout)
+        window = _explain_window(inputs.now, upgrade)
         if window is not None:
             return window
     state = worker.effective_state if worker is not None else ""
@@ -199,8 +199,9 @@ def _explain_running(inputs: ExplainInputs, rollout: FrozenRollout, upgrade: Upg
     )
 
 
-def _explain_window(now: datetime, rollout: FrozenRollout) -> UnmetCondition | None:
-    window = get_object(rollout.plan.obj, "maintenanceWindow")
+def _explain_window(now: datetime, upgrade: Upgrade) -> UnmetCondition | None:
+    """Return why the upgrade's window is not open, or None. An activation has the window of its approval."""
+    window = get_object(upgrade.spec, "maintenanceWindow")
     begins, ends = get_time(window, "notBefore"), get_time(window, "notAfter")
     if begins is not None and now < begins:
         left = int((begins - now).total_seconds())

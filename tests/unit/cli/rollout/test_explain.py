@@ -170,6 +170,14 @@ async def test_a_window_that_is_not_open_is_told_with_the_seconds_that_are_left(
     assert waits.message.startswith(f"the window opens at {window['notBefore']}, in ")
 
 
+async def test_the_window_of_the_upgrade_counts_because_an_activation_has_its_own():
+    harness = AdmissionHarness(maintenanceWindow={"notBefore": ago(60), "notAfter": ago(-3600)})
+    await granted(harness)
+    own = {"notBefore": ago(60), "notAfter": ago(30)}
+    harness.change(LEAVES, harness.target().child_name, "spec", "maintenanceWindow", to=own)
+    assert target(await explained(harness), "edge-1").reason == "MaintenanceWindowClosed"
+
+
 async def test_an_outcome_that_is_not_proven_points_to_the_recovery():
     harness = AdmissionHarness()
     await granted(harness)

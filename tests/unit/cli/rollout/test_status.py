@@ -6,6 +6,7 @@ from gitops_ctl.app.status.migrations import is_acceptable
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.upgrades.explain.progress import (
     detail_lines,
     format_bytes,
@@ -13,8 +14,9 @@ from gitops_ctl.devices.upgrades.explain.progress import (
     rollout_summary,
 )
 from tests.doubles.apiserver.direct import direct_client
+from tests.support.api.upgrades import a_claim
 from tests.support.devices.upgrades.cluster import rollout_server
-from tests.support.devices.upgrades.progress import a_moving_rollout, build_upgrade, build_upgrades
+from tests.support.devices.upgrades.progress import ENDED, a_moving_rollout, build_upgrade, build_upgrades
 
 
 def test_the_message_counts_each_wave_and_says_what_is_waited_for():
@@ -103,3 +105,13 @@ async def test_a_server_that_does_not_answer_is_an_error_and_a_missing_kind_is_n
 )
 def test_bytes_are_written_for_people(count, text):
     assert format_bytes(count) == text
+
+
+def test_a_prepared_device_shows_the_step_of_its_activation():
+    upgrades, name = build_upgrades(), activation_child_name("leaf-3")
+    upgrades["leaf-3"]["status"] |= {"phase": "Prepared", "completionTime": ENDED}
+    claims = [a_claim(stage="PrimaryActivation")]
+    upgrades[name] = build_upgrade(3, "Activating", activationStartTime=ENDED, managedMutationClaims=claims)
+    third = list_device_progress(a_moving_rollout(), upgrades)[2]
+    assert (third.step, third.times) == ("Activating", (("activationStartTime", ENDED),))
+    assert (third.sent, third.claims) == (327155712, ("PrimaryInstall", "PrimaryActivation"))
