@@ -142,12 +142,17 @@ def _check_control_file(path: str, loaded: Loaded) -> Iterator[Diagnostic]:
     """Check that the trust policy and consent files, which are looked up by path, contain the right kinds."""
     kinds = [document.id.kind for document in loaded.documents if document.id.group_kind in GIT_ONLY_KINDS]
     content = ", ".join(document.id.kind for document in loaded.documents[:5]) or "no document"
+    is_consent_file = path.startswith(f"{CONSENT_DIRECTORY}/")
     if path == POLICY_PATH and (kinds != ["TrustPolicy"] or len(loaded.documents) > 1):
         message = f"the file must contain exactly one TrustPolicy but contains {content}: its commit would be rejected"
         yield Diagnostic(ErrorCode.POLICY_INVALID, message, path, 1, 1, hint="restore the policy from Git")
-    elif path.startswith(f"{CONSENT_DIRECTORY}/") and "Consent" not in kinds:
+    elif is_consent_file and "Consent" not in kinds:
         hint = "regenerate it with `gitops-ctl consent`, or delete it"
         yield Diagnostic(ErrorCode.MISPLACED, "the file contains no Consent", path, 1, 1, hint=hint, severity="warning")
+    elif is_consent_file and kinds == ["Consent"] and loaded.documents[-1].id.kind != "Consent":
+        # The rule for single documents reports a Consent that follows another document, but cannot see what follows it.
+        message = f"a Consent must be the only document in its file, but the file contains {content}"
+        yield Diagnostic(ErrorCode.MISPLACED, message, path, 1, 1, hint="move the other documents out of the file")
 
 
 def to_crd_document(obj: JsonObject) -> Document:

@@ -7,6 +7,7 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.check.repository import CheckRequest, check_repository
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
+from tests.support.api.documents import a_consent
 from tests.support.documents.builders import codes, config_map, document
 
 TEXT, NUMBER = {"type": "string"}, {"type": "integer"}
@@ -110,6 +111,7 @@ def test_one_of_counts_defaults_and_formats(tmp_path):
         ("trust.yaml", "# to do\n---\n", ErrorCode.POLICY_INVALID),
         ("trust.yaml", config_map(), ErrorCode.POLICY_INVALID),
         ("consents/a.yaml", "", ErrorCode.MISPLACED),
+        ("consents/a.yaml", f"{json.dumps(a_consent())}\n---\n{config_map()}", ErrorCode.MISPLACED),
     ],
 )
 def test_a_control_file_has_to_hold_what_its_path_promises(tmp_path, file, text, code):
