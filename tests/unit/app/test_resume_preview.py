@@ -8,7 +8,15 @@ from tests.support.devices.config.configs import a_config
 
 @pytest.mark.parametrize(
     ("reason", "is_answered", "warnings"),
-    [("Paused", True, 0), ("PlanPending", True, 0), ("PlanPending", False, 1), ("DeviceUnreachable", True, 1)],
+    [
+        ("Paused", True, 0),
+        ("PlanPending", True, 0),
+        ("CanaryPending", True, 0),
+        ("WindowClosed", True, 0),
+        ("PlanPending", False, 1),
+        ("DeviceUnreachable", True, 1),
+        ("DeviceNotFound", True, 1),
+    ],
 )
 def test_a_device_that_waits_for_its_grant_was_compared_even_if_the_grant_has_changed_since(
     reason, is_answered, warnings
