@@ -5,13 +5,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.changes import ShownChange, show_diff
 from gitops_ctl.web.commits import find_checkout
@@ -26,7 +27,7 @@ class CommitChanges:
     specs: ChangedSpecs
     _shown: dict[ObjectId, ShownChange] = field(default_factory=dict)
 
-    def show(self, spec: DeviceSpec) -> ShownChange:
+    def show(self, spec: DeclaredSpec) -> ShownChange:
         if spec.id not in self._shown:
             sides = (self.specs.before, self.specs.after)
             old, new = (next((item for item in side if item.id == spec.id), None) for side in sides)
@@ -54,7 +55,7 @@ class CommitChangesReader:
         self._cache: dict[str, CommitChanges] = {}
 
     def read(self, source: JsonObject, commit: str) -> CommitContent:
-        accepted = get_str(source, "status", "accepted", "revision")
+        accepted = get_accepted_commit(source)
         try:
             with open_checkout(find_checkout(self._directories, source)) as checkout:
                 store = checkout.store

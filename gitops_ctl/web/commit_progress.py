@@ -10,7 +10,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.reasons import load_meanings
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.progress import CommitStage, ConfigProgress, assess_progress, list_commits
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.commits import CommitRow
@@ -52,7 +52,7 @@ class CommitDevice:
 
     key: Key
     device: str
-    spec: DeviceSpec | None
+    spec: DeclaredSpec | None
     progress: ConfigProgress | None
     note: str = ""
 

@@ -7,12 +7,13 @@ from functools import cached_property
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.core.errors import Forbidden, NotFound, Unavailable
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.lru import LruCache
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.explain.model import CheckoutComparison
@@ -116,7 +117,7 @@ class _GroupCache:
     async def read(self, snapshot: Snapshot, *, now_s: float) -> DeviceGroups:
         self._collect()
         sources = snapshot.get_objects(resources.GIT_SOURCE)
-        accepted = {key: get_str(source, "status", "accepted", "revision") for key, source in sources.items()}
+        accepted = {key: get_accepted_commit(source) for key, source in sources.items()}
         version = accepted, set(snapshot.configs)
         is_retry_due = bool(self._groups.notice) and now_s - self._started_s >= _GROUPS_RETRY_S
         if self._task is None and (version != self._version or is_retry_due):
@@ -213,7 +214,7 @@ class ViewReader:
         async with self._diff_lock:
             return await asyncio.to_thread(self._changes.read, source, commit)
 
-    async def show_changes(self, changes: CommitChanges, specs: Sequence[DeviceSpec]) -> list[ShownChange]:
+    async def show_changes(self, changes: CommitChanges, specs: Sequence[DeclaredSpec]) -> list[ShownChange]:
         async with self._diff_lock:
             return await asyncio.to_thread(lambda: [changes.show(spec) for spec in specs])
 
@@ -241,7 +242,7 @@ class ViewReader:
         Raises:
             GitopsError: no revision is accepted, no checkout has it, or the Sync's documents cannot be read.
         """
-        (namespace, name), revision = get_key(sync), get_str(source, "status", "accepted", "revision")
+        (namespace, name), revision = get_key(sync), get_accepted_commit(source)
         if not revision:
             raise NotFound("its source has no accepted commit", hint="see the page of the source")
         directory = await asyncio.to_thread(find_checkout, self.options.directories, source)

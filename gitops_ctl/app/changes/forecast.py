@@ -23,7 +23,7 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices, load_syncs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
@@ -49,7 +49,7 @@ class WaveForecast:
     total_s: int
 
 
-def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeviceSpec]:
+def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeclaredSpec]:
     """Return the changed device configurations with `driftPolicy: revert`, which are written to their devices.
 
     `namespace` is used in the key of those that name none.
@@ -107,13 +107,13 @@ def build_diffs(
     return diffs
 
 
-def list_secret_keys(namespace: str, spec: DeviceSpec) -> list[tuple[NamespacedName, str]]:
+def list_secret_keys(namespace: str, spec: DeclaredSpec) -> list[tuple[NamespacedName, str]]:
     """Return (Secret, key) for each secret value that a device configuration in `namespace` reads."""
     pairs = (reference.partition("/") for reference in sorted(set(spec.secrets.values())))
     return [(NamespacedName(namespace, name), key) for name, _, key in pairs]
 
 
-def _describe_waits(key: NamespacedName, spec: DeviceSpec, view: ClusterView) -> Iterator[str]:
+def _describe_waits(key: NamespacedName, spec: DeclaredSpec, view: ClusterView) -> Iterator[str]:
     """Yield a note for each cause outside Git that blocks a device's write: a hold, or a missing secret value."""
     if hold := view.holds.get(NamespacedName(key.namespace, spec.device)):
         yield f"nothing will be written ({hold.reason}): {hold.message}"
@@ -193,7 +193,7 @@ def add_released_writes(
 def forecast_waves(
     store: ObjectStore,
     changed: ChangedSpecs,
-    enforced: Mapping[NamespacedName, DeviceSpec],
+    enforced: Mapping[NamespacedName, DeclaredSpec],
     diffs: Sequence[DeviceDiff],
     view: ClusterView,
 ) -> WaveForecast | None:
@@ -219,7 +219,7 @@ def forecast_waves(
     return WaveForecast(fleet, changes, waves, sum(max(seconds[device] for device in wave) for wave in waves))
 
 
-def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli: bool) -> PendingChange | None:
+def _build_change(namespace: str, spec: DeclaredSpec, diff: DeviceDiff, *, has_cli: bool) -> PendingChange | None:
     changes = (*diff.changes, *(diff.pending.changes if diff.pending else ()))
     if not changes and not has_cli:
         return None
@@ -228,7 +228,7 @@ def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli
     return PendingChange(NamespacedName(namespace, spec.device), is_harmless, read_hostname(spec.configuration), group)
 
 
-def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject) -> int:
+def _estimate_write_s(change: PendingChange, spec: DeclaredSpec, live: JsonObject) -> int:
     """Return about how many seconds a write to a device takes, with the network check after it if there is one.
 
     The check waits for the timers of the device's protocols. That time comes from `spec`, or else from the last check

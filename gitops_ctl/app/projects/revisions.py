@@ -9,7 +9,7 @@ from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.core.repository.tree import walk_tree
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, apply_raw_data, read_device_specs
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, apply_raw_data, read_device_specs
 from gitops_ctl.devices.config.validation.discovery import find_projects
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -23,7 +23,7 @@ from gitops_ctl.documents.revision_cache import load_per_sync
 from gitops_ctl.trust.checkout import Checkout
 
 
-def load_commit(checkout: Checkout, revision: str) -> tuple[list[DeviceSpec], list[Diagnostic]]:
+def load_commit(checkout: Checkout, revision: str) -> tuple[list[DeclaredSpec], list[Diagnostic]]:
     """Return the desired configuration of each device in a commit, and the errors in its files.
 
     The commit's raw Network as Code data is used only if it has no configuration objects.
@@ -48,14 +48,14 @@ def load_documents(root: Path) -> DocumentSet:
     )
 
 
-def load_work_tree(root: Path) -> tuple[list[DeviceSpec], list[Diagnostic]]:
+def load_work_tree(root: Path) -> tuple[list[DeclaredSpec], list[Diagnostic]]:
     """Return each device's desired configuration in the working tree, as after `nac resolve`, and the errors."""
     return _read_specs(load_documents(root), DirectoryFiles(root), prefers_resolved=False)
 
 
 def _read_specs(
     documents: DocumentSet, files: ProjectFiles, *, prefers_resolved: bool
-) -> tuple[list[DeviceSpec], list[Diagnostic]]:
+) -> tuple[list[DeclaredSpec], list[Diagnostic]]:
     """Return the desired configuration of each device, and the errors in the files.
 
     Raw data is resolved and overrides the resolved files. With `prefers_resolved`, it is used only if there are none.

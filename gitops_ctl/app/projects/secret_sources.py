@@ -9,7 +9,7 @@ from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef, IOSXEConfig
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app.projects.revisions import load_documents
 from gitops_ctl.core.json_value import JsonObject, get_objects
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_specs
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_specs
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces, read_places
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
@@ -44,7 +44,7 @@ async def fetch_origins(
     return origins, list(dict.fromkeys(problems))
 
 
-def select_places(specs: Iterable[DeviceSpec], device: str) -> list[SecretPlaces]:
+def select_places(specs: Iterable[DeclaredSpec], device: str) -> list[SecretPlaces]:
     """Return the places in one device's configurations that are filled from Secrets."""
     return [
         SecretPlaces(spec.driver, spec.configuration, tuple(spec.secrets))

@@ -16,14 +16,14 @@ from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.text import DiffForm
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 
 EXIT_DIFFERENT: Final = 2
-_Item = TypeVar("_Item", DeviceSpec, DeviceDiff)
+_Item = TypeVar("_Item", DeclaredSpec, DeviceDiff)
 
 
 @click.command("diff")
@@ -89,7 +89,7 @@ def _compare_revisions(
     return compare_fleets(*([spec for spec in specs if id(spec) in selected] for specs in (before, after)))
 
 
-def _load_revision(checkout: Checkout, revision: str | None) -> list[DeviceSpec]:
+def _load_revision(checkout: Checkout, revision: str | None) -> list[DeclaredSpec]:
     """Return the device configurations at `revision`, or in the working tree if it is None.
 
     An error in the files ends the command.

@@ -7,7 +7,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees
 from gitops_ctl.core.repository.tree_entries import TreeEntry
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document, LoadLimits, load
 from gitops_ctl.documents.revision_cache import DocumentCache
@@ -25,8 +25,8 @@ class ChangedSpecs:
     """
 
     files: tuple[PathChange, ...]
-    before: tuple[DeviceSpec, ...]
-    after: tuple[DeviceSpec, ...]
+    before: tuple[DeclaredSpec, ...]
+    after: tuple[DeclaredSpec, ...]
     kept: frozenset[ObjectId]
 
 
@@ -56,7 +56,7 @@ def load_changed_specs(store: ObjectStore, old: str, new: str, *, cache: Documen
     same = {document.id for document in after if trees.get(document.id) == document.tree}
     kept = {item.id for item in after if item.id in trees and trees[item.id].get("spec") == item.tree.get("spec")}
 
-    def read(documents: list[Document]) -> tuple[DeviceSpec, ...]:
+    def read(documents: list[Document]) -> tuple[DeclaredSpec, ...]:
         return tuple(read_device_spec(item.tree, file=item.file) for item in documents if item.id not in same)
 
     return ChangedSpecs(files, read(before), read(after), frozenset(kept - same))

@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.devices.config.driver import build_profile
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.yang.data.diff import DataDiff, chain_changes, diff_data, fold_entries
 from gitops_ctl.devices.yang.data.tree import DataChange, build_data_tree
 from gitops_ctl.devices.yang.plan.changes import diff_trees
@@ -36,7 +36,7 @@ _POLICY_EFFECTS: Final = {
     "report": "nothing is written to the device",
     "pause": "the device is not contacted",
 }
-_PAIRING_KEYS: Final[tuple[Callable[[DeviceSpec], object], ...]] = (
+_PAIRING_KEYS: Final[tuple[Callable[[DeclaredSpec], object], ...]] = (
     lambda spec: (spec.id, spec.file),
     lambda spec: spec.id,
     lambda spec: spec.id.name,
@@ -91,8 +91,8 @@ class _ContentDiff:
 
 
 def compare_fleets(
-    before: Sequence[DeviceSpec],
-    after: Sequence[DeviceSpec],
+    before: Sequence[DeclaredSpec],
+    after: Sequence[DeclaredSpec],
     *,
     valid_files: Collection[str] = (),
     with_trees: bool = True,
@@ -105,7 +105,7 @@ def compare_fleets(
             then use several cores.
     """
 
-    def compare(pairs: Sequence[tuple[DeviceSpec | None, DeviceSpec | None]]) -> list[DeviceDiff]:
+    def compare(pairs: Sequence[tuple[DeclaredSpec | None, DeclaredSpec | None]]) -> list[DeviceDiff]:
         comparer = _FleetComparer(valid_files, with_trees)
         return [_compare_objects(old, new, comparer.compare) for old, new in pairs]
 
@@ -119,10 +119,10 @@ def compare_fleets(
 
 
 def _pair_specs(
-    before: Sequence[DeviceSpec], after: Sequence[DeviceSpec]
-) -> Iterator[tuple[DeviceSpec | None, DeviceSpec | None]]:
+    before: Sequence[DeclaredSpec], after: Sequence[DeclaredSpec]
+) -> Iterator[tuple[DeclaredSpec | None, DeclaredSpec | None]]:
     for find_key in _PAIRING_KEYS:
-        waiting: dict[object, list[DeviceSpec]] = {}
+        waiting: dict[object, list[DeclaredSpec]] = {}
         for old in before:
             waiting.setdefault((old.id.kind, find_key(old)), []).append(old)
         unpaired = []
@@ -140,13 +140,15 @@ def _pair_specs(
     yield from ((None, new) for new in after if id(new) not in paired)
 
 
-def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
+def compare_specs(old: DeclaredSpec | None, new: DeclaredSpec | None) -> DeviceDiff:
     """Return the diff of two versions of one device configuration. None stands for a version that does not exist."""
     return _compare_objects(old, new, _compare_content)
 
 
 def _compare_objects(
-    old: DeviceSpec | None, new: DeviceSpec | None, compare_content: Callable[[DeviceSpec, DeviceSpec], _ContentDiff]
+    old: DeclaredSpec | None,
+    new: DeclaredSpec | None,
+    compare_content: Callable[[DeclaredSpec, DeclaredSpec], _ContentDiff],
 ) -> DeviceDiff:
     spec = new or old
     assert spec is not None
@@ -161,7 +163,7 @@ def _compare_objects(
     return replace(diff, notes=(*diff.notes, *found.notes), changes=found.changes, error=found.error, data=found.data)
 
 
-def _compare_content(old: DeviceSpec, new: DeviceSpec) -> _ContentDiff:
+def _compare_content(old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
     try:
         trees = _render_both(old, new)
     except Refused as error:
@@ -169,7 +171,7 @@ def _compare_content(old: DeviceSpec, new: DeviceSpec) -> _ContentDiff:
     return _ContentDiff() if trees is None else _compare_trees(old, new, trees)
 
 
-def _compare_trees(old: DeviceSpec, new: DeviceSpec, trees: Sequence[DesiredConfig]) -> _ContentDiff:
+def _compare_trees(old: DeclaredSpec, new: DeclaredSpec, trees: Sequence[DesiredConfig]) -> _ContentDiff:
     ignored = {found.pointer: f"{found.message}; {found.hint}" for found in list_ignored_types(*trees)}
     diff = _ContentDiff(tuple(dict.fromkeys(ignored.values())))
     if not (changes := tuple(change for change in diff_trees(*trees) if change.pointer not in ignored)):
@@ -189,7 +191,7 @@ class _FleetComparer:
     _validator: RepeatedValidator = field(default_factory=lambda: RepeatedValidator(_REMEMBERED_VALUES))
     _known: dict[tuple[DeviceProfile, bytes], _ContentDiff] = field(default_factory=dict)
 
-    def compare(self, old: DeviceSpec, new: DeviceSpec) -> _ContentDiff:
+    def compare(self, old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
         """Return how two configurations differ, and reuse the result of an earlier pair with the same change."""
         with suppress(Refused):
             if parts := self._narrow(old, new):
@@ -199,7 +201,7 @@ class _FleetComparer:
                 return self._known[inputs]
         return self._trim(_compare_content(old, new))
 
-    def _narrow(self, old: DeviceSpec, new: DeviceSpec) -> tuple[DeviceSpec, DeviceSpec] | None:
+    def _narrow(self, old: DeclaredSpec, new: DeclaredSpec) -> tuple[DeclaredSpec, DeclaredSpec] | None:
         """Return both specs with only the top-level keys that affect their diff.
 
         Return None if the whole configurations must be compared, for example because another key has an error.
@@ -227,7 +229,7 @@ class _FleetComparer:
         return diff if self.with_trees else replace(diff, data=DataDiff(changes=diff.data.changes))
 
 
-def find_ignored_types(old: DeviceSpec, new: DeviceSpec) -> list[MappingDiagnostic]:
+def find_ignored_types(old: DeclaredSpec, new: DeclaredSpec) -> list[MappingDiagnostic]:
     """Return a warning for each secret whose encryption type changes while its value is the placeholder `(on device)`.
 
     Such a change is not written. The list is empty if either configuration is invalid.
@@ -239,7 +241,9 @@ def find_ignored_types(old: DeviceSpec, new: DeviceSpec) -> list[MappingDiagnost
     return list(list_ignored_types(*trees)) if trees else []
 
 
-def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:
+def _describe_data(
+    old: DeclaredSpec, new: DeclaredSpec, changes: Sequence[Change], undone: Sequence[Change]
+) -> DataDiff:
     """Return the YANG `changes` between two configurations as a diff of their Network as Code data.
 
     `undone` is the reverse YANG diff, from `new` to `old`, which has the pointers into the old data.
@@ -262,7 +266,7 @@ def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], 
     return DataDiff(before, after, tuple(found), dialect)
 
 
-def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
+def _render_both(old: DeclaredSpec, new: DeclaredSpec) -> list[DesiredConfig] | None:
     """Render both configurations into YANG trees, or return None if their inputs are the same.
 
     A value from a Secret counts as different if it comes from another Secret or key.
@@ -282,7 +286,7 @@ def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None
         return _render_for(old, new, build_profile(new.driver))
 
 
-def _render_for(old: DeviceSpec, new: DeviceSpec, profile: DeviceProfile) -> list[DesiredConfig]:
+def _render_for(old: DeclaredSpec, new: DeclaredSpec, profile: DeviceProfile) -> list[DesiredConfig]:
     try:
         return [render_configuration(spec.configuration, profile, secrets=spec.secrets) for spec in (old, new)]
     except InvalidConfiguration:
@@ -290,7 +294,7 @@ def _render_for(old: DeviceSpec, new: DeviceSpec, profile: DeviceProfile) -> lis
         return [render_configuration(spec.configuration, profile, secret_pointers=spec.secrets) for spec in (old, new)]
 
 
-def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]:
+def _describe_settings(old: DeclaredSpec | None, new: DeclaredSpec) -> Iterator[str]:
     policy = new.settings["driftPolicy"]
     effect = _POLICY_EFFECTS.get(policy, "this is not a valid policy")
     if old is None:
@@ -309,7 +313,7 @@ def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]
         yield f"a value is read from the stored secret {name}/{key}"
 
 
-def _describe_cli(old: DeviceSpec, new: DeviceSpec) -> Iterable[str]:
+def _describe_cli(old: DeclaredSpec, new: DeclaredSpec) -> Iterable[str]:
     for name, content in new.cli.items():
         if old.cli.get(name) != content:
             action = "changed" if name in old.cli else "added"

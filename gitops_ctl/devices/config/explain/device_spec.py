@@ -35,7 +35,7 @@ _CONSENTS: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class DeviceSpec:
+class DeclaredSpec:
     """The parts of a device configuration, of any kind, that a reviewer needs to see.
 
     Attributes:
@@ -77,8 +77,8 @@ class DeviceSpec:
         )
 
 
-def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
-    """Return the `DeviceSpec` of a configuration object, which need not be valid. Its kind defaults to IOSXEConfig."""
+def read_device_spec(obj: JsonObject, *, file: str = "") -> DeclaredSpec:
+    """Return the `DeclaredSpec` of a configuration object, which need not be valid. Its kind defaults to IOSXEConfig."""
     obj = {"kind": "IOSXEConfig", **obj}
     spec, annotations = get_object(obj, "spec"), get_object(obj, "metadata", "annotations")
     config = view_config(obj)
@@ -92,7 +92,7 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
     for name, value in get_object(spec, "checks").items():
         values[f"checks.{name}"] = value if isinstance(value, str) else canonical_json(value).decode()
     values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
-    return DeviceSpec(
+    return DeclaredSpec(
         id=ObjectId(CONFIG_GROUP, config.kind, *NamespacedName.from_object(obj)),
         device=config.spec.device_ref.name,
         file=file,
@@ -106,7 +106,7 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
     )
 
 
-def read_device_specs(documents: DocumentSet) -> list[DeviceSpec]:
+def read_device_specs(documents: DocumentSet) -> list[DeclaredSpec]:
     """Read every device configuration of a revision."""
     return [
         read_device_spec(document.tree, file=document.file)
@@ -115,11 +115,11 @@ def read_device_specs(documents: DocumentSet) -> list[DeviceSpec]:
     ]
 
 
-def apply_raw_data(specs: Iterable[DeviceSpec], discovered: DiscoveredProject) -> list[DeviceSpec]:
+def apply_raw_data(specs: Iterable[DeclaredSpec], discovered: DiscoveredProject) -> list[DeclaredSpec]:
     """Return the specs as they would be after `nac resolve` has written the files of a project."""
     written = {document.file for document in discovered.documents}
-    result: list[DeviceSpec] = []
-    own: dict[str, list[DeviceSpec]] = {}
+    result: list[DeclaredSpec] = []
+    own: dict[str, list[DeclaredSpec]] = {}
     for spec in specs:
         (own.setdefault(spec.id.name, []) if spec.file in written else result).append(spec)
     for device in discovered.project.devices:
@@ -129,7 +129,7 @@ def apply_raw_data(specs: Iterable[DeviceSpec], discovered: DiscoveredProject) -
     return result
 
 
-def _replace_content(spec: DeviceSpec, device: ResolvedDevice) -> DeviceSpec:
+def _replace_content(spec: DeclaredSpec, device: ResolvedDevice) -> DeclaredSpec:
     secret_name = next((value.partition("/")[0] for value in spec.secrets.values()), DEFAULT_SECRET_NAME)
     return replace(
         spec,

@@ -12,7 +12,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.drivers.model import TransactionMode
@@ -33,8 +33,8 @@ class WriteObstacle:
 class PlannedWrite:
     """A change of one device. `config` is the live IOSXEConfig and `device` its CiscoDevice; both may be empty."""
 
-    old: DeviceSpec | None
-    new: DeviceSpec
+    old: DeclaredSpec | None
+    new: DeclaredSpec
     diff: DeviceDiff
     config: JsonObject
     device: JsonObject
@@ -80,7 +80,7 @@ def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list
     return any(map(management.is_cut_by, changes)) or any(map(management.is_cut_by_cli, blocks))
 
 
-def _render(spec: DeviceSpec) -> ConfigNode | None:
+def _render(spec: DeclaredSpec) -> ConfigNode | None:
     try:
         return render_configuration(spec.configuration, spec.profile, secret_pointers=spec.secrets)
     except InvalidConfiguration:

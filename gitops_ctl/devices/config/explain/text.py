@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data, format_data_changes
 from gitops_ctl.devices.yang.data.tree import DataNode, build_data_tree
 from gitops_ctl.devices.yang.plan.model import Change
@@ -28,7 +28,7 @@ def format_commands(diff: DataDiff) -> list[str]:
     return [*lines, *(f"! {line}" for line in format_data_changes(others))]
 
 
-def format_configuration(spec: DeviceSpec) -> list[str]:
+def format_configuration(spec: DeclaredSpec) -> list[str]:
     """Return a whole configuration as commands. CLI blocks are only named, because they may hold secrets."""
     dialect = spec.profile.dialect
     before, after = DataNode("mapping"), build_data_tree(dialect.tables, spec.configuration, spec.secrets)

@@ -7,7 +7,7 @@ from functools import cache
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.devices.config.driver import build_profile
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.selftest.rows.cases import generate_cases
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
@@ -23,7 +23,7 @@ PORTS = {"ethernets": [{"type": "GigabitEthernet", "id": "1/0/1", "description":
 
 
 def build_spec(name, configuration, *, driver="XE", secrets=None):
-    return DeviceSpec(
+    return DeclaredSpec(
         id=ObjectId("", "Config", "net", name),
         device=name,
         file=name,
