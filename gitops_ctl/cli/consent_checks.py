@@ -50,6 +50,7 @@ def require_effective(document: DocumentLocation, annotation: str, digest: str, 
 
     The digest is compared with the plan or halt in the cluster. If that cannot be read, a note is printed instead.
     """
+    # A document without the field is not refused here, because a patch may set it. The live object then decides.
     problem = _check_policy(get_str(document.obj, "spec", "driftPolicy", default="revert"))
     if not problem and (live := _fetch_config(document, target)) is not None:
         problem = _find_problem(live, annotation, digest)

@@ -13,6 +13,7 @@ from typing import Final
 
 from gitops_ctl.api.gitops.git_source import GitSource, TrustSpec
 from gitops_ctl.api.gitops.kinds import parse_git_source
+from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
@@ -85,7 +86,7 @@ def find_checkout(directories: Sequence[Path], source: JsonObject) -> Path:
         NotFound: no directory has that commit.
     """
     root = get_str(source, "spec", "trust", "root", "commit")
-    commit = get_str(source, "status", "accepted", "revision") or root
+    commit = get_accepted_commit(source) or root
     outdated = None
     for directory in directories if commit else ():
         with suppress(GitopsError), open_checkout(directory) as checkout:

@@ -12,9 +12,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_objects
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
@@ -53,13 +56,13 @@ def read_device_groups(
     for source, configs in sources:
         try:
             with _LOCK, open_checkout(find_checkout(directories, source)) as checkout:
-                found = _read_commit(checkout.store, get_str(source, "status", "accepted", "revision"), configs)
+                found = _read_commit(checkout.store, get_accepted_commit(source), configs)
         except (GitopsError, NacError) as error:
             problem = error.problem if isinstance(error, NacError) else error
             notice = f"Groups are not shown, because {problem.message}: {problem.hint}."
             continue
         for config in configs:
-            name = get_str(config, "spec", "deviceRef", "name")
+            name = view_as(IOSXEConfig, config).spec.device_ref.name
             groups[get_key(config)[0], name] = tuple(sorted(found.get(name, ())))
     return DeviceGroups(groups, notice)
 

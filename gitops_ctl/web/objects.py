@@ -5,11 +5,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from gitops_ctl.api.gitops.inventory import Inventory
 from gitops_ctl.api.gitops.kinds import parse_sync
-from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.errors import BlockedError, Forbidden, TerminalError
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.kube import resources
@@ -47,9 +49,8 @@ async def fetch_declaring_files(client: KubeClient, namespace: str, sync: str) -
     files: dict[ObjectId, str] = {}
     number = 0
     while shard := await client.find(resources.INVENTORY.path(namespace, shard_name(sync, number=number))):
-        for entry in get_objects(shard, "spec", "entries"):
-            identity = ObjectId(*(get_str(entry, name) for name in ("group", "kind", "namespace", "name")))
-            files[identity] = get_str(entry, "file")
+        for entry in view_as(Inventory, shard).spec.entries:
+            files[ObjectId(entry.group, entry.kind, entry.namespace, entry.name)] = entry.file or ""
         number += 1
     return files
 
@@ -59,16 +60,14 @@ def list_object_rows(sync: JsonObject, files: Mapping[ObjectId, str]) -> list[Ob
 
     Held objects come first, then drifted and unhealthy ones. The rows' health is not filled in.
     """
-    status = get_object(sync, "status")
+    status = view_as(Sync, sync).status
     rows = {str(identity): ObjectRow(str(identity), identity, file) for identity, file in files.items()}
-    for entry in get_objects(status, "held"):
-        name = get_str(entry, "object")
-        row = rows.get(name, ObjectRow(name))
-        rows[name] = replace(row, held=entry, file=get_str(entry, "file") or row.file)
-    for entry in get_objects(status, "drift"):
-        name = get_str(entry, "object")
-        rows[name] = replace(rows.get(name, ObjectRow(name)), drift=entry)
-    unhealthy = get_str(get_condition(status, "Healthy") or EMPTY, "message")
+    for held in status.held:
+        row = rows.get(held.object, ObjectRow(held.object))
+        rows[held.object] = replace(row, held=get_json(held), file=held.file or row.file)
+    for drift in status.drift:
+        rows[drift.object] = replace(rows.get(drift.object, ObjectRow(drift.object)), drift=get_json(drift))
+    unhealthy = next((item.message for item in status.conditions if item.type == "Healthy"), "")
     return sorted(
         rows.values(), key=lambda row: (not row.held, not row.drift, f"{row.name}:" not in unhealthy, row.name)
     )

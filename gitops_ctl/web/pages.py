@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
+from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import EMPTY, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -157,7 +158,7 @@ async def _build_diff(request: PageRequest) -> Values:
     different = [entry for entry in comparison.items if entry.action is not DiffAction.SAME]
     return {
         "item": item,
-        "revision": get_str(source, "status", "accepted", "revision"),
+        "revision": get_accepted_commit(source),
         "comparison": comparison,
         "page": select_page(different, request.query, lambda entry: f"{entry.object} {entry.file}"),
         "format_differences": format_differences,

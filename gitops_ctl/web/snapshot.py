@@ -7,6 +7,8 @@ from datetime import datetime
 from functools import cached_property
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.status.controllers import summarize_controller, summarize_controller_config
 from gitops_ctl.app.status.migrations import select_operations, summarize_operation
 from gitops_ctl.app.status.scheduling import queue_summary, source_summary
@@ -104,7 +106,7 @@ class Snapshot:
     def hostnames(self) -> Mapping[NamespacedName, str]:
         """The name that each device announces to its neighbors, if its configuration has one."""
         return {
-            NamespacedName(namespace, get_str(config, "spec", "deviceRef", "name")): hostname
+            NamespacedName(namespace, view_as(IOSXEConfig, config).spec.device_ref.name): hostname
             for (namespace, _), config in self.configs.items()
             if (hostname := get_str(config, _HOSTNAME))
         }

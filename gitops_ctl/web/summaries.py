@@ -2,11 +2,15 @@
 
 from typing import Final
 
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.proposal import Proposal
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.app.status.migrations import summarize_proposal
 from gitops_ctl.app.status.objects import summarize_object
-from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.config.explain.verdict import DRIFTED
 from gitops_ctl.devices.model.names import REGION, ZONE
 from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, SYNC
@@ -16,29 +20,30 @@ _DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
 
 def summarize_source(obj: JsonObject) -> JsonObject:
     """Summarize a GitSource. The keys are part of the data of `report`."""
-    spec, status = get_object(obj, "spec"), get_object(obj, "status")
+    source = view_as(GitSource, obj)
+    spec = source.spec
     return {
         **summarize_object(GIT_SOURCE, obj),
-        "url": get_str(spec, "url"),
-        "ref": get_str(spec, "ref", "branch") or get_str(spec, "ref", "tag"),
-        "root": get_str(spec, "trust", "root", "commit"),
-        "suspend": spec.get("suspend", False),
-        "accepted": get_object(status, "accepted"),
+        "url": spec.url,
+        "ref": spec.ref.branch or spec.ref.tag or "",
+        "root": spec.trust.root.commit if spec.trust else "",
+        "suspend": spec.suspend,
+        "accepted": get_json(source.status.accepted),
     }
 
 
 def summarize_sync(obj: JsonObject) -> JsonObject:
     """Summarize a Sync. The keys are part of the data of `report`."""
-    spec, status = get_object(obj, "spec"), get_object(obj, "status")
+    sync = view_as(Sync, obj)
     return {
         **summarize_object(SYNC, obj),
-        "source": get_str(spec, "sourceRef", "name"),
-        "path": get_str(spec, "path") or "(root)",
-        "account": get_str(spec, "serviceAccountName"),
-        "suspend": spec.get("suspend", False),
-        "counts": get_object(status, "counts"),
-        "lastPrune": get_object(status, "lastPrune"),
-        "recreated": get_objects(status, "recreated"),
+        "source": sync.spec.source_ref.name,
+        "path": sync.spec.path or "(root)",
+        "account": sync.spec.service_account_name,
+        "suspend": sync.spec.suspend,
+        "counts": get_json(sync.status.counts),
+        "lastPrune": get_json(sync.status.last_prune),
+        "recreated": [get_json(item) for item in sync.status.recreated],
     }
 
 
@@ -47,26 +52,26 @@ def summarize_device(obj: JsonObject) -> JsonObject:
 
     It has no Ready condition, so its phase gives `ready`. The message is that of a false `TopologyReady` condition.
     """
-    spec, status, labels = get_object(obj, "spec"), get_object(obj, "status"), get_object(obj, "metadata", "labels")
-    phase, topology = get_str(status, "phase"), get_condition(status, "TopologyReady") or EMPTY
-    cause = topology if get_str(topology, "status") == "False" else EMPTY
+    device = view_as(CiscoDevice, obj)
+    metadata, spec, status = device.metadata, device.spec, device.status
+    cause = next((item for item in status.conditions if (item.type, item.status) == ("TopologyReady", "False")), None)
     return {
         "kind": DEVICE.gvk.kind,
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": _DEVICE_READINESS.get(phase, "Unknown"),
-        "reason": phase,
-        "message": get_str(cause, "message"),
-        "since": get_str(cause, "lastTransitionTime"),
-        "region": get_str(labels, REGION) or get_str(spec, "region"),
-        "zone": get_str(labels, ZONE) or get_str(spec, "zone"),
-        "site": get_str(obj, "metadata", "annotations", ANNOTATION_SITE),
-        "model": get_str(obj, "metadata", "annotations", ANNOTATION_MODEL),
-        "address": get_str(spec, "address"),
-        "identity": get_str(spec, "physicalIdentity"),
-        "node": get_str(status, "nodeIdentity", "nodeName"),
-        "lockedBy": get_str(status, "topologyLock", "campaignName"),
-        "conditions": get_objects(status, "conditions"),
+        "namespace": metadata.namespace,
+        "name": metadata.name,
+        "ready": _DEVICE_READINESS.get(status.phase or "", "Unknown"),
+        "reason": status.phase or "",
+        "message": cause.message if cause else "",
+        "since": cause.last_transition_time if cause else "",
+        "region": metadata.labels.get(REGION) or spec.region or "",
+        "zone": metadata.labels.get(ZONE) or spec.zone or "",
+        "site": metadata.annotations.get(ANNOTATION_SITE, ""),
+        "model": metadata.annotations.get(ANNOTATION_MODEL, ""),
+        "address": spec.address,
+        "identity": spec.physical_identity or "",
+        "node": status.node_identity.node_name if status.node_identity else "",
+        "lockedBy": status.topology_lock.campaign_name if status.topology_lock else "",
+        "conditions": [get_json(item) for item in status.conditions],
     }
 
 
@@ -84,17 +89,18 @@ def mark_drift(summary: JsonObject) -> JsonObject:
 
 def summarize_pull_request(obj: JsonObject) -> JsonObject:
     """Summarize a Proposal, with its pull request and the files that it changes."""
-    status = get_object(obj, "status")
+    proposal = view_as(Proposal, obj)
+    spec, status = proposal.spec, proposal.status
     return {
         **summarize_proposal(obj),
-        "message": get_str(get_condition(status, "Ready") or EMPTY, "message"),
-        "url": get_str(status, "url"),
-        "number": get_int(status, "number"),
-        "branch": get_str(status, "branch"),
-        "subject": get_object(obj, "spec", "subject"),
-        "files": sorted({get_str(change, "file") for change in get_objects(obj, "spec", "changes")}),
-        "expires": get_str(obj, "spec", "expires"),
-        "reviews": get_objects(status, "reviews"),
+        "message": next((item.message for item in status.conditions if item.type == "Ready"), ""),
+        "url": status.url,
+        "number": status.number,
+        "branch": status.branch,
+        "subject": get_json(spec.subject),
+        "files": sorted({change.file for change in spec.changes}),
+        "expires": spec.expires or "",
+        "reviews": [get_json(review) for review in status.reviews],
     }
 
 

@@ -21,6 +21,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_object
 from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.onboarding.cluster_objects import is_own_secret
+from gitops_ctl.devices.onboarding.model import get_login_secret
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, SECRET, SYNC
@@ -176,5 +177,4 @@ async def wait_for_removal(client: KubeClient, device: LiveDevice) -> bool:
 
 def get_login_name(device: JsonObject) -> str:
     """Return the name of the Secret with the login of a CiscoDevice; empty if it names none."""
-    reference = view_as(CiscoDevice, device).spec.credential_secret_ref
-    return reference.name if reference else ""
+    return get_login_secret(view_as(CiscoDevice, device).spec)

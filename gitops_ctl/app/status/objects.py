@@ -3,12 +3,16 @@
 from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import Pause, parse_pauses
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.conditions import format_list, get_condition, get_ready_condition
+from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.resources import SYNC, Resource
 
@@ -28,30 +32,32 @@ async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObj
 
 def summarize_object(kind: Resource, obj: JsonObject) -> JsonObject:
     """Summarize a GitSource or Sync. The keys are part of the JSON output."""
-    state = get_object(obj, "status")
-    ready = get_ready_condition(obj)
-    resolved = get_condition(state, RESOLVED_FILES_STALE) or EMPTY
-    if get_str(ready, "status") == "True" and get_str(resolved, "reason") in _READY_BY_RESOLVED_FILES:
-        ready = {**resolved, "status": _READY_BY_RESOLVED_FILES[get_str(resolved, "reason")]}
-    revision = get_str(state, "lastAppliedRevision") or get_str(state, "accepted", "revision")
+    # Both kinds have the same keys. The fields that a kind lacks are empty in its view.
+    source, sync = view_as(GitSource, obj), view_as(Sync, obj).status
+    accepted, observed = source.status.accepted, source.status.observed
+    ready = view_as(ConditionEntry, get_ready_condition(obj))
+    readiness = str(ready.status) or "Unknown"
+    resolved = next((item for item in sync.conditions if item.type == RESOLVED_FILES_STALE), None)
+    if readiness == "True" and resolved and resolved.reason in _READY_BY_RESOLVED_FILES:
+        ready, readiness = resolved, _READY_BY_RESOLVED_FILES[resolved.reason]
     return {
         "kind": kind.gvk.kind,
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
-        "message": get_str(ready, "message"),
-        "revision": revision,
-        "since": get_str(ready, "lastTransitionTime"),
-        "observed": get_str(state, "observed", "revision"),
-        "rejected": get_object(state, "rejected"),
-        "recoveries": list(get_objects(state, "accepted", "recoveries")),
-        "held": list(get_objects(state, "held")),
-        "heldCount": get_int(state, "counts", "held"),
-        "drift": list(get_objects(state, "drift")),
-        "driftCount": get_int(state, "counts", "drifted"),
-        "conditions": list(get_objects(state, "conditions")),
-        **({"blockedPruneDigest": digest} if (digest := get_str(state, "blockedPruneDigest")) else {}),
+        "namespace": source.metadata.namespace,
+        "name": source.metadata.name,
+        "ready": readiness,
+        "reason": ready.reason,
+        "message": ready.message,
+        "revision": sync.last_applied_revision or (accepted.revision if accepted else ""),
+        "since": ready.last_transition_time,
+        "observed": observed.revision if observed else "",
+        "rejected": get_json(source.status.rejected),
+        "recoveries": [get_json(item) for item in accepted.recoveries] if accepted else [],
+        "held": [get_json(item) for item in sync.held],
+        "heldCount": sync.counts.held,
+        "drift": [get_json(item) for item in sync.drift],
+        "driftCount": sync.counts.drifted,
+        "conditions": [get_json(item) for item in sync.conditions],
+        **({"blockedPruneDigest": sync.blocked_prune_digest} if sync.blocked_prune_digest else {}),
         **({"pauses": summarize_pauses(obj, SystemClock().wall())} if kind == SYNC else {}),
     }
 
