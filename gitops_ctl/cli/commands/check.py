@@ -15,6 +15,7 @@ from gitops_ctl.app.checkout.check import check_checkout, list_holds
 from gitops_ctl.app.checkout.scope import CheckScope
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import build_check_scope, open_repository
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
@@ -182,9 +183,8 @@ def _check_renders(
     scope: CheckScope, against: str | None, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
 ) -> RenderReport:
     from gitops_ctl.app.checkout.check_renders import check_renders  # noqa: PLC0415 - few repositories need it
-    from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415
 
-    renderer = open_checkout_renderer(request.root)
+    renderer = open_renderer(request.root)
     return check_renders(request, sync_files, crd_files, scope=scope, renderer=renderer, against=against)
 
 

@@ -12,15 +12,15 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.gitops.git_source import GitSource
-from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.api.view import view_as
+from gitops_ctl.app.checkout.origin import describe_origin
 from gitops_ctl.app.status.configs import explain_config
 from gitops_ctl.app.status.controllers import explain_controller_object, format_controller_explanation
 from gitops_ctl.app.status.migrations import OPERATION, explain_operation
 from gitops_ctl.app.status.ownership import EVIDENCE_KEY, RENDERING_SYNC_KEY, describe_ownership, find_owning_sync
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.config_status import format_config_explanation, format_config_verdict, locate_unverified
 from gitops_ctl.cli.connection import (
     ClusterTarget,
@@ -40,23 +40,13 @@ from gitops_ctl.cli.scheduling.explain import node, queue
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.objects import find_device_configs
-from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.nac.device import build_object_name
-from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.git.source.restore import parse_evidence
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.trust.attribution.build import find_last_change
-from gitops_ctl.trust.attribution.declared import find_declared_document
-from gitops_ctl.trust.chain import VerdictCache
-from gitops_ctl.trust.checkout import Checkout, open_checkout
-from gitops_ctl.trust.history_report import report_history
-from gitops_ctl.trust.report import to_json
-from gitops_ctl.trust.verify.merge_graph import MergeGraph
 
 _OBJECT = "object"
 _INTERNAL_ROWS = frozenset(
@@ -185,7 +175,9 @@ def _write_explanation(found: _LiveDetails, *, directory: Path, policy_path: str
     details = found.facts
     object_id = ObjectId.parse(get_str(details, "object"))
     if object_id.group_kind != OPERATION:
-        details |= _describe_origin(directory, object_id=object_id, details=details, policy_path=policy_path)
+        details |= describe_origin(
+            directory, object_id=object_id, details=details, policy_path=policy_path, open_renderer=open_renderer
+        )
     details.pop(EVIDENCE_KEY, None)
     details.pop(RENDERING_SYNC_KEY, None)
     file = get_str(details, "file").rpartition(":")[0]
@@ -269,68 +261,6 @@ def _resolve_namespace(object_id: ObjectId, *, is_namespaced: bool, namespace: s
         return object_id
     require_namespace(namespace, subject=str(object_id))
     return object_id._replace(namespace=namespace)
-
-
-def _describe_origin(
-    directory: Path, *, object_id: ObjectId, details: JsonObject, policy_path: str
-) -> dict[str, JsonValue]:
-    """Return the file, commit, signer and rule of an object from the checkout, or why they are unavailable."""
-    try:
-        with open_checkout(directory) as checkout:
-            return _describe_history(checkout, object_id=object_id, details=details, policy_path=policy_path)
-    except GitopsError as error:
-        return {"history": f"unavailable: {error.message}"}
-
-
-def _load_documents(checkout: Checkout, commit: str, details: JsonObject) -> tuple[DocumentSet, Collection[str]]:
-    """Return a Sync's documents at a commit, and the paths of the files that they were rendered from, if any.
-
-    `details` are the facts that `explain` has collected, which include the Sync's path and render settings.
-    """
-    if sync := get_object(details, RENDERING_SYNC_KEY):
-        from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few Syncs need it
-
-        rendered = open_checkout_renderer(checkout.path).render_with_inputs(parse_sync(sync), commit=commit)
-        return rendered.documents, rendered.inputs.files
-    store, path = checkout.store, get_str(details, "path").removeprefix("(root)")
-    return load_set(store, tree=store.links(commit).tree, path=path, cache=DocumentCache(), decrypts=True), ()
-
-
-def _describe_history(
-    checkout: Checkout, *, object_id: ObjectId, details: JsonObject, policy_path: str
-) -> dict[str, JsonValue]:
-    revision, root = get_str(details, "accepted") or "HEAD", get_str(details, "root")
-    policy_path = policy_path or get_str(details, "policyPath") or POLICY_PATH
-    request = checkout.build_range_request(revision, root=root, policy_path=policy_path)
-    store = checkout.store
-    document_set, inputs = _load_documents(checkout, request.tip, details)
-    document = find_declared_document(document_set, object_id, target=get_str(details, "targetNamespace"))
-    if document is None:
-        raise NotFound(f"{object_id} is not declared in {request.tip}")
-    if is_rendered_file(document.file):
-        return {"file": document.file, "inputs": ", ".join(sorted(inputs))}
-    if document.encrypted:  # the verifier has not seen it
-        return {"file": document.file}
-    cache = VerdictCache()
-    touched = find_last_change(store, request=request, document=document, cache=cache)
-    location: dict[str, JsonValue] = {"file": f"{document.file}:{document.line}"}
-    if touched is None:
-        return location | {"history": f"unchanged since the root {request.root.commit}"}
-    reviews = parse_evidence(tuple(entry for entry in get_objects(details, EVIDENCE_KEY) if "inspection" in entry))
-    # A commit that reviewers adopted is verified with the merge that they approved.
-    merge = MergeGraph(store, root=request.root.commit, tip=request.tip).find_step(touched).tip if reviews else ""
-    tip = merge if merge in reviews else touched
-    if merge in reviews:
-        location["pullRequest"] = reviews[merge].number
-    commit_request = checkout.build_range_request(
-        f"{store.links(tip).parents[0]}..{tip}", root=root, policy_path=policy_path
-    )
-    commit_request = replace(commit_request, reviews=reviews)
-    report = next(
-        (report for report in report_history(store, request=commit_request, cache=cache) if report.commit == touched),
-        None,
-    )
-    return location | ({"commit": to_json(report)} if report is not None else {"commit": {"commit": touched}})
 
 
 def _format_commit_rows(commit: JsonObject, *, file: str) -> list[tuple[str, str]]:

@@ -18,7 +18,6 @@ from gitops_ctl.app.bootstrap.rbac import (
     build_role,
     is_guard,
 )
-from gitops_ctl.cli.cluster_uid import fetch_cluster_uid
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_sync_name, suggest_existing_names
 from gitops_ctl.cli.output import echo
@@ -29,6 +28,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import NAMESPACE, Resource
+from gitops_ctl.sync.explain.cluster_uid import fetch_cluster_uid
 from gitops_ctl.sync.inventory.store import load_recorded_ids
 from gitops_ctl.sync.model import OwnerId
 

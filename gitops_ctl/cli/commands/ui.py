@@ -11,8 +11,9 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.app.registry import register_domains
-from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, load_cluster_config, run_async
 from gitops_ctl.cli.nac.history_source import list_locations, location_option
 from gitops_ctl.cli.output import echo
@@ -96,8 +97,8 @@ def ui(  # noqa: PLR0913 - one per option
 async def _compare_sync(
     client: KubeClient, sync: NamespacedName, directory: Path, revision: str, *, as_sync: bool
 ) -> CheckoutComparison:
-    settings = DiffOptions(ClusterTarget(None, None, sync.namespace), sync.name, directory, revision, as_sync)
-    return await run_diff_with_client(client, settings)
+    settings = DiffOptions(sync.namespace, sync.name, directory, revision, as_sync, open_renderer)
+    return await compare_checkout(client, settings)
 
 
 def _build_address(host: str, port: int, *, certificate: Path | None, key: Path | None) -> ListenAddress:

@@ -12,6 +12,7 @@ from gitops_ctl.api.names import GROUP, RBAC_GROUP
 from gitops_ctl.app.bootstrap.install import Tenant, build_sync
 from gitops_ctl.app.bootstrap.permissions import build_permissions, index_resources
 from gitops_ctl.app.bootstrap.rbac import Resources
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import GitopsError
@@ -72,9 +73,7 @@ def _load_documents(store: ObjectStore, tree: str, cache: DocumentCache, sync: S
     try:
         if spec.render is None:
             return load_set(store, tree=tree, path=spec.path, cache=cache, decrypts=spec.decryption is not None)
-        from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few repositories need it
-
-        return open_checkout_renderer(Path()).render_tree(sync, GitTree(store, tree))
+        return open_renderer(Path()).render_tree(sync, GitTree(store, tree))
     except GitopsError as error:
         _warn(sync, f"its objects are not known here, so they are left to `gitops-ctl rights`: {error.message}")
         return DocumentSet(tree, spec.path, (), ())

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
-from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.sync.explain import dry_run
 from gitops_ctl.sync.explain.model import DiffAction
 from tests.cluster.sync.test_sync_apply import widget_definition
@@ -73,8 +73,8 @@ class Twins:
 
     async def ask_diff(self) -> set[str]:
         site = self.site
-        result = await run_diff_with_client(
-            site.admin, DiffOptions(ClusterTarget(None, None, site.namespace), "site", site.repo.path, "HEAD", True)
+        result = await compare_checkout(
+            site.admin, DiffOptions(site.namespace, "site", site.repo.path, "HEAD", True, open_renderer)
         )
         assert [item for item in result.items if item.action not in (DiffAction.SAME, DiffAction.CHANGE)] == []
         return {item.object.name for item in result.items if item.action is DiffAction.CHANGE}

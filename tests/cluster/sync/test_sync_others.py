@@ -8,8 +8,8 @@ import pytest
 import yaml
 
 from gitops_ctl.api.names import API_VERSION
-from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
-from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.sync.apply.outage import PROBE_AFTER
 from tests.cluster.sync.test_sync_apply import APPS, quiet, widget_definition
@@ -40,8 +40,8 @@ async def run_kubectl(control_plane: Any, verb: list[str], text: str) -> None:
 
 
 async def diff(site: SyncHarness) -> dict[str, Any]:
-    result = await run_diff_with_client(
-        site.admin, DiffOptions(ClusterTarget(None, None, site.namespace), "site", site.repo.path, "HEAD", True)
+    result = await compare_checkout(
+        site.admin, DiffOptions(site.namespace, "site", site.repo.path, "HEAD", True, open_renderer)
     )
     return {item.object.name: item for item in result.items}
 

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.commands.control import set_suspend
-from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
-from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.kinds import parse_object_ref
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.sync.explain.model import with_declared_spec
@@ -32,9 +32,7 @@ async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
 
 
 async def actions(site: SyncHarness, name: str = "site") -> dict[str, str]:
-    result = await run_diff_with_client(
-        site.admin, DiffOptions(ClusterTarget(None, None, "lab"), name, site.repo.path, "HEAD", False)
-    )
+    result = await compare_checkout(site.admin, DiffOptions("lab", name, site.repo.path, "HEAD", False, open_renderer))
     return {item.object.name: item.action.value for item in result.items}
 
 

@@ -11,11 +11,13 @@ import pytest
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
+from gitops_ctl.app.checkout.origin import describe_origin
 from gitops_ctl.app.status import ownership
 from gitops_ctl.app.status.objects import summarize_object
 from gitops_ctl.app.status.ownership import get_last_apply_time
 from gitops_ctl.cli import main
-from gitops_ctl.cli.commands.explain import _describe_origin, _resolve_namespace
+from gitops_ctl.cli.checkout_options import open_renderer
+from gitops_ctl.cli.commands.explain import _resolve_namespace
 from gitops_ctl.cli.commands.status import _print_table, _run_status
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, parse_object_ref
@@ -319,7 +321,7 @@ def test_explain_reads_history_by_the_policy_path_and_from_the_root_of_the_sourc
     repo.commit({"policy.yaml": "{}"})
     root = repo.commit({"site/a.yaml": config_map("a")})
     facts: JsonObject = {"path": "site", "targetNamespace": "lab", "policyPath": "policy.yaml", "root": root}
-    result = _describe_origin(repo.path, object_id=NAME, details=facts, policy_path="")
+    result = describe_origin(repo.path, object_id=NAME, details=facts, policy_path="", open_renderer=open_renderer)
     assert result["history"] == f"unchanged since the root {root}"
 
 

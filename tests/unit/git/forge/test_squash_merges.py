@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.cli.commands.explain import _describe_origin
+from gitops_ctl.app.checkout.origin import describe_origin
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.git.source import restore, verify_with_reviews
@@ -201,7 +202,9 @@ class TestAdoption(TeamFixture):
         accepted = (await team.require_accepted(team.merge(SECOND, how=how)))["accepted"]
         details = {"accepted": accepted["revision"], "reviewEvidence": accepted["reviewEvidence"]}
         name = ObjectId("", "ConfigMap", "demo", "a")
-        facts: Any = _describe_origin(team.repo.path, object_id=name, details=details, policy_path="")
+        facts: Any = describe_origin(
+            team.repo.path, object_id=name, details=details, policy_path="", open_renderer=open_renderer
+        )
         assert (facts["pullRequest"], facts["commit"]["verdict"], facts["commit"]["judged"]) == (
             1,
             "Accepted",

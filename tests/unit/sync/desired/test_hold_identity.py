@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import CISCO_GROUP, OPS_GROUP
-from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
-from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
+from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.sync.explain.model import DiffAction, DiffItem
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.rollouts import an_approval
@@ -80,8 +80,9 @@ async def test_a_name_that_was_filled_in_is_no_drift(site: SyncHarness):
 
 async def what_diff_says(site: SyncHarness) -> DiffItem:
     site.repo.git("checkout", "-q", "--force", "main")
-    target = ClusterTarget(None, None, site.namespace)
-    result = await run_diff_with_client(site.admin, DiffOptions(target, "site", site.repo.path, "", as_sync=False))
+    result = await compare_checkout(
+        site.admin, DiffOptions(site.namespace, "site", site.repo.path, "", as_sync=False, open_renderer=open_renderer)
+    )
     (item,) = [item for item in result.items if item.object.name == "spring"]
     return item
 
