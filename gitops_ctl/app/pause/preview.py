@@ -39,14 +39,13 @@ _PATIENCE_S: Final = 30.0
 """How long to wait for the next device to be compared."""
 _MANAGER_PATIENCE_S: Final = 15.0
 _COMPARED: Final = frozenset({"InSync", "Drifted", "Failed"})
-_GRANT_WAITS: Final = frozenset(
-    {*GrantReason, *HOLD_REASONS, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING}
-) - {ConfigReason.DEVICE_NOT_FOUND}
+_GRANT_WAITS: Final = frozenset({*GrantReason, *HOLD_REASONS, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING})
 """The reasons of Ready for a device that has been read and waits for its grant.
 
-The worker copies the grant's reason into Ready, so Ready can have that of any earlier grant. `DeviceNotFound` is left
-out, because the worker also reports it when it cannot read the device.
+The worker copies the grant's reason into Ready, so Ready can have that of any earlier grant.
 """
+_NOT_READ: Final = frozenset({ConfigReason.DEVICE_NOT_FOUND, ConfigReason.UPGRADE_IN_PROGRESS})
+"""The reasons of a grant that the worker also reports by itself, when it stops before reading the device."""
 
 IsReleased = Callable[[NamespacedName | None, NamespacedName], bool]
 """Tells from its Sync and its name whether a device or a controller is no longer held afterwards."""
@@ -165,7 +164,8 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
     summary, device, phase = summarize_config(config), live.spec.device_ref.name, live.status.phase
     if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
         return
-    is_compared = phase in _COMPARED or ready.reason in _GRANT_WAITS or ready.reason == live.last_grant.reason
+    awaits_grant = ready.reason in _GRANT_WAITS or ready.reason == live.last_grant.reason
+    is_compared = phase in _COMPARED or (awaits_grant and ready.reason not in _NOT_READ)
     if not (is_answered and is_compared):
         cause = ready.message if is_answered else "the network worker did not answer"
         preview.lines.append(f"{device}: not compared, so any change by hand would be reverted unseen: {cause}")
