@@ -13,6 +13,7 @@ from typing import Final
 
 from gitops_ctl.api.gitops.git_source import GitSource, TrustSpec
 from gitops_ctl.api.gitops.kinds import parse_git_source
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
@@ -85,7 +86,7 @@ def find_checkout(directories: Sequence[Path], source: JsonObject) -> Path:
     Raises:
         NotFound: no directory has that commit.
     """
-    root = get_str(source, "spec", "trust", "root", "commit")
+    root = _get_root(source)
     commit = get_accepted_commit(source) or root
     outdated = None
     for directory in directories if commit else ():
@@ -214,7 +215,7 @@ def _build_root_row(store: ObjectStore, root: str) -> CommitRow:
 
 
 def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime) -> SourceHistory:
-    source, root = parse_git_source(obj), get_str(obj, "spec", "trust", "root", "commit")
+    source, root = parse_git_source(obj), _get_root(obj)
     status, base = source.status, checkout.find_ancestor(tip, steps=FIRST_PARENTS, root=root)
     rows = _verify_range(checkout, obj, base=base, tip=tip, now=now)
     is_whole = base == root and len(rows) <= MAX_ROWS
@@ -269,3 +270,8 @@ def _add_message(store: ObjectStore, row: CommitRow) -> CommitRow:
         body=truncate(body.strip(), limit=_MAX_BODY),
         time=to_rfc3339(commit.committer_time),
     )
+
+
+def _get_root(source: JsonObject) -> str:
+    trust = view_as(GitSource, source).spec.trust
+    return trust.root.commit if trust else ""
