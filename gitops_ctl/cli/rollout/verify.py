@@ -1,19 +1,16 @@
 """`gitops-ctl verify plan`: recomputes the hashes of rollouts, policies, Nodes, devices and upgrades."""
 
-import asyncio
 from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, require_namespace, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
-from gitops_ctl.devices.model.identity import activation_child_name
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, DEVICE_KIND, LEDGER_KEY, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.devices.model.names import LEDGER_KEY
 from gitops_ctl.devices.upgrades.verify.consistency import verify_consistency
 from gitops_ctl.devices.upgrades.verify.hashes import (
     HashCheck,
@@ -22,18 +19,14 @@ from gitops_ctl.devices.upgrades.verify.hashes import (
     get_hash_input,
     verify_object,
 )
+from gitops_ctl.devices.upgrades.verify.reader import fetch_rollouts
 from gitops_ctl.documents.kubectl_output import load_objects
-from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT, UPGRADE
-
-if TYPE_CHECKING:
-    from gitops_ctl.kube.client import KubeClient
 
 EXIT_UNKNOWN = 1
 EXIT_DIFFERS = 2
 _COLUMNS = ("VERDICT", "MEMBER", "OBJECT", "VALUE", "DETAIL")
 _HASH_PREFIX_LENGTH = len("sha256:") + 12
 _HASHES = ("hash", "Hash", "hash]")
-_RESOURCES = {resource.gvk.kind: resource for resource in (UPGRADE, DEVICE, CONFIG_MAP, NODE)}
 
 
 @click.command()
@@ -58,7 +51,9 @@ def plan(*, what: tuple[str, ...], show_input: bool, target: ClusterTarget, outp
     others: list[JsonObject] = []
     unread: list[HashCheck] = []
     if named:
-        fetched, others = run_async(_read_cluster(target, named, unread=unread))
+        fetched, others = run_with_client(
+            target, lambda client: fetch_rollouts(client, target.namespace, named, unread=unread)
+        )
         objects += fetched
     alone = (check for obj in objects for check in verify_object(obj))
     checks = (*alone, *verify_consistency([*objects, *others]), *unread)
@@ -118,76 +113,3 @@ def _summarize(checks: Iterable[HashCheck]) -> str:
     unknown = states.count(HashVerdict.UNKNOWN)
     summary = f"{same} of {same + wrong} published values match"
     return f"{summary}; {unknown} cannot be recomputed." if unknown else f"{summary}."
-
-
-async def _read_cluster(
-    target: ClusterTarget, rollouts: Iterable[str], *, unread: list[HashCheck]
-) -> tuple[list[JsonObject], list[JsonObject]]:
-    """Read the named rollouts. Return them with their related objects, and separately the devices they do not target.
-
-    For each object that the user may not read, a check with the verdict UNKNOWN is appended to `unread`.
-    """
-    async with connect(target) as client:
-        result: list[JsonObject] = []
-        others: list[JsonObject] = []
-        for name in rollouts:
-            rollout = await client.find(ROLLOUT.path(target.namespace, name))
-            if rollout is None:
-                raise NotFound(f"there is no rollout {target.namespace}/{name}", hint="see `kubectl get xerollout -A`")
-            result.append({**rollout, "kind": ROLLOUT_KIND})
-            result += await _read_related(client, rollout, target.namespace, unread)
-            others += await _read_other_devices(client, rollout, unread)
-        return result, others
-
-
-async def _read_related(
-    client: "KubeClient", rollout: JsonObject, namespace: str, unread: list[HashCheck]
-) -> list[JsonObject]:
-    frozen = get_object(rollout, "status", "frozenPlan")
-    policy = get_object(frozen, "policy")
-    desired = [("ConfigMap", get_str(policy, "namespace"), get_str(policy, "name"))] if policy else []
-    for target in get_objects(frozen, "targets"):
-        desired += [
-            ("Node", "", get_str(target, "nodeName")),
-            (DEVICE_KIND, namespace, get_str(target, "deviceName")),
-            (UPGRADE_KIND, namespace, get_str(target, "childName")),
-            (UPGRADE_KIND, namespace, activation_child_name(get_str(target, "childName"))),
-        ]
-    objects = await asyncio.gather(*(_read_object(client, *ref, unread=unread) for ref in desired))
-    uid = get_str(rollout, "metadata", "uid")
-    return [obj for obj in objects if obj is not None and _belongs_to_rollout(obj, uid)]
-
-
-async def _read_other_devices(client: "KubeClient", rollout: JsonObject, unread: list[HashCheck]) -> list[JsonObject]:
-    """Return the CiscoDevices that a rollout does not target, which its hash of risk group membership also covers.
-
-    Returns none if the plan has no such hash. If listing is forbidden, that is appended to `unread`.
-    """
-    frozen = get_object(rollout, "status", "frozenPlan")
-    targets = {get_str(target, "deviceUID") for target in get_objects(frozen, "targets")}
-    try:
-        fleet = (await client.list_all(DEVICE.path())).items if get_str(frozen, "riskGroupMembershipHash") else ()
-    except Forbidden as error:
-        unread.append(HashCheck(DEVICE_KIND, "memberships", HashVerdict.UNKNOWN, detail=error.message))
-        return []
-    return [{**obj, "kind": DEVICE_KIND} for obj in fleet if get_str(obj, "metadata", "uid") not in targets]
-
-
-def _belongs_to_rollout(obj: JsonObject, uid: str) -> bool:
-    """Return True unless the object is an upgrade of another rollout than the one with this UID."""
-    return (
-        get_str(obj, "kind") != UPGRADE_KIND or get_object(obj, "metadata", "annotations").get(CAMPAIGN_UID, uid) == uid
-    )
-
-
-async def _read_object(
-    client: "KubeClient", kind: str, namespace: str, name: str, *, unread: list[HashCheck]
-) -> JsonObject | None:
-    """Read one object, or return None if it is missing or forbidden. A forbidden one is also noted in `unread`."""
-    try:
-        obj = await client.find(_RESOURCES[kind].path(namespace, name))
-    except Forbidden as error:
-        subject = "/".join(filter(None, (kind, namespace, name)))
-        unread.append(HashCheck(subject, "object", HashVerdict.UNKNOWN, detail=error.message))
-        return None
-    return None if obj is None else {**obj, "kind": kind}

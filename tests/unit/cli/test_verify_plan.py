@@ -110,7 +110,7 @@ def cluster(monkeypatch):
     record = policy_record(riskGroups=RISK, version=policy["metadata"]["resourceVersion"])
     plan = freeze(given(devices, nodes=nodes, everywhere=everywhere, policy=record))
     stored(api, {**rollout(), "status": {"frozenPlan": plan.to_json(created_at=NOW)}})
-    monkeypatch.setattr("gitops_ctl.cli.rollout.verify.connect", talking_to(api))
+    monkeypatch.setattr("gitops_ctl.cli.connection.connect", talking_to(api))
     return api
 
 
