@@ -33,7 +33,7 @@ from gitops_ctl.cli.connection import (
 )
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.explain_reason import explain_word
-from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE
+from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.scheduling.explain import node, queue
@@ -70,6 +70,8 @@ _INTERNAL_ROWS = frozenset(
 )
 """Rows about Kubernetes and the verification of commits. A device shows them only with `-o wide`."""
 _SETTLED_ROWS = (("sync ready", "True Succeeded"), ("sync drift", "none reported"))
+_KIND_BY_ALIAS = {"repository": GIT_SOURCE} | {alias: kind for kind in (GIT_SOURCE, SYNC) for alias in kind.aliases}
+"""The names that `status` and other commands use for a GitSource and a Sync."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,11 +207,14 @@ def _write_explanation(found: _LiveDetails, *, directory: Path, policy_path: str
 def _resolve_kind(object_id: ObjectId, served: Collection[GroupKind]) -> ObjectId:
     """Return the ID with its kind matched to a served one, ignoring case, and without a group if that is unique.
 
-    If there is not exactly one match, the ID is returned unchanged.
+    An alias such as `gsync` counts only if no served kind has that name. If there is not exactly one match, the ID
+    is returned unchanged.
     """
     matches = [kind for kind in served if str(kind).lower() == str(object_id.group_kind).lower()]
     if not matches and not object_id.group:
         matches = [kind for kind in served if kind.kind.lower() == object_id.kind.lower()]
+        if not matches and (own := _KIND_BY_ALIAS.get(object_id.kind.lower())):
+            matches = [GroupKind(own.group, own.name)]
     return object_id._replace(group=matches[0].group, kind=matches[0].kind) if len(matches) == 1 else object_id
 
 

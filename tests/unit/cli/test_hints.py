@@ -60,3 +60,10 @@ def test_no_kubeconfig_names_up_and_its_export_line(tmp_path, monkeypatch, capsy
 
 def test_a_kind_that_only_one_group_has_needs_no_group():
     assert str(_resolve_kind(ObjectId.parse("ciscodevice/campus/a"), SERVED)) == "CiscoDevice.cisco.vk/campus/a"
+
+
+@pytest.mark.parametrize(("alias", "kind"), [("gsync", "Sync"), ("gsrc", "GitSource"), ("repository", "GitSource")])
+def test_explain_takes_the_names_that_other_commands_use_unless_a_served_kind_has_them(alias, kind):
+    given = ObjectId.parse(f"{alias}/main")
+    assert _resolve_kind(given, SERVED).group_kind == ("gitops-ctl.dev", kind)
+    assert _resolve_kind(given, [GroupKind("example.net", alias.title())]).group == "example.net"
