@@ -62,7 +62,7 @@ def describe_waves(forecast: WaveForecast) -> Iterator[str]:
     elif not fleet.setting:
         yield f"To write several at once, add `devicesAtOnce: {DEFAULT_DEVICES_AT_ONCE}` beside `sourceRef` {_IN_SYNC_FILE}."
     elif fleet.limit == 1:
-        yield f"To write several at once, raise `devicesAtOnce: {fleet.setting}` {_IN_SYNC_FILE}."
+        yield f"`devicesAtOnce` is {fleet.setting}, which allows one device. For several, set it to 2 or more {_IN_SYNC_FILE}."
     if fleet.setting and fleet.limit > 1:
         cabling = fleet.build_cabling(changes)
         if alone := [
