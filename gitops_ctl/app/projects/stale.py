@@ -16,6 +16,7 @@ from gitops_ctl.app.projects.trees import (
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import find_source, format_resolve_command
 from gitops_ctl.documents.nac.files import ProjectFiles
@@ -50,6 +51,14 @@ class StaleDirectory:
 
     def to_json(self) -> JsonObject:
         return {"directory": self.directory, "files": list(self.files), "command": self.command, "error": self.error}
+
+
+def find_stale(directory: Path, revision: str | None) -> list[StaleDirectory]:
+    """Return the stale directories in `revision` of the checkout that contains `directory`, or else in its work tree."""
+    if revision:
+        return find_stale_in_commit(directory, revision)
+    root = find_repository_root(directory)
+    return find_stale_in_checkout(root) if is_root(root) else []
 
 
 def find_stale_in_checkout(checkout: Path) -> list[StaleDirectory]:

@@ -8,12 +8,14 @@ from typing import Final
 import click
 
 from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
+from gitops_ctl.app.projects.stale import find_stale
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.checkout_options import checkout_option, open_renderer
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.model import (
@@ -65,7 +67,21 @@ def diff(  # noqa: PLR0913 - one parameter per option
         if not as_sync and lacks_permissions(comparison):
             account = "use --as-sync if you may impersonate its ServiceAccount"
             echo(f"hint: you lack permissions that the Sync may have; {account}", err=True)
+    _warn_about_stale_files(directory, revision)
     return comparison.exit_code
+
+
+def _warn_about_stale_files(directory: Path, revision: str) -> None:
+    """Warn about Network as Code data that is not resolved yet, because the comparison sees only the resolved files."""
+    try:
+        stale = find_stale(directory, revision)
+    except GitopsError as error:  # a partial clone may lack the data, and the comparison is still valid
+        echo(f"note: the resolved files were not compared with their data: {error.message}", err=True)
+        return
+    for item in stale:
+        echo(f"warning: {item.message}", err=True)
+    if stale:
+        echo("hint: `gitops-ctl nac diff` shows what the data would change on each device", err=True)
 
 
 def build_diff_result(comparison: CheckoutComparison) -> CommandResult:

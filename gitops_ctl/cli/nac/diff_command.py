@@ -7,7 +7,7 @@ from typing import Any, Final, TypeVar, cast
 import click
 
 from gitops_ctl.app.projects.revisions import load_commit, load_work_tree
-from gitops_ctl.app.projects.stale import StaleDirectory, find_stale_in_checkout, find_stale_in_commit
+from gitops_ctl.app.projects.stale import StaleDirectory, find_stale
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
@@ -18,7 +18,6 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.text import DiffForm
-from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 
@@ -63,7 +62,7 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
         from gitops_ctl.cli.nac.observed import preview_enforcing  # noqa: PLC0415
 
         diffs = preview_enforcing(diffs, target)
-    stale = _find_stale(directory, new)
+    stale = find_stale(directory, new)
     if output in ("json", "yaml", "name"):
         write_diffs(diffs, form=OutputFormat(output), stale=stale)
     else:
@@ -120,13 +119,6 @@ def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where
             hint=hint,
         )
     return matches
-
-
-def _find_stale(directory: Path, revision: str | None) -> list[StaleDirectory]:
-    if revision:
-        return find_stale_in_commit(directory, revision)
-    root = find_repository_root(directory)
-    return find_stale_in_checkout(root) if is_root(root) else []
 
 
 def _describe_stale(stale: StaleDirectory, *, is_committed: bool) -> str:

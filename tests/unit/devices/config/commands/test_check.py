@@ -9,7 +9,9 @@ import pytest
 import yaml
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.validation import repository
+from gitops_ctl.sync.explain.model import CheckoutComparison
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
 from tests.support.documents.builders import config_map
 
@@ -99,6 +101,16 @@ def test_resolved_files_must_be_up_to_date_also_after_a_cached_run(resolved, fil
 def test_checking_any_part_of_a_project_shows_its_stale_files(resolved, path):
     resolved.edit(GROUP, "users", "staff")
     assert resolved.check(path) == stale("sw1", "sw2")
+
+
+def test_diff_names_the_stale_files_that_its_comparison_was_made_with(resolved, monkeypatch):
+    same = CheckoutComparison(NamespacedName("net", "main"), ())
+    monkeypatch.setattr("gitops_ctl.cli.commands.diff.run_with_client", lambda _target, _job: same)
+    assert resolved.run("diff", "-n", "net").err == ""
+    resolved.edit(GROUP, "users", "staff")
+    done = resolved.run("diff", "-n", "net", "-o", "json")
+    assert (done.code, done.json["items"]) == (0, [])
+    assert all(word in done.err for word in ("sw1.yaml", "sw2.yaml", "`gitops-ctl nac diff`"))
 
 
 def test_checking_another_file_does_not(resolved):
