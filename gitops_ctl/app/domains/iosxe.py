@@ -2,9 +2,7 @@
 
 from functools import cache
 
-from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.api.view import view_as
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.config.validation.documents import (
     build_name_rule,
     build_overlap_rule,
@@ -40,12 +38,13 @@ def assess_config_health(obj: JsonObject) -> ObjectHealth:
     One whose `driftPolicy` is not `revert` is always healthy. Otherwise it fails if the manager has denied or halted
     the write of its current generation, and else its conditions decide.
     """
-    config = view_as(IOSXEConfig, obj)
-    if config.spec.drift_policy != "revert":
+    # `check` imports this module, and a typed view would make each of its runs load pydantic.
+    if get_str(obj, "spec", "driftPolicy") != "revert":
         return CURRENT
-    grant = config.status.grant
-    if grant and grant.generation == config.metadata.generation and grant.state in ("Denied", "Halted"):
-        return ObjectHealth(HealthStatus.FAILED, grant.message)
-    if not config.status.conditions:
+    status = get_object(obj, "status")
+    is_current = get_int(status, "grant", "generation") == get_int(obj, "metadata", "generation")
+    if is_current and get_str(status, "grant", "state") in ("Denied", "Halted"):
+        return ObjectHealth(HealthStatus.FAILED, get_str(status, "grant", "message"))
+    if "conditions" not in status:
         return ObjectHealth(HealthStatus.IN_PROGRESS, "the network worker has not reported yet")
     return compute_generic_health(obj)
