@@ -51,3 +51,11 @@ gitops-ctl-manager
 {{- if or $isNew (has "--worker-quarantine" $args) }}on{{ end }}
 {{- end }}
 {{- end }}
+
+{{- /* A warning if device workers run without quarantine, and nobody chose that. */}}
+{{- define "gitops-ctl.quarantineWarning" -}}
+{{- $topology := .Values.managedTopology }}
+{{- if and $topology.enabled (not (kindIs "bool" $topology.quarantine)) (not (include "gitops-ctl.quarantine" .)) -}}
+Quarantine is off, because `auto` turns it on only when Helm sees a new installation. Set managedTopology.quarantine to true or false.
+{{- end }}
+{{- end }}
