@@ -1,7 +1,7 @@
 """Starts a Python child process that reads one request from stdin and writes the response to stdout.
 
 A child has its own session and an empty home directory, and inherits only the environment variables that the caller
-names. If it still runs when it is closed, its whole process group is killed.
+names. When it is closed, its whole process group is killed.
 
 Interpreter startup is a third of the time of a small Git fetch, so a child may be started ahead of its request. It then
 waits without any data, and exits if the pipe to its parent closes.
@@ -66,15 +66,26 @@ class Child:
             return ChildOutput(await process.wait(), stdout, stderr)
 
     async def close(self) -> None:
-        """Kill the child's process group if it still runs, wait for it, and remove its home directory."""
+        """Kill the child and its descendants, wait for it, and remove its home directory."""
         try:
-            if self.process.returncode is None:
-                with suppress(ProcessLookupError):
+            if self._owns_process_group():
+                with suppress(ProcessLookupError, PermissionError):  # macOS refuses a group that has only zombies
                     os.killpg(self.process.pid, signal.SIGKILL)
+            if self.process.returncode is None:
                 # The wait is shielded, so that no child outlives a cancelled call.
                 await asyncio.shield(self.process.wait())
         finally:
             shutil.rmtree(self.home, ignore_errors=True)
+
+    def _owns_process_group(self) -> bool:
+        """Return False if the child's id now belongs to another process. That can happen once its group is empty."""
+        if self.process.returncode is None:
+            return True
+        try:
+            os.getpgid(self.process.pid)
+        except ProcessLookupError:
+            return True
+        return False
 
 
 def build_environment(home: Path, variables: tuple[str, ...] = ()) -> dict[str, str]:

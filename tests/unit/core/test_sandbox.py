@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.sandbox.child import start_child
+from tests.support.runner.processes import is_running, until
 
 
 async def test_a_child_responds_and_leaves_no_directory(tmp_path: Path) -> None:
@@ -37,3 +38,15 @@ async def test_a_waiting_child_has_its_own_session_and_is_killed_on_close(tmp_pa
     finally:
         await child.close()
     assert not child.is_alive
+
+
+async def test_the_descendants_of_a_child_that_has_exited_are_killed_on_close(tmp_path: Path) -> None:
+    statement = "import os; os.system('sleep 100 >/dev/null 2>&1 & echo $!')"
+    child = await start_child("timeit", "-n1", "-r1", statement, name="test", scratch=tmp_path)
+    try:
+        output = await child.run(b"", timeout_s=60, max_bytes=1000)
+        descendant = int(output.stdout.split()[0])
+        assert is_running(descendant)
+    finally:
+        await child.close()
+    until(lambda: not is_running(descendant))
