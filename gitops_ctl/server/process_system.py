@@ -12,8 +12,10 @@ from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.server.cluster.control_plane import ControlPlane
 from gitops_ctl.server.forge.gitea import GiteaServer
 from gitops_ctl.server.job import SupervisorJob
-from gitops_ctl.server.processes import ProcessExit
+from gitops_ctl.server.liveness.monitor import LivenessMonitor
+from gitops_ctl.server.processes import ProcessExit, ProcessStatus, keep_task
 from gitops_ctl.server.programs.binaries import Binaries
+from gitops_ctl.server.replacements import ReplacementRecord
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.upkeep import Upkeep
 
@@ -22,11 +24,12 @@ if TYPE_CHECKING:
 
 _POLL_S: Final = 1.0
 _RETRY_S: Final = 30.0
+_HEARTBEAT_S: Final = 10.0
 _SERVERS: Final = ("etcd", "kube-apiserver")
 
 
 class ProcessSystem:
-    """Starts the processes of a local system, restarts each that exits, and keeps its state file current."""
+    """Starts the processes of a local system, restarts each that exits or hangs, and keeps its state file current."""
 
     def __init__(self, job: SupervisorJob, binaries: Binaries, *, clock: Clock, log: Callable[[str], None]) -> None:
         self._job, self._kubectl, self._clock, self._log = job, binaries.kubectl, clock, log
@@ -36,6 +39,10 @@ class ProcessSystem:
         self._product: LocalProduct | None = None
         self._recorded: SystemState | None = None
         self._changed = asyncio.Event()
+        self._replacements = ReplacementRecord(self._directory, clock=clock)
+        self._liveness = LivenessMonitor(
+            self._directory, self._list_statuses, clock=clock, log=log, on_hang=self._replacements.add_hang
+        )
 
     @property
     def url(self) -> str:
@@ -47,6 +54,8 @@ class ProcessSystem:
         Raises:
             GitopsError: a component failed to start. The message is also recorded in the system's directory.
         """
+        if self._directory.state_file.exists():
+            self._replacements.add("supervisor", "was killed, or its machine went down")
         self._directory.clear_state()  # after a kill or a power failure, it names processes that are gone
         self._recorded = None
         try:
@@ -67,7 +76,7 @@ class ProcessSystem:
         self._record_state()
 
     async def keep_running(self) -> None:
-        """Restart each process that exits and do the periodic upkeep, until cancelled.
+        """Restart each process that exits or hangs and do the periodic upkeep, until cancelled.
 
         When the certificates are due, everything is stopped and started again, because clients read them only once.
         """
@@ -95,6 +104,7 @@ class ProcessSystem:
         is_server = self._job.manager and self._job.options.durable
         plane = self._plane.keep_running(self._log_restart, scheduler_on_demand=is_server)
         duties = [plane, self._keep_recording(), upkeep.rotate_logs()]
+        duties += [keep_task(self._liveness.run, clock=self._clock), self._keep_heartbeat()]
         duties += [self._forge.keep_running(self._log_restart)] if self._forge else []
         duties += [upkeep.maintain_store()] if self._job.options.durable else []
         async with asyncio.TaskGroup() as group:
@@ -116,8 +126,17 @@ class ProcessSystem:
         while True:
             await wait_for_event(self._changed, clock=self._clock, timeout_s=_POLL_S)
             self._changed.clear()
+            self._replacements.add_restarts(self._list_statuses())
             with suppress(OSError):  # the disk may be full for a while
                 self._record_state()
+                self._replacements.save()
+
+    async def _keep_heartbeat(self) -> None:
+        """Keep the time of the state file current, from which `doctor` sees that the supervisor does not hang."""
+        while True:
+            await self._clock.sleep(_HEARTBEAT_S)
+            with suppress(OSError):  # `doctor` reports the old time
+                os.utime(self._directory.state_file)
 
     def _record_state(self) -> None:
         if (state := self._build_state()) != self._recorded:
@@ -132,9 +151,16 @@ class ProcessSystem:
     def _log_restart(self, ended: ProcessExit) -> None:
         self._report_change(f"{ended.name} {ended.cause} and was restarted; see {ended.log}.1")
 
+    def _list_statuses(self) -> dict[str, ProcessStatus]:
+        parts = [part for part in (self._plane, self._forge, self._product) if part is not None]
+        return {
+            name: {**status, "is_silent": self._liveness.is_silent(status["pid"])}
+            for part in parts
+            for name, status in part.statuses.items()
+        }
+
     def _build_state(self) -> SystemState:
         job, forge, product = self._job, self._forge, self._product
-        parts = [part for part in (self._plane, forge, product) if part is not None]
         return SystemState(
             kind="processes",
             url=self.url,
@@ -152,5 +178,5 @@ class ProcessSystem:
             history=job.history,
             image_source_allow=list(job.image_source_allow),
             hosts=[job.options.address, *job.options.names],
-            processes={name: status for part in parts for name, status in part.statuses.items()},
+            processes=self._list_statuses(),
         )

@@ -19,10 +19,11 @@ from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.system.ports import pick_ports
 
 _SHIM = Path(__file__).with_name("child.py")
 _TAIL_BYTES = 4096
@@ -40,6 +41,21 @@ PYTHON_MALLOC_ENVIRONMENT: Mapping[str, str] = {"MALLOC_ARENA_MAX": "1"}
 
 
 @dataclass(frozen=True, slots=True)
+class Probe:
+    """The health endpoint of a process.
+
+    With `port_option`, each start gets that option and a free port, which replaces `{port}` in both texts.
+    """
+
+    url: str
+    port_option: str = ""
+
+
+HEALTH_PROBE = Probe("http://127.0.0.1:{port}/healthz", "--health-address=127.0.0.1:{port}")
+"""The probe of the manager and of every worker."""
+
+
+@dataclass(frozen=True, slots=True)
 class ProcessSpec:
     """A process to run. `argv[0]` is an absolute path, and `environment` extends the current one."""
 
@@ -48,6 +64,7 @@ class ProcessSpec:
     log: Path
     environment: Mapping[str, str] = field(default_factory=dict)
     grace_s: float = 5.0
+    probe: Probe | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,10 +85,20 @@ class ProcessExit:
 
 
 class ProcessStatus(TypedDict):
-    """The id of a supervised process and the number of its restarts. `pid` is 0 while it waits for a restart."""
+    """The state of a supervised process.
+
+    Attributes:
+        pid: 0 while it waits for a restart.
+        probe: the URL of its health endpoint, if it has one.
+        last_exit: the cause of its last restart.
+        is_silent: it has answered no probe for a minute.
+    """
 
     pid: int
     restarts: int
+    probe: NotRequired[str]
+    last_exit: NotRequired[str]
+    is_silent: NotRequired[bool]
 
 
 def get_timer_slack_environment() -> Mapping[str, str]:
@@ -134,6 +161,8 @@ class ProcessGroup:
     def __init__(self) -> None:
         self._running: list[tuple[ProcessSpec, asyncio.subprocess.Process, asyncio.Task[ProcessExit]]] = []
         self._restarts: Counter[str] = Counter()
+        self._probe_urls: dict[str, str] = {}
+        self._last_exits: dict[str, str] = {}
 
     @property
     def pids(self) -> Mapping[str, int]:
@@ -144,7 +173,12 @@ class ProcessGroup:
     def statuses(self) -> Mapping[str, ProcessStatus]:
         """The status of each process by name."""
         return {
-            spec.name: ProcessStatus(pid=0 if task.done() else process.pid, restarts=self._restarts[spec.name])
+            spec.name: ProcessStatus(
+                pid=0 if task.done() else process.pid,
+                restarts=self._restarts[spec.name],
+                probe=self._probe_urls[spec.name],
+                last_exit=self._last_exits.get(spec.name, ""),
+            )
             for spec, process, task in self._running
         }
 
@@ -154,9 +188,11 @@ class ProcessGroup:
         # Start a new log, so that old output is not blamed on this run and the file does not grow forever.
         with suppress(FileNotFoundError):
             spec.log.replace(spec.log.with_name(f"{spec.log.name}.1"))
+
+        argv, self._probe_urls[spec.name] = _assign_probe_port(spec)
         with spec.log.open("ab") as log:
             process = await asyncio.create_subprocess_exec(
-                *build_child_argv(spec.argv),
+                *build_child_argv(argv),
                 stdin=asyncio.subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -190,6 +226,7 @@ class ProcessGroup:
             while not await self._try_restart(index, task, on_restart):
                 await clock.sleep(_RESTART_S)
             self._restarts[ended.name] += 1
+            self._last_exits[ended.name] = ended.cause
 
     async def _try_restart(
         self, index: int, ended: "asyncio.Task[ProcessExit]", on_restart: Callable[[ProcessExit], None]
@@ -218,6 +255,16 @@ class ProcessGroup:
             signal_group(process.pid, signal.SIGKILL)
             await task
             self._running.pop()
+
+
+def _assign_probe_port(spec: ProcessSpec) -> tuple[tuple[str, ...], str]:
+    """Return the command line and the probe's URL for one start. The port of the last start may be taken by now."""
+    if spec.probe is None:
+        return spec.argv, ""
+    if not spec.probe.port_option:
+        return spec.argv, spec.probe.url
+    (port,) = pick_ports(1)
+    return (*spec.argv, spec.probe.port_option.format(port=port)), spec.probe.url.format(port=port)
 
 
 async def _watch(spec: ProcessSpec, process: asyncio.subprocess.Process) -> ProcessExit:

@@ -7,7 +7,6 @@ owner process exits. If the supervisor is killed, the kernel kills all its child
 import asyncio
 import os
 import signal
-import socket
 import sys
 from collections.abc import Coroutine
 from contextlib import suppress
@@ -23,6 +22,7 @@ from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.server.job import SupervisorJob
 from gitops_ctl.server.processes import cancel_task, read_log_tail
+from gitops_ctl.server.service.watchdog import SystemdNotifier
 from gitops_ctl.server.state import SystemDirectory, SystemState
 
 if TYPE_CHECKING:
@@ -42,15 +42,17 @@ async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
         GitopsError: it failed to start, or another process is running it.
     """
     directory = SystemDirectory(job.directory)
-    # Hide this socket from the children: etcd and the API server would each report the whole service as ready.
-    service_manager = os.environ.pop("NOTIFY_SOCKET", "")
+    systemd = SystemdNotifier(os.environ, clock=clock, log=partial(_log, clock))
+    reporting: asyncio.Task[None] | None = None
     with directory.lock():
         system = _build_system(job, directory, clock)
 
         async def run() -> None:
+            nonlocal reporting
             await system.start()
             _log(clock, "ready at", system.url)
-            _notify_ready(service_manager)
+            # It outlasts this task, so that the watchdog does not cut short a worker's last write.
+            reporting = asyncio.create_task(systemd.report_running(), name="systemd")
             await system.keep_running()
 
         running = asyncio.create_task(run(), name="system")
@@ -65,6 +67,7 @@ async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
         finally:
             await cancel_task(running)
             await system.stop()
+            await cancel_task(reporting)
             for task in stop_tasks:
                 task.cancel()
 
@@ -78,13 +81,6 @@ def _build_system(job: SupervisorJob, directory: SystemDirectory, clock: Clock) 
     from gitops_ctl.server.cluster.kind_manager import KindManager  # noqa: PLC0415
 
     return KindManager(directory, clock=clock)
-
-
-def _notify_ready(address: str) -> None:
-    """Tell systemd over its socket `address` that the start has finished, unless that is empty; see sd_notify(3)."""
-    if address:
-        with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
-            connection.sendto(b"READY=1", f"\0{address[1:]}" if address.startswith("@") else address)
 
 
 async def start_supervisor(job: SupervisorJob, *, clock: Clock) -> SystemState:

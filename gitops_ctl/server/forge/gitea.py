@@ -36,6 +36,7 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.processes import (
     GO_GC_ENVIRONMENT,
+    Probe,
     ProcessExit,
     ProcessGroup,
     ProcessSpec,
@@ -347,7 +348,8 @@ class GiteaServer:
 
     def _build_process(self, *arguments: str) -> ProcessSpec:
         argv = (str(self._gitea.program), "--config", str(self.directory.configuration), *arguments)
-        return ProcessSpec("gitea", argv, self.directory.log, environment=self._environment)
+        probe = Probe(f"{self.url}/api/v1/version")
+        return ProcessSpec("gitea", argv, self.directory.log, environment=self._environment, probe=probe)
 
     @property
     def _environment(self) -> Mapping[str, str]:

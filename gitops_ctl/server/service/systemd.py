@@ -24,6 +24,6 @@ def run_command(*argv: str) -> str:
 
 
 def read_service_state() -> dict[str, str]:
-    """Return the systemd properties ActiveState, UnitFileState and NRestarts of the gitops-ctl service."""
-    shown = run_command("systemctl", "show", SERVICE, "--property=ActiveState,UnitFileState,NRestarts")
+    """Return the systemd properties ActiveState, UnitFileState, NRestarts and WatchdogUSec of the gitops-ctl service."""
+    shown = run_command("systemctl", "show", SERVICE, "--property=ActiveState,UnitFileState,NRestarts,WatchdogUSec")
     return dict(line.split("=", 1) for line in shown.splitlines())

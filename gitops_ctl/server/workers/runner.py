@@ -3,6 +3,7 @@
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.clock import Clock
@@ -12,7 +13,14 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import POD
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
 from gitops_ctl.server.cluster.control_plane import build_client
-from gitops_ctl.server.processes import ProcessExit, ProcessSpec, ProcessStatus, RestartingProcess, cancel_task
+from gitops_ctl.server.processes import (
+    HEALTH_PROBE,
+    ProcessExit,
+    ProcessSpec,
+    ProcessStatus,
+    RestartingProcess,
+    cancel_task,
+)
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.device import TOKEN_LIFETIME_S, WorkerPod
 
@@ -78,7 +86,7 @@ class WorkerRunner(ABC):
             cause = f"; the previous one {before.cause}, see {before.log}.1" if before else ""
             self._log(f"{self.title} of Pod {pod.name} is process {pid}{cause}")
 
-        return RestartingProcess(spec, clock=self._clock, on_change=log_start)
+        return RestartingProcess(replace(spec, probe=HEALTH_PROBE), clock=self._clock, on_change=log_start)
 
     async def _run(self) -> None:
         last_error, changed = "", asyncio.Event()
