@@ -1,20 +1,24 @@
 """Find the problems of a server or another local system, each with its fix. Nothing is changed."""
 
+import asyncio
 import os
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import AsyncIterator, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Final
 
-from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.server.certificates import read_validity
 from gitops_ctl.server.cluster.store import QUOTA_BYTES, open_store
+from gitops_ctl.server.liveness.activity import read_activity
+from gitops_ctl.server.liveness.probe import API_SERVER, ETCD, ProbeResult, send_probe
+from gitops_ctl.server.processes import ProcessStatus
 from gitops_ctl.server.service.systemd import JOURNAL_HINT, SERVICE, read_service_state
 from gitops_ctl.server.state import SystemDirectory, SystemState
-
-CHECKS: Final = ("service", "processes", "certificates", "encryption", "disk", "store")
 
 _MIB: Final = 1024**2
 _DISK_WARNING_BYTES: Final = 1024 * _MIB
@@ -23,49 +27,67 @@ _DISK_ERROR_BYTES: Final = 128 * _MIB
 _EXPIRY_WARNING: Final = timedelta(days=90)
 """Warn of a certificate that expires within this time. Renewal is due earlier, so a warning means that it failed."""
 _MANY_RESTARTS: Final = 3
-_STORE_TIMEOUT_S: Final = 10.0
+_STORE_TIMEOUT_S: Final = 7.0
+_PROBE_TIMEOUT_S: Final = 4.0
+_HEARTBEAT_LIMIT_S: Final = 60.0
 
 
 @dataclass(frozen=True, slots=True)
 class SystemProblem:
-    """A problem of a local system and its fix. `check` is one of `CHECKS`; without `is_error` it is a warning."""
+    """A problem of a local system and its fix.
+
+    Without `is_error` it is a warning. `blocks_cluster` means that the API server cannot answer until it is mended.
+    """
 
     check: str
     is_error: bool
     message: str
     fix: str
+    blocks_cluster: bool = False
 
 
 async def find_problems(directory: SystemDirectory, *, clock: Clock) -> list[SystemProblem]:
-    """Check a local system's service, processes, certificates, encryption, disk and etcd, and return the problems.
+    """Return the problems that all checks of a local system find."""
+    return [problem async for _, problems in run_checks(directory, clock=clock) for problem in problems]
 
-    Checks that do not apply are skipped. A missing or unreadable directory is the only problem that is then returned.
+
+async def run_checks(directory: SystemDirectory, *, clock: Clock) -> AsyncIterator[tuple[str, list[SystemProblem]]]:
+    """Check a local system without its API server's help, and yield the name and the problems of each check.
+
+    A check that cannot run is left out, and another one says why.
     """
-    if not directory.path.exists():
-        return [
-            SystemProblem(
-                "service", True, f"{directory.path} does not exist", "run `gitops-ctl server install`, or `up`"
-            )
-        ]
-    if not os.access(directory.path, os.R_OK | os.X_OK):
-        return [
-            SystemProblem(
-                "service", True, f"{directory.path} cannot be read by this user", "run this command with sudo"
-            )
-        ]
+    if problem := _check_directory(directory):
+        yield "service", [problem]
+        return
+    if directory.is_server:
+        yield "service", list(check_service(read_service_state()))
+
     state = directory.state()
-    problems = list(check_service(read_service_state())) if directory.is_server else []
-    problems += _check_processes(directory, state)
-    if directory.etcd.exists():
-        problems += (*_check_certificates(directory, clock.wall()), *_check_encryption(directory))
-    problems += _check_disk(directory)
-    if state is not None and state.kind == "processes":
-        problems += await _check_store(directory)
-    return problems
+    has_store = directory.etcd.exists()
+    # Begun now, so that its wait and that of the probes do not add up.
+    store = asyncio.create_task(_check_store(directory, state))
+    try:
+        yield "processes", await _check_processes(directory, state)
+        yield "certificates", list(_check_certificates(directory, clock.wall())) if has_store else []
+        yield "encryption", list(_check_encryption(directory)) if has_store else []
+        yield "disk", list(_check_disk(directory))
+        if state is not None:
+            yield "store", await store
+    finally:
+        await cancel_tasks(store)
+
+
+def _check_directory(directory: SystemDirectory) -> SystemProblem | None:
+    path = directory.path
+    if not path.exists():
+        return SystemProblem("service", True, f"{path} does not exist", "run `gitops-ctl server install`, or `up`")
+    if not os.access(path, os.R_OK | os.X_OK):
+        return SystemProblem("service", True, f"{path} cannot be read by this user", "run this command with sudo")
+    return None
 
 
 def check_service(service: Mapping[str, str]) -> Iterator[SystemProblem]:
-    """Yield a problem if the systemd service is not active, is not enabled, or was restarted three times or more.
+    """Yield a problem if the systemd service is not active, enabled and watched, or was restarted three times or more.
 
     `service` holds the unit's properties, from `read_service_state`.
     """
@@ -76,6 +98,9 @@ def check_service(service: Mapping[str, str]) -> Iterator[SystemProblem]:
         yield SystemProblem(
             "service", True, "the service will not start after a reboot", f"run `systemctl enable {SERVICE}`"
         )
+    if service["ActiveState"] == "active" and service.get("WatchdogUSec") in ("0", "infinity"):
+        message = "its unit has no watchdog, so systemd would not replace a supervisor that hangs"
+        yield SystemProblem("service", False, message, "run `sudo gitops-ctl server install` again")
     if int(service["NRestarts"]) >= _MANY_RESTARTS:
         yield SystemProblem(
             "service", False, f"systemd has restarted the service {service['NRestarts']} times", JOURNAL_HINT
@@ -92,17 +117,75 @@ def _describe_log(directory: SystemDirectory) -> str:
     return JOURNAL_HINT if directory.is_server else f"see {directory.logs / 'supervisor.log'}"
 
 
-def _check_processes(directory: SystemDirectory, state: SystemState | None) -> Iterator[SystemProblem]:
+async def _check_processes(directory: SystemDirectory, state: SystemState | None) -> list[SystemProblem]:
     if state is None:
         cause = f": {failure}" if (failure := directory.last_failure()) else ""
-        yield SystemProblem("processes", True, f"the system is not running{cause}", _describe_restart(directory))
-        return
-    for name, status in state.processes.items():
-        log = directory.logs / f"{name}.log"
-        if not status["pid"]:
-            yield SystemProblem("processes", True, f"{name} has exited and waits for its restart", f"see {log}")
-        elif status["restarts"] >= _MANY_RESTARTS:
-            yield SystemProblem("processes", False, f"{name} was restarted {status['restarts']} times", f"see {log}.1")
+        return [SystemProblem("processes", True, f"the system is not running{cause}", _describe_restart(directory))]
+
+    supervisor = _check_supervisor(directory, state)
+    children = await asyncio.gather(*(_check_process(directory, *item) for item in state.processes.items()))
+    return [problem for problem in (supervisor, *children) if problem]
+
+
+def _check_supervisor(directory: SystemDirectory, state: SystemState) -> SystemProblem | None:
+    activity = read_activity(state.supervisor)
+    is_hung = activity is not None and activity.is_stopped
+    # The supervisor of an earlier release has no probes, and does not renew the time of its state file.
+    if any("probe" in status for status in state.processes.values()):
+        with suppress(FileNotFoundError):  # the system has just stopped
+            # The time of a file is always that of the real clock.
+            is_hung |= SystemClock().wall().timestamp() - directory.state_file.stat().st_mtime > _HEARTBEAT_LIMIT_S
+    if not is_hung:
+        return None
+
+    fix = f"run `kill -9 {state.supervisor}`, then `{directory.format_command('up')}`"
+    if directory.is_server:
+        fix = _describe_restart(directory)
+    message = "the supervisor hangs, so no process is restarted"
+    return SystemProblem("processes", True, message, f"check again in a minute; if it stays, {fix}")
+
+
+async def _check_process(directory: SystemDirectory, name: str, status: ProcessStatus) -> SystemProblem | None:
+    log = directory.logs / f"{name}.log"
+    is_needed = name in (ETCD, API_SERVER)
+    if not status["pid"]:
+        message = f"{name} has exited and waits for its restart"
+        return SystemProblem("processes", True, message, f"see {log}", blocks_cluster=is_needed)
+
+    symptom, is_error = await _find_symptom(directory, name, status)
+    if symptom:
+        fix = f"check again in a few minutes, since the supervisor replaces a process that hangs; see {log}"
+        return SystemProblem("processes", is_error, f"{name} {symptom}", fix, blocks_cluster=is_needed and is_error)
+    if status["restarts"] >= _MANY_RESTARTS:
+        return SystemProblem("processes", False, f"{name} was restarted {status['restarts']} times", f"see {log}.1")
+    return None
+
+
+async def _find_symptom(  # noqa: PLR0911 - one for each symptom
+    directory: SystemDirectory, name: str, status: ProcessStatus
+) -> tuple[str, bool]:
+    """Probe a process. Return what is wrong with it, or "", and whether that is an error."""
+    earlier = read_activity(status["pid"])
+    if earlier is not None and earlier.is_stopped:
+        return "is frozen by a signal", True
+    if not (url := status.get("probe")):
+        return "", False
+
+    try:
+        result = await send_probe(directory, name, url, timeout_s=_PROBE_TIMEOUT_S)
+    except OSError as error:
+        return f"cannot be probed: {error}", True
+    if result.is_answer:
+        return "", False
+    if status.get("is_silent"):
+        return "has answered no probe for over a minute", True
+    if result is ProbeResult.NOT_LISTENING:
+        return "is starting or stopping", False
+
+    now = read_activity(status["pid"])
+    if earlier and now and now.is_working(earlier, elapsed_s=_PROBE_TIMEOUT_S):
+        return f"is too busy to answer within {_PROBE_TIMEOUT_S:g} s", False
+    return f"does nothing, and did not answer within {_PROBE_TIMEOUT_S:g} s", True
 
 
 def _check_certificates(directory: SystemDirectory, now: datetime) -> Iterator[SystemProblem]:
@@ -137,12 +220,15 @@ def _check_disk(directory: SystemDirectory) -> Iterator[SystemProblem]:
         )
 
 
-async def _check_store(directory: SystemDirectory) -> list[SystemProblem]:
+async def _check_store(directory: SystemDirectory, state: SystemState | None) -> list[SystemProblem]:
+    if state is None or state.kind != "processes":
+        return []
     try:
         async with open_store(directory, timeout_s=_STORE_TIMEOUT_S) as store:
             status = await store.fetch_status()
     except (GitopsError, OSError) as error:
-        return [SystemProblem("store", True, f"etcd does not answer: {error}", f"see {directory.logs / 'etcd.log'}")]
+        fix = f"see {directory.logs / 'etcd.log'}"
+        return [SystemProblem("store", True, f"etcd does not answer: {error}", fix, blocks_cluster=True)]
     if not status.is_full and status.size < QUOTA_BYTES * 0.8:
         return []
     message = f"etcd holds {status.size // _MIB} of {QUOTA_BYTES // _MIB} MiB{' and rejects writes' * status.is_full}"

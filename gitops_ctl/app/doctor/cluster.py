@@ -25,11 +25,17 @@ CLUSTER_CHECKS: Final[Mapping[str, Callable[[CheckedInstallation], AsyncIterator
 }
 
 
-async def check_cluster(client: KubeClient, *, namespace: str, is_local: bool = True) -> Findings:
+async def check_cluster(
+    client: KubeClient,
+    *,
+    namespace: str,
+    is_local: bool = True,
+    on_result: Callable[[str, Sequence[DoctorFinding]], None] = lambda _name, _found: None,
+) -> Findings:
     """Run every `doctor` check that reads the cluster, and return the findings by check name.
 
     A check that the user may not run is reported as unchecked. `is_local` tells that the caller also checks the
-    machine; if not, a manager without a Deployment gets a warning.
+    machine; if not, a manager without a Deployment gets a warning. `on_result` is called after each check.
 
     Raises:
         GitopsError: the API server is unreachable, or rejects the credentials.
@@ -58,6 +64,7 @@ async def check_cluster(client: KubeClient, *, namespace: str, is_local: bool = 
             raise
         except GitopsError as error:
             findings[name].append(DoctorFinding.from_error(error))
+        on_result(name, findings[name])
     return findings
 
 

@@ -15,10 +15,12 @@ from gitops_ctl.app.doctor.check import CheckOutcome, DoctorFinding
 from gitops_ctl.app.doctor.cluster import Findings, check_cluster
 from gitops_ctl.cli.commands.transcript import fetch_transcript
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
-from gitops_ctl.cli.installation import choose_system, installation_options, load_installation
+from gitops_ctl.cli.database_watch import watch_database
+from gitops_ctl.cli.installation import choose_system, find_system_at, installation_options, load_installation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.ports import LOOPBACK, format_url
 from gitops_ctl.devices.recording.file import require_writable
@@ -28,6 +30,7 @@ from gitops_ctl.server.state import SystemDirectory, find_system
 
 _PROGRAMS: Final = {"git": "install Git", "ssh-keygen": "install the OpenSSH client, unless you sign with OpenPGP"}
 _SHOWN_PER_FIX: Final = 5
+_NAME_WIDTH: Final = 14
 
 
 @click.command()
@@ -61,8 +64,12 @@ def doctor(
     if bundle_file is not None:
         require_writable(bundle_file)
         bundle = SupportBundle()
-    findings = run_async(_run_checks(system, target, bundle))
+
+    report = _DoctorReport(output)
+    run_async(_run_checks(system, target, bundle, report))
+    findings = report.findings
     _write_findings(findings, form=output)
+
     if bundle is not None and bundle_file is not None:
         echo("", *bundle.write(bundle_file, _list_checks(findings)), err=True)
     return (
@@ -70,36 +77,66 @@ def doctor(
     )
 
 
-async def _run_checks(path: Path | None, target: ClusterTarget, bundle: SupportBundle | None) -> Findings:
-    findings: dict[str, Sequence[DoctorFinding]] = {
-        "programs": [
-            DoctorFinding(name, "it is not on the PATH, so you cannot sign commits here", fix, CheckOutcome.WARNING)
-            for name, fix in _PROGRAMS.items()
-            if shutil.which(name) is None
-        ]
-    }
-    system, cluster = choose_system(path, target), dict[str, Sequence[DoctorFinding]]()
+class _DoctorReport:
+    """Collects the findings by check. For a table, it prints the row of each check at once."""
+
+    def __init__(self, form: OutputFormat) -> None:
+        self.findings: dict[str, Sequence[DoctorFinding]] = {}
+        self._form = form
+
+    def add(self, name: str, found: Sequence[DoctorFinding]) -> None:
+        if not self.findings:
+            self._print_row("CHECK", "OUTCOME")
+        self.findings[name] = [*self.findings.get(name, ()), *found]
+        self._print_row(name, _get_outcome(self.findings[name]))
+
+    def _print_row(self, name: str, outcome: str) -> None:
+        if self._form.is_table:
+            echo(f"{name:<{_NAME_WIDTH}} {outcome}")
+
+
+async def _run_checks(
+    path: Path | None, target: ClusterTarget, bundle: SupportBundle | None, report: _DoctorReport
+) -> None:
+    system = choose_system(path, target)
+    report.add("programs", _check_programs())
     try:
+        # This machine comes first: its checks need no database, and say why that is down.
+        if system is not None:
+            await _check_system(system, report)
         config = await load_installation(path, target.kubeconfig, target.context)
-        system = system or _find_system_at(config.host)
-        async with connect(config) as client:
-            cluster |= await check_cluster(client, namespace=target.namespace, is_local=system is not None)
+        if system is None and (system := _find_system_at(config.host, target)):
+            await _check_system(system, report)
+
+        async with connect(config) as client, watch_database(client, namespace=target.namespace):
+            await check_cluster(client, namespace=target.namespace, is_local=system is not None, on_result=report.add)
             if bundle is not None:
                 await bundle.read_cluster(client, target.namespace, fetch_transcript)
     except GitopsError as error:
-        cluster["kubernetes"] = [DoctorFinding.from_error(error)]
+        report.add("kubernetes", [DoctorFinding.from_error(error)])
         if bundle is not None:
             bundle.gaps.append(f"all that the cluster has: {error.message}")
+
     if bundle is not None and system is not None:
         bundle.read_local_logs(system.logs)
-    return {**findings, **(await _check_system(system) if system else {}), **cluster}
 
 
-def _find_system_at(url: str) -> SystemDirectory | None:
+def _check_programs() -> list[DoctorFinding]:
+    return [
+        DoctorFinding(name, "it is not on the PATH, so you cannot sign commits here", fix, CheckOutcome.WARNING)
+        for name, fix in _PROGRAMS.items()
+        if shutil.which(name) is None
+    ]
+
+
+def _find_system_at(url: str, target: ClusterTarget) -> SystemDirectory | None:
     """Return the local system whose API server has this URL, or None.
 
     A server is also found while it is stopped, and by the names in the kubeconfigs that it gave out.
     """
+    if running := find_system_at(url, None, target.kubeconfig):
+        return running
+
     system = find_system()
     if not os.access(system.path, os.R_OK):
         return None
@@ -110,20 +147,28 @@ def _find_system_at(url: str) -> SystemDirectory | None:
     return system if url in urls else None
 
 
-async def _check_system(system: SystemDirectory) -> Findings:
-    """Run the `doctor` checks of a system on this machine, and return the findings by check name.
+async def _check_system(system: SystemDirectory, report: _DoctorReport) -> None:
+    """Run the checks of a system on this machine.
 
-    A check that cannot run is left out, and another one says why.
+    Raises:
+        BlockedError: CLUSTER_UNREACHABLE, after the last check, if the checks of the cluster would wait in vain.
     """
-    is_readable = os.access(system.path, os.R_OK)
-    is_made = {"service": system.is_server, "store": is_readable and system.state() is not None}
-    findings: dict[str, list[DoctorFinding]] = {
-        name: [] for name in health.CHECKS if is_readable and is_made.get(name, True)
-    }
-    for problem in await health.find_problems(system, clock=SystemClock()):
-        outcome = CheckOutcome.PROBLEM if problem.is_error else CheckOutcome.WARNING
-        findings.setdefault(problem.check, []).append(DoctorFinding("", problem.message, problem.fix, outcome))
-    return findings
+    is_blocked = False
+    async for name, problems in health.run_checks(system, clock=SystemClock()):
+        report.add(name, [_build_finding(problem) for problem in problems])
+        is_blocked |= any(problem.blocks_cluster for problem in problems)
+
+    if is_blocked:
+        raise BlockedError(
+            "the API server or its database is down, so no source or device was checked",
+            code=ErrorCode.CLUSTER_UNREACHABLE,
+            hint="mend what the checks `processes` and `store` found, and check again",
+        )
+
+
+def _build_finding(problem: health.SystemProblem) -> DoctorFinding:
+    outcome = CheckOutcome.PROBLEM if problem.is_error else CheckOutcome.WARNING
+    return DoctorFinding("", problem.message, problem.fix, outcome)
 
 
 def _get_outcome(findings: Sequence[DoctorFinding]) -> CheckOutcome:
@@ -138,14 +183,12 @@ def _list_checks(findings: Findings) -> list[JsonObject]:
 
 
 def _write_findings(findings: Findings, *, form: OutputFormat) -> None:
-    rows = tuple((name, _get_outcome(found).value) for name, found in findings.items())
-    failed = tuple(name for name, found in findings.items() if found)
-    write_result(
-        CommandResult("Doctor", {"checks": _list_checks(findings)}, Table(("CHECK", "OUTCOME"), rows), failed),
-        form=form,
-    )
+    """Print the messages and fixes below the table, or else the whole result."""
     if not form.is_table:
+        failed = tuple(name for name, found in findings.items() if found)
+        write_result(CommandResult("Doctor", {"checks": _list_checks(findings)}, Table((), ()), failed), form=form)
         return
+
     for name, found in findings.items():
         for fix in dict.fromkeys(finding.fix for finding in found):
             same = [finding for finding in found if finding.fix == fix]

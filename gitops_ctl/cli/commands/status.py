@@ -28,6 +28,7 @@ from gitops_ctl.cli.config_status import (
     list_config_summaries,
 )
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.database_watch import watch_database
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import (
@@ -97,7 +98,7 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
     clock = SystemClock()
     deadline_s = clock.boot_s() + _CHECK_WAIT_S
     shown: tuple[list[JsonObject], str] | None = None
-    async with connect(target) as client:
+    async with connect(target) as client, watch_database(client, namespace=target.namespace):
         while True:
             items = await list_summaries(client, namespace=target.namespace)
             unserved = build_worker_hint(target)
