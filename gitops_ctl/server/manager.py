@@ -19,6 +19,7 @@ from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.processes import (
+    HEALTH_PROBE,
     PYTHON_MALLOC_ENVIRONMENT,
     ProcessSpec,
 )
@@ -80,4 +81,6 @@ def build_manager_spec(directory: SystemDirectory, kubeconfig: Path) -> ProcessS
         "--metrics-address=127.0.0.1:0",
     )
     argv = (sys.executable, "-P", "-m", "gitops_ctl", "manager", *options)
-    return ProcessSpec("manager", argv, directory.logs / "manager.log", PYTHON_MALLOC_ENVIRONMENT, grace_s=20.0)
+    return ProcessSpec(
+        "manager", argv, directory.logs / "manager.log", PYTHON_MALLOC_ENVIRONMENT, grace_s=20.0, probe=HEALTH_PROBE
+    )

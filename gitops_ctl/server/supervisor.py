@@ -80,7 +80,7 @@ def _build_system(job: SupervisorJob, directory: SystemDirectory, clock: Clock) 
         return ProcessSystem(job, job.binaries, clock=clock, log=partial(_log, clock))
     from gitops_ctl.server.cluster.kind_manager import KindManager  # noqa: PLC0415
 
-    return KindManager(directory, clock=clock)
+    return KindManager(directory, clock=clock, log=partial(_log, clock))
 
 
 async def start_supervisor(job: SupervisorJob, *, clock: Clock) -> SystemState:

@@ -34,6 +34,7 @@ from gitops_ctl.server.cluster.store import QUOTA_BYTES, SNAPSHOT_ENTRIES
 from gitops_ctl.server.cluster.tuning import CACHE_SIZES, DEVICE_NODE_FLAGS, get_lasting_environment
 from gitops_ctl.server.processes import (
     GO_GC_ENVIRONMENT,
+    Probe,
     ProcessExit,
     ProcessGroup,
     ProcessSpec,
@@ -52,6 +53,7 @@ if TYPE_CHECKING:
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
 _PORT_TAKEN = "address already in use"
+_CONTROLLER_PROBE = Probe("https://127.0.0.1:{port}/healthz", "--secure-port={port}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -311,7 +313,9 @@ class ControlPlane:
             flags["logger"] = "zap"
             if not (self.directory.etcd / "member").exists():
                 write_private(self.directory.old_etcd_marker, b"", durable=True)
-        return self._build_spec("etcd", self._binaries.etcd, flags)
+        # Not `/health`, which fails on an alarm or a slow disk. A restart mends neither.
+        probe = Probe(f"{client if self._binaries.has_old_etcd else http}/version")
+        return self._build_spec("etcd", self._binaries.etcd, flags, probe)
 
     def _build_apiserver(self, ports: tuple[int, ...]) -> ProcessSpec:
         ca = _open_ca(self.directory, self._clock)
@@ -353,7 +357,8 @@ class ControlPlane:
             flags |= {"encryption-provider-config": self.directory.encryption_config, "watch-cache-sizes": CACHE_SIZES}
         if self._options.api_versions:
             flags["runtime-config"] = ",".join(f"{version}=true" for version in self._options.api_versions)
-        return self._build_spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._configure_audit())
+        probe = Probe(f"{self.url}/livez/etcd")
+        return self._build_spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._configure_audit(), probe)
 
     def _configure_audit(self) -> dict[str, object]:
         if not self._options.audit:
@@ -387,28 +392,39 @@ class ControlPlane:
             # Only a real kubelet reads what `ttl` writes into every Node.
             "controllers": "*,bootstrapsigner,tokencleaner,-attachdetach,-ttl",
             "leader-elect": "false",
-            # It needs no port: readiness is detected from its effects.
-            "secure-port": 0,
+            **self._configure_health_port("kube-controller-manager"),
         }
         if self._options.durable:
             flags |= DEVICE_NODE_FLAGS
-        return self._build_spec("kube-controller-manager", self._binaries.kube_controller_manager, flags)
+        return self._build_spec(
+            "kube-controller-manager", self._binaries.kube_controller_manager, flags, _CONTROLLER_PROBE
+        )
 
     def _build_scheduler(self) -> ProcessSpec:
         user = "system:kube-scheduler"
         flags = {
             "kubeconfig": self.kubeconfig_for("kube-scheduler", user=user),
             "leader-elect": "false",
-            "secure-port": 0,
+            **self._configure_health_port("kube-scheduler"),
         }
-        return self._build_spec("kube-scheduler", self._binaries.kube_scheduler, flags)
+        return self._build_spec("kube-scheduler", self._binaries.kube_scheduler, flags, _CONTROLLER_PROBE)
 
-    def _build_spec(self, name: str, program: Path, flags: Mapping[str, object]) -> ProcessSpec:
+    def _configure_health_port(self, name: str) -> dict[str, object]:
+        """Return the flags of a port that serves only the health checks, since it authorizes nobody."""
+        certificate, key = _open_ca(self.directory, self._clock).issue_server(f"{name}-health")
+        return {
+            "bind-address": LOOPBACK,
+            "tls-cert-file": certificate,
+            "tls-private-key-file": key,
+            "profiling": "false",
+        }
+
+    def _build_spec(self, name: str, program: Path, flags: Mapping[str, object], probe: Probe) -> ProcessSpec:
         gates = (f"--feature-gates={gate}=true" for gate in self._options.feature_gates if name.startswith("kube-"))
         argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()), *gates)
         tuning = get_lasting_environment(name) if self._options.durable else GO_GC_ENVIRONMENT
         environment = {**tuning, **get_timer_slack_environment()}
-        return ProcessSpec(name, argv, self.directory.logs / f"{name}.log", environment=environment)
+        return ProcessSpec(name, argv, self.directory.logs / f"{name}.log", environment=environment, probe=probe)
 
 
 def issue_kubeconfig(

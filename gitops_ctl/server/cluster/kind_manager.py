@@ -1,11 +1,11 @@
 """Install gitops-ctl into a `kind` cluster and run its manager locally, so that no image is needed."""
 
-import asyncio
 import os
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Final, NoReturn
+from typing import Final
 
 import yaml
 
@@ -17,8 +17,9 @@ from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.server.cluster.kind import build_kind_state
+from gitops_ctl.server.liveness.monitor import LivenessMonitor
 from gitops_ctl.server.manager import build_manager_spec, install_product
-from gitops_ctl.server.processes import ProcessExit, RestartingProcess
+from gitops_ctl.server.processes import ProcessExit, RestartingProcess, keep_task
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.tokens import request_token
 
@@ -33,11 +34,12 @@ class KindManager:
         url: URL of the API server; set by `start`.
     """
 
-    def __init__(self, directory: SystemDirectory, *, clock: Clock) -> None:
+    def __init__(self, directory: SystemDirectory, *, clock: Clock, log: Callable[[str], None]) -> None:
         self.url = ""
         self._version = ""
         self._directory = directory
         self._clock = clock
+        self._log = log
         self._kubeconfig = directory.certs / "manager.kubeconfig"
         self._manager = RestartingProcess(
             build_manager_spec(directory, self._kubeconfig), clock=clock, on_change=self._on_manager_started
@@ -59,10 +61,10 @@ class KindManager:
         self.url = config.host
         await self._manager.start()
 
-    async def keep_running(self) -> NoReturn:
-        """Wait forever: kind owns the components, and the manager is restarted when it exits."""
-        while True:
-            await asyncio.Event().wait()
+    async def keep_running(self) -> None:
+        """Replace the manager whenever it hangs, until cancelled. kind owns the other components."""
+        monitor = LivenessMonitor(self._directory, lambda: self._manager.statuses, clock=self._clock, log=self._log)
+        await keep_task(monitor.run, clock=self._clock)
 
     async def stop(self) -> None:
         """Stop the manager. The cluster keeps running."""
