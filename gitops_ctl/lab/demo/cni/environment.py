@@ -14,12 +14,7 @@ from gitops_ctl.lab.demo.cni.repository import (
     list_example_machines,
     write_cluster,
 )
-from gitops_ctl.lab.demo.cni.worker import (
-    build_worker_objects,
-    build_worker_process,
-    get_worker_user,
-    mount_credentials,
-)
+from gitops_ctl.lab.demo.cni.worker import build_worker_process, mount_credentials
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment
 from gitops_ctl.lab.demo.forge import DemoForgeRepository, ForgeDriver, create_forge_repository
 from gitops_ctl.lab.simulators.helm_pods import HelmPodRunner
@@ -33,6 +28,7 @@ from gitops_ctl.lab.simulators.target_cluster import (
     deploy_cilium,
 )
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions, issue_kubeconfig
+from gitops_ctl.server.workers.cluster_rights import build_worker_objects, get_worker_user
 
 _OPERATIONS: Final = f"/apis/{ICHOR_GROUP}/{VERSION}/namespaces/{NAMESPACE}/talosoperations"
 _TARGET_USER: Final = "cluster-worker"

@@ -6,13 +6,9 @@ from typing import Any
 
 from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.lab.demo.cni.worker import (
-    build_worker_objects,
-    build_worker_process,
-    get_worker_user,
-    mount_credentials,
-)
+from gitops_ctl.lab.demo.cni.worker import build_worker_process, mount_credentials
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.workers.cluster_rights import build_worker_objects, get_worker_user
 from tools.render_install import chart_objects
 
 KINDS = ("ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding")

@@ -1,0 +1,77 @@
+"""When a local system runs a cluster worker, and which credentials that gets."""
+
+from base64 import b64encode
+from types import SimpleNamespace
+from unittest.mock import AsyncMock, Mock
+
+import pytest
+
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.errors import TransientError
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.workers import cluster as module
+
+
+class Bench:
+    """A runner, and the API server that it reads."""
+
+    def __init__(self, path):
+        directory = SystemDirectory(path)
+        directory.create()
+        self.mounted = directory.controllers / "cluster.credentials/talos/clusters"
+        self.secrets = {}
+        self.log = []
+        self.process = AsyncMock()
+        self.runner = module.ClusterWorkerRunner(
+            directory, url="https://api.example.net", clock=SystemClock(), log=self.log.append
+        )
+
+    async def list_all(self, path):
+        names = ("north", "south") if path.endswith("talosclusters") else ()
+        items = [{"metadata": {"name": name}, "spec": {"talosconfigSecretRef": {"name": name}}} for name in names]
+        return SimpleNamespace(items=items)
+
+    async def find(self, path):
+        value = self.secrets.get(path.rpartition("/")[2])
+        if isinstance(value, Exception):
+            raise value
+        return value and {"data": {"talosconfig": b64encode(value).decode(), "other": "eA=="}}
+
+    async def store(self, **secrets):
+        """Return how often a worker was started and stopped so far."""
+        self.secrets = secrets
+        await self.runner.reconcile(self, ["talos"])
+        return self.process.start.await_count, self.process.stop.await_count
+
+
+@pytest.fixture
+def bench(tmp_path, monkeypatch):
+    made = Bench(tmp_path)
+    monkeypatch.setattr(module, "RestartingProcess", Mock(return_value=made.process))
+    monkeypatch.setattr(module, "grant_worker_rights", AsyncMock())
+    return made
+
+
+async def test_a_worker_runs_while_a_talosconfig_is_stored_and_gets_only_that_key(bench):
+    assert await bench.store() == (0, 0)
+    assert await bench.store(north=b"first") == (1, 0)
+    assert [(file.name, file.stat().st_mode & 0o777) for file in bench.mounted.glob("*/*")] == [("talosconfig", 0o600)]
+    assert await bench.store() == (1, 1)
+    assert not bench.mounted.parent.exists()
+
+
+async def test_a_new_cluster_replaces_the_worker_and_a_renewed_secret_does_not(bench):
+    await bench.store(north=b"first")
+    assert await bench.store(north=b"second") == (1, 0)
+    assert (bench.mounted / "north/talosconfig").read_bytes() == b"second"
+    assert await bench.store(north=b"second", south=b"other") == (2, 1)
+
+    await bench.runner.stop()
+    assert not bench.mounted.parent.exists()
+
+
+async def test_a_failed_read_keeps_the_worker_and_is_logged_once(bench):
+    await bench.store(north=b"first")
+    for _ in range(2):
+        assert await bench.store(north=TransientError("down")) == (1, 0)
+    assert len(bench.log) == 1
