@@ -2,15 +2,17 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 import click
 
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.app.follow.follower import CommitFollower, FollowRequest
+from gitops_ctl.app.follow.migration_steps import MigrationProgress
+from gitops_ctl.app.follow.migrations import MigrationFollower, select_migrations
 from gitops_ctl.app.follow.rollouts import RolloutFollower, combine_results, list_rollouts, select_changed
 from gitops_ctl.app.follow.steps import FollowResult, FollowStep, decide_result, is_finished
 from gitops_ctl.app.projects.stale import find_stale_in_commit
@@ -36,6 +38,11 @@ _VERDICTS: Final = {
     FollowResult.STALE: "did not bring its data to the devices, because its resolved files are stale",
     FollowResult.TIMED_OUT: "is still on its way; follow it again, or with a longer --timeout",
 }
+_MIGRATION_VERDICTS: Final = {
+    **_VERDICTS,
+    FollowResult.LANDED: "has finished",
+    FollowResult.NOT_WRITTEN: "was cancelled",
+}
 _COUNTED_AS: Final = {
     CommitStage.APPLIED: "written",
     CommitStage.UNCHANGED: "had it already",
@@ -46,23 +53,36 @@ _COUNTED_AS: Final = {
 }
 
 
+@dataclass(frozen=True, slots=True)
+class _Outcome:
+    """The last step of each object that a commit passes, and the last state of each upgrade and migration."""
+
+    steps: Sequence[FollowStep]
+    upgrades: Sequence[JsonObject] = ()
+    migrations: Sequence[MigrationProgress] = ()
+
+
 @click.command()
 @click.argument("revision", metavar="[COMMIT]", default="")
 @click.option(
-    "--timeout", type=click.FloatRange(min=0), help="Seconds to wait. Default: 600, and no limit for an upgrade."
+    "--timeout",
+    type=click.FloatRange(min=0),
+    help="Seconds to wait. Default: 600, and no limit for an upgrade or a migration.",
 )
 @click.option("--upgrade", is_flag=True, help="Follow the current software upgrade, whichever commit started it.")
+@click.option("--migration", is_flag=True, help="Follow the current kube-proxy migration, whichever commit started it.")
 @checkout_option
 @cluster_options
 @click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Output format. Progress goes to stderr.")
 def follow(
-    revision: str, timeout: float | None, upgrade: bool, directory: Path, output: str | None, target: ClusterTarget
+    revision: str, timeout: float | None, directory: Path, output: str | None, target: ClusterTarget, **flags: Any
 ) -> int:
     """Follow COMMIT (default: HEAD) through the cluster to each device that it changes.
 
     `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
     once. Devices that still lack a new value of `gitops-ctl secret` are followed too. Stopping this command stops nothing
-    on the devices; `gitops-ctl pause` does. A software upgrade that the commit changes is followed too.
+    on the devices; `gitops-ctl pause` does. A software upgrade or a kube-proxy migration that the commit changes is
+    followed too. A migration shows the pull request that it waits for.
 
     Exit code: 0 if it has landed; 1 if it failed, halted, waits for a person, was rejected, is not pushed or has stale
     resolved files; 2 if a device was not written, such as under driftPolicy report or after the canaries of an upgrade;
@@ -78,11 +98,13 @@ def follow(
         if others := [proposal.name for proposal in proposals if proposal not in own]:
             echo(f"note: not approved yet, and so not applied: {format_list(others)}", err=True)
         request = FollowRequest(checkout, commit, base, target.namespace, _TIMEOUT_S if timeout is None else timeout)
-        steps, upgrades = run_async(_follow(target, request, timeout, any_upgrade=upgrade, err=output is not None))
+        outcome = run_async(_follow(target, request, timeout, err=output is not None, **flags))
 
-    result = combine_results(decide_result(steps, is_stale=bool(stale), has_proposal=bool(own)), upgrades)
+    steps = outcome.steps
+    result = decide_result(steps, is_stale=bool(stale), has_proposal=bool(own))
+    result = combine_results(result, outcome.upgrades, *(item.result for item in outcome.migrations))
     if output is None:
-        _print_result(commit, decide_result(steps, is_stale=bool(stale)), steps, upgrades)
+        _print_result(commit, decide_result(steps, is_stale=bool(stale)), outcome)
         echo(*_describe_proposals(own))
     else:
         data: JsonObject = {
@@ -92,7 +114,8 @@ def follow(
             "notApproved": [proposal.name for proposal in own],
             "objects": [step.to_json() for step in steps if not step.is_device],
             "devices": [step.to_json() for step in steps if step.is_device],
-            "upgrades": upgrades,
+            "upgrades": list(outcome.upgrades),
+            "migrations": [item.to_json() for item in outcome.migrations],
         }
         write_result(CommandResult("Follow", data, Table((), ())), form=OutputFormat(output))
     return result.exit_code
@@ -108,19 +131,25 @@ def _parse_range(checkout: Checkout, text: str) -> tuple[str, str]:
 
 
 async def _follow(
-    target: ClusterTarget, request: FollowRequest, upgrade_timeout_s: float | None, *, any_upgrade: bool, err: bool
-) -> tuple[list[FollowStep], list[JsonObject]]:
-    """Return the last step of each object that the commit passes, and the last summary of each followed rollout."""
+    target: ClusterTarget, request: FollowRequest, timeout_s: float | None, *, upgrade: bool, migration: bool, err: bool
+) -> _Outcome:
+    """Follow the commit, and then its upgrades and migrations, for which `timeout_s` counts anew."""
+    show = partial(echo, err=err)
+    warn = partial(echo, err=True)
     report = partial(_print_step, err=err, is_onboarded=read_checkout_cluster(request.checkout.path) is not None)
     async with connect(target) as client:
         if hint := await fetch_manager_hint(client, ()):
             echo(hint, err=True)
-        steps = await CommitFollower(client, request, report, partial(echo, err=err), partial(echo, err=True)).follow()
-        if not any_upgrade and any(not step.is_device and step.stage is not CommitStage.APPLIED for step in steps):
-            return steps, []
+        steps = await CommitFollower(client, request, report, show, warn).follow()
+        is_applied = all(step.is_device or step.stage is CommitStage.APPLIED for step in steps)
+        if not (is_applied or upgrade or migration):
+            return _Outcome(steps)
 
-        keys = _select_rollouts(await list_rollouts(client, request.namespace), request, any_upgrade=any_upgrade)
-        return steps, await RolloutFollower(client, partial(echo, err=err), timeout_s=upgrade_timeout_s).follow(keys)
+        rollouts = _select_rollouts(await list_rollouts(client, request.namespace), request, any_upgrade=upgrade)
+        clusters = await select_migrations(client, request, any_commit=migration, warn=warn)
+        upgrades = await RolloutFollower(client, show, timeout_s=timeout_s).follow(rollouts)
+        migrations = await MigrationFollower(client, show, timeout_s=timeout_s).follow(clusters)
+        return _Outcome(steps, upgrades, migrations)
 
 
 def _select_rollouts(live: Sequence[JsonObject], request: FollowRequest, *, any_upgrade: bool) -> list[NamespacedName]:
@@ -140,13 +169,23 @@ def _select_rollouts(live: Sequence[JsonObject], request: FollowRequest, *, any_
     return list(map(NamespacedName.from_object, followed))
 
 
-def _print_result(
-    commit: str, result: FollowResult, steps: Sequence[FollowStep], upgrades: Sequence[JsonObject]
-) -> None:
-    if not upgrades or result is not FollowResult.LANDED or any(step.is_device for step in steps):
-        echo("", _summarize(commit, result, steps))
-    for summary in upgrades:
+def _print_result(commit: str, result: FollowResult, outcome: _Outcome) -> None:
+    has_operations = outcome.upgrades or outcome.migrations
+    if not has_operations or result is not FollowResult.LANDED or any(step.is_device for step in outcome.steps):
+        echo("", _summarize(commit, result, outcome.steps))
+    for summary in outcome.upgrades:
         write_upgrade(summary, with_devices=False)
+    for progress in outcome.migrations:
+        _print_migration(progress)
+
+
+def _print_migration(progress: MigrationProgress) -> None:
+    goal = "Cilium" if progress.target == "replaced" else "kube-proxy"
+    echo("", f"The migration of {progress.cluster.name} to {goal} {_MIGRATION_VERDICTS[progress.result]}.")
+    if progress.message and progress.result is not FollowResult.TIMED_OUT:
+        echo(f"  {progress.message}")
+    if progress.next_step:
+        echo(f"  next: {progress.next_step}")
 
 
 def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:

@@ -1,0 +1,109 @@
+"""Poll kube-proxy migrations until each has ended or needs a person, and report each step."""
+
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.app.follow.follower import FollowRequest
+from gitops_ctl.app.follow.migration_steps import (
+    MigrationProgress,
+    assess_migration,
+    find_migration,
+    is_requested,
+    is_unfinished,
+)
+from gitops_ctl.app.follow.rollouts import select_changed
+from gitops_ctl.app.follow.steps import FollowResult
+from gitops_ctl.app.status.objects import list_visible_objects
+from gitops_ctl.core.errors import NotFound, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, get_str
+from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_OPERATION
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_POLL_S: Final = 1.0
+_OUTAGE_S: Final = 120.0
+
+
+async def select_migrations(
+    client: "KubeClient", request: FollowRequest, *, any_commit: bool, warn: Callable[[str], None]
+) -> list[NamespacedName]:
+    """Return the clusters that the commit changes and that have a migration. Name the other unfinished migrations.
+
+    With `any_commit`, return the clusters with an unfinished migration, or else all that have had or await one.
+    """
+    clusters = await list_visible_objects(client, TALOS_CLUSTER.path(request.namespace))
+    if not clusters and not any_commit:
+        return []
+
+    operations = await list_visible_objects(client, TALOS_OPERATION.path(request.namespace))
+    unfinished = [obj for obj in clusters if is_unfinished(find_migration(obj, operations))]
+    requested = [obj for obj in clusters if is_requested(obj, find_migration(obj, operations))]
+    if any_commit:
+        followed = unfinished or [obj for obj in clusters if obj in requested or find_migration(obj, operations)]
+        if not followed:
+            raise NotFound("there is no migration to follow", hint="start one with `gitops-ctl cni kube-proxy`")
+    else:
+        store = request.checkout.store
+        followed = select_changed(store, request.base, request.commit, requested, kinds=("TalosCluster",))
+
+    for name in (get_str(obj, "metadata", "name") for obj in unfinished if obj not in followed):
+        warn(f"note: the migration of {name} has not finished; see `gitops-ctl follow --migration`")
+    return list(map(NamespacedName.from_object, followed))
+
+
+class MigrationFollower:
+    """Follows migrations for at most `timeout_s`, or without a limit if that is None."""
+
+    def __init__(self, client: "KubeClient", report: Callable[[str], None], *, timeout_s: float | None) -> None:
+        self._client = client
+        self._report = report
+        self._timeout_s = timeout_s
+        self._shown: dict[NamespacedName, list[str]] = {}
+        self._since_s: dict[NamespacedName, tuple[tuple[str, str], float]] = {}
+
+    async def follow(self, clusters: Sequence[NamespacedName]) -> list[MigrationProgress]:
+        """Return the last progress of each cluster's migration."""
+        clock = self._client.clock
+        started_s = read_s = clock.boot_s()
+        while True:
+            is_over = self._timeout_s is not None and clock.boot_s() - started_s >= self._timeout_s
+            try:
+                migrations = [await self._read(key) for key in clusters]
+            except TransientError:  # a migration outlasts a restart of the server
+                if is_over or clock.boot_s() - read_s > _OUTAGE_S:
+                    raise
+            else:
+                read_s = clock.boot_s()
+                for progress in migrations:
+                    self._show(progress)
+                open_migrations = [progress for progress in migrations if self._goes_on(progress)]
+                if is_over or not open_migrations:
+                    return migrations
+            await clock.sleep(_POLL_S)
+
+    async def _read(self, key: NamespacedName) -> MigrationProgress:
+        cluster = await self._client.get(TALOS_CLUSTER.path(*key))
+        operations = await self._client.list_all(TALOS_OPERATION.path(key.namespace))
+        operation = find_migration(cluster, operations.items)
+
+        name = f"{get_str(operation, 'metadata', 'name')}-values"
+        proposals = await list_visible_objects(self._client, PROPOSAL.path(key.namespace))
+        proposal = next((item for item in proposals if get_str(item, "metadata", "name") == name), EMPTY)
+        return assess_migration(cluster, operation, proposal)
+
+    def _show(self, progress: MigrationProgress) -> None:
+        lines = list(progress.describe())
+        for line in lines:
+            if line not in self._shown.get(progress.cluster, ()):
+                self._report(line)
+        self._shown[progress.cluster] = lines
+
+    def _goes_on(self, progress: MigrationProgress) -> bool:
+        now_s = self._client.clock.boot_s()
+        state = (progress.result, progress.reason)
+        known = self._since_s.get(progress.cluster)
+        if known is None or known[0] != state:
+            known = self._since_s[progress.cluster] = (state, now_s)
+        return progress.result is FollowResult.TIMED_OUT or now_s - known[1] < progress.settle_s
