@@ -17,12 +17,16 @@ _SECTION: Final = "gitops-ctl"
 
 @dataclass(frozen=True, slots=True)
 class CheckoutCluster:
-    """A kubeconfig file with its context, and the namespace of the checkout's devices."""
+    """A kubeconfig file with its context, and the namespace of the checkout's devices.
+
+    If `is_pinned`, KUBECONFIG does not override it. After `cni import`, that variable usually names the Talos cluster.
+    """
 
     kubeconfig: Path
     context: str
     namespace: str
     is_rehearsal: bool = False
+    is_pinned: bool = False
 
     def require_kubeconfig(self) -> Path:
         """Return the kubeconfig's path. If it is gone, raise BlockedError, so that no other cluster is used."""
@@ -32,11 +36,12 @@ class CheckoutCluster:
                 "the rehearsal of this checkout has ended", code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint
             )
         if not os.path.isfile(self.kubeconfig):
+            command = "cni import" if self.is_pinned else "onboard"
             raise BlockedError(
-                "the system that `onboard` used for this checkout no longer exists",
+                f"the system that `{command}` used for this checkout no longer exists",
                 code=ErrorCode.CLUSTER_UNREACHABLE,
                 subject=str(self.kubeconfig),
-                hint=f"run `gitops-ctl onboard` again, or forget it with `git config --remove-section {_SECTION}`",
+                hint=f"run `gitops-ctl {command}` again, or forget it with `git config --remove-section {_SECTION}`",
             )
         return self.kubeconfig
 
@@ -47,7 +52,9 @@ def read_checkout_cluster(directory: Path) -> CheckoutCluster | None:
     if not values.get("kubeconfig"):
         return None
     names = values.get("context", ""), values.get("namespace", "")
-    return CheckoutCluster(Path(values["kubeconfig"]), *names, is_rehearsal="rehearsal" in values)
+    return CheckoutCluster(
+        Path(values["kubeconfig"]), *names, is_rehearsal="rehearsal" in values, is_pinned="pinned" in values
+    )
 
 
 def require_no_rehearsal(directory: Path) -> None:
@@ -64,5 +71,6 @@ def record_checkout_cluster(directory: Path, cluster: CheckoutCluster) -> None:
     """Save the cluster in the local Git configuration of the checkout that contains `directory`."""
     values = {"kubeconfig": str(cluster.kubeconfig), "context": cluster.context, "namespace": cluster.namespace}
     values |= {"rehearsal": "true"} if cluster.is_rehearsal else {}
+    values |= {"pinned": "true"} if cluster.is_pinned else {}
     for name, value in values.items():
         run_git("config", "--local", f"{_SECTION}.{name}", value, directory=directory)
