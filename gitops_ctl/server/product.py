@@ -16,6 +16,7 @@ from gitops_ctl.server.network_controllers import enable_controllers, install_co
 from gitops_ctl.server.processes import ProcessExit, ProcessStatus, RestartingProcess
 from gitops_ctl.server.service.people import install_roles
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.workers.cluster import ClusterWorkerRunner
 from gitops_ctl.server.workers.controller import ControllerWorkerRunner
 from gitops_ctl.server.workers.device_runner import DeviceWorkerRunner
 from gitops_ctl.server.workers.runner import WorkerRunner
@@ -28,7 +29,9 @@ class LocalProduct:
         self.manager_pid = 0
         self._job, self._url, self._clock, self._log = job, url, clock, log
         self._directory = directory = SystemDirectory(job.directory)
-        self._workers: list[WorkerRunner] = []
+        self._workers: list[WorkerRunner | ClusterWorkerRunner] = [
+            ClusterWorkerRunner(directory, url=url, clock=clock, log=log)
+        ]
         spec = build_manager_process(directory, url=url, clock=clock)
         spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
