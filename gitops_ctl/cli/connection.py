@@ -71,13 +71,15 @@ def _choose_namespace(context: click.Context, _option: click.Parameter, value: s
 def _find_checkout_cluster() -> CheckoutCluster | None:
     """Return the cluster that `onboard` recorded in the command's checkout, or None.
 
-    It is also None if KUBECONFIG is set, unless the checkout is that of a rehearsal with simulated devices.
+    It is also None if KUBECONFIG is set, unless the checkout pins its cluster or is that of a rehearsal.
     """
     context = click.get_current_context(silent=True)
     directory = context.params.get("directory") if context else None
     recorded = read_checkout_cluster(directory if isinstance(directory, Path) else Path())
     # A variable that is left over in the shell must not point a rehearsal at the real cluster.
-    return recorded if (recorded and recorded.is_rehearsal) or not os.environ.get("KUBECONFIG") else None
+    if recorded and (recorded.is_rehearsal or recorded.is_pinned):
+        return recorded
+    return None if os.environ.get("KUBECONFIG") else recorded
 
 
 def is_cluster_named(target: ClusterTarget) -> bool:
