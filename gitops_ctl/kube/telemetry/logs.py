@@ -39,6 +39,7 @@ def configure_logs(*, json_lines: bool, level: str = "info", stream: TextIO | No
     renderer: structlog.typing.Processor = (
         structlog.processors.JSONRenderer() if json_lines else structlog.dev.ConsoleRenderer(colors=False)
     )
+    logger = _LossyLogger(stream or sys.stderr)
     structlog.configure(
         processors=[
             structlog.contextvars.merge_contextvars,
@@ -50,11 +51,21 @@ def configure_logs(*, json_lines: bool, level: str = "info", stream: TextIO | No
             renderer,
         ],
         wrapper_class=structlog.make_filtering_bound_logger(logging.getLevelNamesMapping()[level.upper()]),
-        logger_factory=structlog.PrintLoggerFactory(stream or sys.stderr),
+        logger_factory=lambda *_: logger,
         cache_logger_on_first_use=False,
     )
     logging.getLogger().addHandler(_STDLIB_HANDLER)
     logging.captureWarnings(capture=True)
+
+
+class _LossyLogger(structlog.PrintLogger):
+    """Drops a line that cannot be written. A full disk must not end the task that reports it."""
+
+    def msg(self, message: str) -> None:
+        with suppress(OSError):
+            super().msg(message)
+
+    debug = info = warning = error = critical = exception = msg
 
 
 class _StdlibHandler(logging.Handler):
