@@ -1,6 +1,8 @@
 """The options that `up` and `server install` share, and that a local system remembers."""
 
+import os
 import re
+import socket
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from ipaddress import ip_address
@@ -14,12 +16,17 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.history_option import history_option
 from gitops_ctl.cli.run.device_options import image_source_allow_option
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.name_formats import is_dns_label
+from gitops_ctl.core.system.ports import format_url
 from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.state import SystemDirectory
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 DEFAULT_PORT: Final = 6443
 _PORTS: Final = range(1024, 65536)
+_ALL_ADDRESSES: Final = "0.0.0.0"  # noqa: S104 - what `:PORT` asks for
 _MAX_CA_BYTES: Final = 64 * 1024
 """The supervisor gets its options as one argument, which Linux limits to twice this size."""
 
@@ -67,6 +74,68 @@ def _read_certificates(_context: click.Context, _option: click.Parameter, file: 
     return "".join(certificate.public_bytes(Encoding.PEM).decode() for certificate in certificates)
 
 
+def _read_endpoints(_context: click.Context, _option: click.Parameter, value: str | None) -> bytes | None:
+    """Return the content of a valid file of endpoints. The service could not read the user's file."""
+    if value is None:
+        return None
+    if "://" in value:
+        raise click.BadParameter("give a file, since a URL is a secret; see docs/howto/monitoring.md#notifications")
+
+    from gitops_ctl.app.notify.options import parse_settings, read_settings_file  # noqa: PLC0415 - keeps `up` small
+
+    content = read_settings_file(Path(value))
+    if not parse_settings(content, path=Path(value)).endpoints:
+        raise click.BadParameter(f"{value} lists no endpoint; to send nothing, use --no-notifications")
+    return content
+
+
+def _parse_metrics_address(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
+    if value is None:
+        return ""
+
+    match = re.fullmatch(r"(\[.+\]|[^:]*):([0-9]{1,5})", value)
+    address = match and _normalize_address(match[1].strip("[]") or _ALL_ADDRESSES)
+    if not match or not address or int(match[2]) not in _PORTS:
+        raise click.BadParameter(f"{value!r} is not an IP address with a port from 1024, such as 127.0.0.1:9090")
+    return format_url(address, int(match[2])).removeprefix("https://")
+
+
+def require_free_metrics_address(options: SystemOptions, system: SystemDirectory) -> None:
+    """Raise click.UsageError if the system could not listen on its metrics address."""
+    host, _, port = options.metrics_address.rpartition(":")
+    if not host:
+        return
+    if int(port) == options.port:
+        raise click.UsageError(f"--metrics-address needs another port than {port}, which the API server has")
+
+    is_own_port = system.is_locked() and _read_metrics_address(system).endswith(f":{port}")
+    family = socket.AF_INET6 if ":" in host else socket.AF_INET
+    try:
+        socket.create_server((host.strip("[]"), 0 if is_own_port else int(port)), family=family).close()
+    except OSError as error:
+        message = f"cannot serve metrics on {options.metrics_address}: {os.strerror(error.errno or 0)}"
+        raise click.UsageError(f"{message}; choose another --metrics-address") from error
+
+
+def require_same_monitoring(options: SystemOptions, system: SystemDirectory) -> None:
+    """Raise BlockedError if a running system would not follow the options. It does reload changed endpoints."""
+    running = (system.endpoints.exists(), _read_metrics_address(system))
+    if running != (options.has_endpoints(system), options.metrics_address):
+        raise BlockedError(
+            "the running system cannot turn notifications on or off, or change its metrics address",
+            code=ErrorCode.LOCAL_BUSY,
+            subject=str(system.path),
+            hint=f"stop it with `{system.format_command('down')}` and run this command again; its data is kept",
+        )
+
+
+def _read_metrics_address(system: SystemDirectory) -> str:
+    try:
+        return SystemOptions.load(system).metrics_address
+    except BlockedError:  # --reset mends damaged options
+        return ""
+
+
 def _normalize_address(text: str) -> str:
     """Return the usual form of an IP address, or "" for anything else."""
     try:
@@ -75,10 +144,30 @@ def _normalize_address(text: str) -> str:
         return ""
 
 
+_MONITORING_OPTIONS: Final = (
+    click.option("--no-metrics", is_flag=True, help="Forget --metrics-address."),
+    click.option(
+        "--metrics-address",
+        metavar="ADDRESS:PORT",
+        callback=_parse_metrics_address,
+        help="Serve /metrics of the manager and all workers here, without a login.",
+    ),
+    click.option("--no-notifications", is_flag=True, help="Delete the kept notification endpoints."),
+    click.option(
+        "--notifications-file",
+        "endpoints",
+        metavar="FILE",
+        callback=_read_endpoints,
+        help="File of notification endpoints, such as a chat or a webhook. A copy is kept.",
+    ),
+)
+
+
 def system_options(function: _FunctionT) -> _FunctionT:
-    """Add `--listen`, `--name`, `--audit`, `--history`, the options for image sources, and `--reset`."""
+    """Add `--listen`, `--name`, `--audit`, `--history`, the options for image sources and monitoring, and `--reset`."""
     for option in (
         click.option("--reset", is_flag=True, help="Forget the options of earlier runs, which are otherwise kept."),
+        *_MONITORING_OPTIONS,
         click.option(
             "--image-source-ca-file",
             "image_source_ca",
@@ -111,11 +200,21 @@ def system_options(function: _FunctionT) -> _FunctionT:
 def override_options(base: SystemOptions, given: Mapping[str, Any]) -> SystemOptions:
     """Return a local system's options `base`, overridden by the non-empty command-line values in `given`.
 
-    Raises click.UsageError if `--listen` on all addresses lacks `--name`, or `--name` lacks `--listen`.
+    Raises click.UsageError if `--listen` on all addresses lacks `--name`, if `--name` lacks `--listen`, or if an option
+    is both given and removed.
     """
     changes = {name: value for name, value in given.items() if value}
     if listen := changes.pop("listen", None):
         changes["address"], changes["port"] = listen
+    for removal, name, flag, empty in (
+        ("no_metrics", "metrics_address", "--metrics-address", ""),
+        ("no_notifications", "endpoints", "--notifications-file", b""),
+    ):
+        if changes.pop(removal, False):
+            if name in changes:
+                raise click.UsageError(f"--{removal.replace('_', '-')} contradicts {flag}")
+            changes[name] = empty
+
     options = replace(base, **changes)
     address = ip_address(options.address)
     if address.is_unspecified and not options.names:

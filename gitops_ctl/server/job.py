@@ -23,6 +23,7 @@ class SupervisorOptions:
         history: the manager's `--history`; it takes effect with `devices`.
         image_source_allow: the private networks that may host image servers.
         image_source_ca: further CAs of image servers, as PEM.
+        metrics_address: where the metrics of the manager and the workers are served; empty for nowhere.
     """
 
     owner: int = 0
@@ -32,6 +33,7 @@ class SupervisorOptions:
     history: str = ""
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
+    metrics_address: str = ""
 
     def get_supervisor_options(self) -> dict[str, Any]:
         """Return these options by name, without the fields of a subclass."""

@@ -79,6 +79,7 @@ def build_manager_spec(directory: SystemDirectory, kubeconfig: Path) -> ProcessS
         f"--cache-dir={directory.path / 'cache'}",
         "--allow-file-urls",
         "--metrics-address=127.0.0.1:0",
+        *([f"--notifications-file={directory.endpoints}"] if directory.endpoints.exists() else []),
     )
     argv = (sys.executable, "-P", "-m", "gitops_ctl", "manager", *options)
     return ProcessSpec(

@@ -1,7 +1,7 @@
 """The options that a local system remembers, so that a start without any brings back all its parts."""
 
 import json
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from ipaddress import ip_address
 from pathlib import Path
 
@@ -23,6 +23,9 @@ class SystemOptions:
 
     This class is the file's format, so it lists its fields itself: their names are the keys. `SupervisorOptions`,
     `UpRequest` and `ControlPlaneOptions` say what they mean.
+
+    Only `endpoints` is no key. It is the new content of the file of notification endpoints, which are secrets. None
+    keeps that file, and an empty value removes it.
     """
 
     devices: str = ""
@@ -36,6 +39,8 @@ class SystemOptions:
     history: str = ""
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
+    metrics_address: str = ""
+    endpoints: bytes | None = field(default=None, repr=False)
 
     @staticmethod
     def load(directory: SystemDirectory) -> "SystemOptions":
@@ -70,11 +75,24 @@ class SystemOptions:
         return replace(self, history=HISTORY_LOCAL) if self.devices and not (earlier.devices or self.history) else self
 
     def to_json(self) -> str:
-        return json.dumps(asdict(self))
+        return json.dumps({name: value for name, value in asdict(self).items() if name != "endpoints"})
+
+    def has_endpoints(self, directory: SystemDirectory) -> bool:
+        """Return True if the system has notification endpoints once these options are saved."""
+        return directory.endpoints.exists() if self.endpoints is None else bool(self.endpoints)
+
+    def save_endpoints(self, directory: SystemDirectory) -> None:
+        """Store or remove the file of endpoints. The processes look for it when they start."""
+        if self.endpoints:
+            directory.create()
+            write_private(directory.endpoints, self.endpoints, durable=True)
+        elif self.endpoints is not None:
+            directory.endpoints.unlink(missing_ok=True)
 
     def save(self, directory: SystemDirectory) -> None:
         """Remember the options. Unchanged ones are not written, so that a start needs no free space for them."""
         directory.create()
+        self.save_endpoints(directory)
         if not directory.options.exists() or directory.options.read_bytes() != self.to_json().encode():
             write_private(directory.options, self.to_json().encode(), durable=True)
 
@@ -103,4 +121,6 @@ class SystemOptions:
             history=self.history,
             image_source_allow=self.image_source_allow,
             image_source_ca=self.image_source_ca,
+            metrics_address=self.metrics_address,
+            notifies=self.has_endpoints(SystemDirectory(directory)),
         )

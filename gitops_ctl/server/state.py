@@ -14,6 +14,7 @@ devices/            journal and token of each namespace's network worker; kept l
 images/             software images for upgrades, each named by its SHA-256
 controllers/        volumes and token of each running controller worker; removed when it stops
 cache/              the manager's clones
+notifications/      the endpoints, and the supervisor's record of what it has told them
 logs/               one file per process, and the optional audit.log
 *.kubeconfig        one for the administrator and one for each other identity
 *.yaml              the audit policy and the kwok stages
@@ -49,6 +50,7 @@ _OWNED_ENTRIES = (
     "images",
     "controllers",
     "cache",
+    "notifications",
     "logs",
     "admin.kubeconfig",
     "options.json",
@@ -126,6 +128,8 @@ class SystemDirectory:
         self.lab_switches = self.devices / "lab-switches.json"
         self.images = path / "images"
         self.controllers = path / "controllers"
+        self.notifications = path / "notifications"
+        self.endpoints = self.notifications / "endpoints.yaml"
         self.logs = path / "logs"
         self.admin_kubeconfig = path / "admin.kubeconfig"
         self.state_file = path / "system.json"

@@ -55,6 +55,7 @@ class UpRequest(SupervisorOptions):
     Attributes:
         kubeconfig: an existing cluster to use; it overrides all other options.
         forge: also run a Gitea.
+        notifies: the system has notification endpoints.
     """
 
     directory: Path
@@ -63,6 +64,7 @@ class UpRequest(SupervisorOptions):
     provider: Provider = Provider.AUTO
     options: ControlPlaneOptions = field(default_factory=ControlPlaneOptions)
     forge: bool = False
+    notifies: bool = False
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
     @property
@@ -70,7 +72,8 @@ class UpRequest(SupervisorOptions):
         """True if the request needs a control plane of local processes, and so cannot be met by a kind cluster."""
         options = self.options
         parts = (self.forge, self.devices, self.controllers, self.history, options.audit, options.nodes, options.port)
-        return self.provider is Provider.PROCESSES or any((*parts, self.image_source_allow, self.image_source_ca))
+        settings = (self.image_source_allow, self.image_source_ca, self.metrics_address, self.notifies)
+        return self.provider is Provider.PROCESSES or any((*parts, *settings))
 
 
 def require_no_server(directory: SystemDirectory) -> None:

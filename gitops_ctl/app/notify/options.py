@@ -102,10 +102,20 @@ def load_settings(path: Path) -> NotificationSettings:
     Raises:
         Refused: NOTIFICATIONS_INVALID.
     """
+    return parse_settings(read_settings_file(path), path=path)
+
+
+def read_settings_file(path: Path) -> bytes:
+    """Return the content of a settings file. Raises Refused if it cannot be read."""
     try:
-        parsed = parse_yaml(remove_empty_documents(path.read_bytes()), limits=ParseLimits())
+        return path.read_bytes()
     except OSError as error:
         raise _build_error(f"cannot read the file: {error.strerror}", str(path)) from None
+
+
+def parse_settings(content: bytes, *, path: Path) -> NotificationSettings:
+    """Validate the content of a settings file. Raises Refused, with `path` as the place."""
+    parsed = parse_yaml(remove_empty_documents(content), limits=ParseLimits())
     if parsed.diagnostics:
         # The parser's message may quote the line.
         raise _build_error("the file is not valid YAML", f"{path}:{parsed.diagnostics[0].line}")

@@ -16,7 +16,13 @@ from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.app.status.manager import describe_manager_absence
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
-from gitops_ctl.cli.system_options import DEFAULT_PORT, override_options, system_options, validate_optional_namespace
+from gitops_ctl.cli.system_options import (
+    DEFAULT_PORT,
+    override_options,
+    require_free_metrics_address,
+    system_options,
+    validate_optional_namespace,
+)
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
@@ -90,7 +96,7 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
     """
     if not dry_run or SERVER_DIRECTORY.exists():
         require_root()
-    earlier = SystemOptions() if reset else SystemOptions.load(SystemDirectory(SERVER_DIRECTORY))
+    earlier = SystemOptions(endpoints=b"") if reset else SystemOptions.load(SystemDirectory(SERVER_DIRECTORY))
     defaults = {name: value for name, value in _DEFAULTS.items() if not getattr(earlier, name)}
     options = override_options(override_options(earlier, defaults), parts).with_default_history(earlier)
     steps = plan_install(options)
@@ -98,6 +104,7 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
     if dry_run:
         return
     require_installable(options)
+    require_free_metrics_address(options, SystemDirectory(SERVER_DIRECTORY))
     _run_steps(steps, confirmed=yes)
     absence = run_async(wait_for_manager(SystemDirectory(SERVER_DIRECTORY)))
     echo(
@@ -107,6 +114,10 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
         "  sudo gitops-ctl server grant YOUR-NAME --role admin",
         f"  gitops-ctl onboard --kubeconfig YOUR-NAME.kubeconfig -n {options.devices} --url REPOSITORY NAME=ADDRESS",
     )
+    if options.has_endpoints(SystemDirectory(SERVER_DIRECTORY)):
+        echo("  sudo gitops-ctl notify-test")
+    else:
+        echo("  sudo gitops-ctl server install --notifications-file FILE  # to be told of trouble")
 
 
 async def wait_for_manager(system: SystemDirectory) -> str:

@@ -13,7 +13,13 @@ import click
 
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.system_options import override_options, system_options, validate_optional_namespace
+from gitops_ctl.cli.system_options import (
+    override_options,
+    require_free_metrics_address,
+    require_same_monitoring,
+    system_options,
+    validate_optional_namespace,
+)
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
@@ -25,7 +31,16 @@ from gitops_ctl.server.programs.binaries import list_assets_warnings
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, require_no_server, run_in_foreground, take_down, uses_kind
 
-_FLAG_NAMES = {"names": "name", "image_source_allow": "image-source-allow", "image_source_ca": "image-source-ca-file"}
+_FLAG_NAMES = {"names": "name", "image_source_ca": "image-source-ca-file", "endpoints": "notifications-file"}
+_NEED_MANAGER = (
+    "devices",
+    "controllers",
+    "history",
+    "image_source_allow",
+    "image_source_ca",
+    "endpoints",
+    "metrics_address",
+)
 
 _directory = click.option(
     "--directory",
@@ -95,7 +110,8 @@ def up(  # noqa: PLR0913 - one parameter per option
 
     Nothing is installed into a cluster given with --kubeconfig; use `gitops-ctl bootstrap` for that. kind is not used
     with --foreground, or with --audit, --nodes, --forge, --devices, --controllers, --history, --listen or the options
-    for image sources, which are remembered for the next start. To run for good, use `gitops-ctl server install`.
+    for image sources, notifications and metrics, which are remembered for the next start. To run for good, use
+    `gitops-ctl server install`.
     """
     is_elsewhere = kubeconfig is not None or provider == Provider.KIND.value
     _require_compatible({"foreground": foreground, **parts}, is_elsewhere=is_elsewhere, manager=manager)
@@ -104,6 +120,8 @@ def up(  # noqa: PLR0913 - one parameter per option
     system = SystemDirectory(directory.absolute())
     require_no_server(system)
     options = SystemOptions() if is_elsewhere else _choose_options(system, parts, reset=reset)
+    if not is_elsewhere:
+        _prepare_monitoring(options, system, is_address_new=bool(parts["metrics_address"]))
     request = options.build_request(system.path, manager=manager)
     request = replace(
         request, kubeconfig=kubeconfig and kubeconfig.absolute(), context=context, provider=Provider(provider)
@@ -123,12 +141,23 @@ def up(  # noqa: PLR0913 - one parameter per option
         _print_next_steps(state, system)
 
 
+def _prepare_monitoring(options: SystemOptions, system: SystemDirectory, *, is_address_new: bool) -> None:
+    # A remembered address that is taken must not keep the service from starting at boot.
+    if is_address_new:
+        require_free_metrics_address(options, system)
+
+    if system.state() is not None and system.is_locked():
+        require_same_monitoring(options, system)
+    elif not uses_kind(system):
+        options.save_endpoints(system)
+
+
 def _require_compatible(parts: Mapping[str, object], *, is_elsewhere: bool, manager: bool) -> None:
     for name in filter(parts.get, parts):
-        flag = _FLAG_NAMES.get(name, name)
+        flag = _FLAG_NAMES.get(name, name.replace("_", "-"))
         if is_elsewhere:
             raise click.UsageError(f"--{flag} requires the processes provider")
-        if name in ("devices", "controllers", "history", "image_source_allow", "image_source_ca") and not manager:
+        if name in _NEED_MANAGER and not manager:
             raise click.UsageError(f"--{flag} requires the manager; omit --no-manager")
 
 
@@ -138,7 +167,7 @@ def _choose_options(system: SystemDirectory, parts: Mapping[str, Any], *, reset:
     The devices that were onboarded from this checkout get their worker by default. Without it, they would keep the
     status of their last comparison.
     """
-    options = SystemOptions() if reset else SystemOptions.load(system)
+    options = SystemOptions(endpoints=b"") if reset else SystemOptions.load(system)
     onboarded = "" if system.is_server else _find_onboarded_namespace(system)
     return override_options(replace(options, devices=onboarded or options.devices), parts).with_default_history(options)
 
