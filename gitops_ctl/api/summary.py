@@ -8,6 +8,8 @@ from gitops_ctl.api.write_holds import Pause, parse_pauses
 from gitops_ctl.core.conditions import Condition, Status, get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
 
+KEYS_EXPIRING: Final = "KeysExpiring"
+"""The condition of a GitSource that names expiring keys. Unlike a new field, older CRDs store it."""
 _STATUSES: Final[dict[str, Status]] = {"True": "True", "False": "False"}
 _CONSENT_HOLDS: Final = ("ConsentMissing", "RecreateRequired")
 
@@ -23,6 +25,7 @@ class ObjectSummary:
         changed_at: the same for any condition.
         accepted_at: when a GitSource accepted its revision.
         checked_at: when the device or network controller was last read.
+        check_interval: how often it is read, as a duration.
         repaired_at: when drift on the device was last repaired.
         refused_commit: the oldest rejected commit of a GitSource.
         consent_holds: the objects that a Sync does not apply for lack of a consent, each with its message.
@@ -41,6 +44,7 @@ class ObjectSummary:
     changed_at: str = ""
     accepted_at: str = ""
     checked_at: str = ""
+    check_interval: str = ""
     repaired_at: str = ""
     refused_commit: str = ""
     consent_holds: tuple[tuple[str, str], ...] = ()
@@ -83,6 +87,7 @@ def summarize(obj: JsonObject) -> ObjectSummary:
         changed_at=max((get_str(item, "lastTransitionTime") for item in conditions), default=created),
         accepted_at=get_str(status, "accepted", "at"),
         checked_at=get_str(status, "lastDeviceCheck") or get_str(status, "lastControllerCheck"),
+        check_interval=intern(get_str(obj, "spec", "driftDetectInterval")),
         repaired_at=next(repairs, ""),
         refused_commit=get_str(status, "rejected", "commit"),
         consent_holds=tuple(

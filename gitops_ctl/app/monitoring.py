@@ -97,6 +97,7 @@ class ResourceMonitor:
     """
 
     def __init__(self, controllers: Controllers, *, holds: HoldsSource) -> None:
+        self._controllers = controllers
         self._has_new_kind = asyncio.Event()
         self._kinds: list[_WatchedKind[Any]] = []
 
@@ -121,15 +122,20 @@ class ResourceMonitor:
         for kind in self._kinds:
             yield from kind.list_states()
 
-    async def notify(self, notifier: "Notifier", store: "RecordStore", is_elected: asyncio.Event, clock: Clock) -> None:
-        """Once this replica is elected, pass the changes of all watched kinds to the notifier until cancelled."""
+    async def notify(
+        self, notifier: "Notifier", store: "RecordStore", is_elected: asyncio.Event, client: KubeClient
+    ) -> None:
+        """Once this replica is elected, pass changes and lasting trouble to the notifier until cancelled."""
+        from gitops_ctl.app.trouble.watch import TroubleWatch  # noqa: PLC0415 - as for the notifier
+
         await is_elected.wait()
         await notifier.resume(store)
         async with asyncio.TaskGroup() as group:
+            group.create_task(TroubleWatch(self._controllers, client, notifier).run(), name="trouble")
             started = 0
             while True:
                 for kind in self._kinds[started:]:
-                    group.create_task(kind.follow(notifier, clock), name="notify")
+                    group.create_task(kind.follow(notifier, client.clock), name="notify")
                 started = len(self._kinds)
                 self._has_new_kind.clear()
                 await self._has_new_kind.wait()
@@ -163,7 +169,7 @@ async def run_monitoring(
         from gitops_ctl.app.notify.record import RecordStore  # noqa: PLC0415
 
         notifier, store = _build_notifier(notify.path, metrics, events, clock), RecordStore(client, notify.namespace)
-        work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, clock))
+        work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, client))
         tasks = [asyncio.create_task(coroutine, name="notify") for coroutine in work]
     try:
         yield

@@ -41,7 +41,7 @@ class NetworkControllerManager(ManagedController):
         # One worker, so that the owner of an endpoint never reads a rival's objects while they are being created.
         builder = ControllerBuilder("networkcontroller", client, workers=1, intervals=_RETRY_INTERVALS)
         self.queue = builder.queue
-        self._controllers: Informer[JsonObject] = Informer(
+        self.controllers: Informer[JsonObject] = Informer(
             client, resources.NETWORK_CONTROLLER, trim=strip_managed_fields, namespace=namespace, timing=timing
         )
         configs: Informer[ConfigState] = Informer(
@@ -53,7 +53,7 @@ class NetworkControllerManager(ManagedController):
             page_size=_CONFIG_PAGE_SIZE,
         )
         self.configs = configs
-        builder.reconciles(self._controllers, self._on_controller_change)
+        builder.reconciles(self.controllers, self._on_controller_change)
         builder.watches(configs, self._on_config_change)
         for resource in _WORKER_RESOURCES:
             objects: Informer[str] = Informer(
@@ -66,7 +66,7 @@ class NetworkControllerManager(ManagedController):
                 metadata_only=True,
             )
             builder.watches(objects, self._on_worker_object_change)
-        super().__init__(builder.build(NetworkReconciler(deps, self._controllers, configs).reconcile))
+        super().__init__(builder.build(NetworkReconciler(deps, self.controllers, configs).reconcile))
         deps.revisions.subscribe(self._on_revision_change)
 
     def _trim_config(self, obj: JsonObject) -> ConfigState:
@@ -83,7 +83,7 @@ class NetworkControllerManager(ManagedController):
             return
         self.queue.add(change.key)
         endpoints = {get_str(obj, "spec", "endpoint") for obj in (old, new) if obj is not None}
-        for key, other in self._controllers.cache.items():
+        for key, other in self.controllers.cache.items():
             if key.namespace == change.key.namespace and get_str(other, "spec", "endpoint") in endpoints:
                 self.queue.add(key)
 

@@ -108,7 +108,7 @@ class KubeClient:
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
         """Create the client. `component` goes into the user agent. `require_leader` can veto each write attempt."""
-        self._config = config
+        self.config = config
         self._status_guard = StatusWriteGuard()
         self._transport = HttpTransport(
             config,
@@ -142,7 +142,7 @@ class KubeClient:
     def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> "KubeClient":
         """Return a client for the same cluster with its own connections and no leader check. The caller enters it."""
         return KubeClient(
-            self._config, component=component, clock=self.clock, limits=limits, random_fn=self._transport.random
+            self.config, component=component, clock=self.clock, limits=limits, random_fn=self._transport.random
         )
 
     async def get(self, path: str, *, account: str | None = None, accept: str = JSON) -> JsonObject:

@@ -99,6 +99,8 @@ class ClusterConfig:
         tls: None for plain HTTP.
         server_name: overrides the host name in TLS verification.
         ca_digest: SHA-256 of the trusted CA certificates; empty for the system trust store.
+        client_certificate: the content of its PEM file, if there is one.
+        is_login_renewed: a plugin, an auth provider or a token file supplies the login, so its expiry needs no person.
     """
 
     host: str
@@ -107,6 +109,8 @@ class ClusterConfig:
     server_name: str | None = None
     proxy: str | None = field(default=None, repr=False)
     ca_digest: str = ""
+    client_certificate: bytes = field(default=b"", repr=False)
+    is_login_renewed: bool = False
 
 
 async def load_cluster(
@@ -194,7 +198,7 @@ async def _load_user_config(context_config: KubeContext, *, allow_exec: bool, cl
         )
     if token_file := user.pop("tokenFile", None):
         config = await _build(replace(context_config, user=user), environment=os.environ)
-        return replace(config, credentials=_load_token_file(Path(token_file), clock))
+        return replace(config, credentials=_load_token_file(Path(token_file), clock), is_login_renewed=True)
     # As in kubectl, an inline credential takes precedence over the plugin.
     if plugin is None or user.keys() & {"token", "username", "client-certificate", "client-certificate-data"}:
         return await _build(replace(context_config, user=user), environment=os.environ)
@@ -202,7 +206,7 @@ async def _load_user_config(context_config: KubeContext, *, allow_exec: bool, cl
     run = partial(run_exec_plugin, plugin, cluster=cluster)
     status = await run()
     config = await _build(replace(context_config, user=_build_exec_user(status)), environment=os.environ)
-    return _add_exec_renewal(config, run, status, clock)
+    return _add_exec_renewal(replace(config, is_login_renewed=True), run, status, clock)
 
 
 def _load_token_file(path: Path, clock: Clock) -> ClusterCredentials:
@@ -283,7 +287,12 @@ async def _build(context_config: KubeContext, *, environment: Mapping[str, str])
             authorization = await _load_library_authorization(cluster, user)
         else:
             authorization = f"Bearer {user['token']}".strip() if "token" in user else ""
-        return replace(_build_tls_config(cluster, user), credentials=ClusterCredentials(authorization), proxy=proxy)
+        return replace(
+            _build_tls_config(cluster, user),
+            credentials=ClusterCredentials(authorization),
+            proxy=proxy,
+            is_login_renewed="auth-provider" in user,
+        )
 
 
 async def _load_library_authorization(cluster: Section, user: Section) -> str:
@@ -315,7 +324,8 @@ def _build_tls_config(cluster: Section, user: Section) -> ClusterConfig:
     if certificate:
         context.load_cert_chain(certificate, key, password=_reject_encrypted_key)
     ca_digest = hashlib.sha256(Path(ca).read_bytes().strip()).hexdigest() if ca else ""
-    return ClusterConfig(host, context, server_name=server_name, ca_digest=ca_digest)
+    pem = Path(certificate).read_bytes() if certificate else b""
+    return ClusterConfig(host, context, server_name=server_name, ca_digest=ca_digest, client_certificate=pem)
 
 
 def _reject_encrypted_key() -> str:
@@ -333,7 +343,7 @@ def _load_in_cluster(clock: Clock) -> ClusterConfig:
     server = f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"
     try:
         config = _build_tls_config({"server": server, "certificate-authority": str(_POD_FILES / "ca.crt")}, {})
-        return replace(config, credentials=_load_token_file(_POD_FILES / "token", clock))
+        return replace(config, credentials=_load_token_file(_POD_FILES / "token", clock), is_login_renewed=True)
     except (OSError, ValueError) as error:
         raise _translate_error(error, source="the pod's ServiceAccount files") from error
 

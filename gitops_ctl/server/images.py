@@ -11,6 +11,7 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import BinaryIO, Final
 
+from gitops_ctl.api.people import PEOPLE_NAMESPACE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import get_str
@@ -18,7 +19,6 @@ from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.devices.nodes.lifecycle.plan.health import FINISHED
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import NAMESPACE, ROLLOUT
-from gitops_ctl.server.service.people import PEOPLE_NAMESPACE
 from gitops_ctl.server.state import SystemDirectory
 
 _MIB: Final = 2**20

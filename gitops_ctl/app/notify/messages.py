@@ -22,6 +22,7 @@ CHAT_LINES: Final = 5
 _TITLES: Final = {
     Topic.ROLLOUT_FAILED: "Rollout failed",
     Topic.COMMIT_REFUSED: "Commit refused",
+    Topic.TROUBLE: "Trouble",
     Topic.APPROVAL_WAITING: "Approval waiting",
     Topic.DRIFT: "Drift",
     Topic.TEST: "Test",
@@ -48,6 +49,7 @@ def _encode(notification: Notification) -> JsonObject:
         "time": to_rfc3339(notification.time),
         "topic": problem.topic.value,
         "reason": problem.reason,
+        "ended": problem.is_ended,
         "message": truncate(redact_text(problem.message), limit=MESSAGE_LIMIT),
         "url": problem.url,
         "object": {
@@ -86,7 +88,8 @@ def build_chat_text(notifications: Sequence[Notification], *, cluster: str) -> s
 def _format_line(notification: Notification, *, limit: int) -> str:
     subject, problem = notification.subject, notification.problem
     link = f" {problem.url}" if len(problem.url) <= _URL_LIMIT and _PLAIN_URL.fullmatch(problem.url) else ""
-    text = f"{_TITLES[problem.topic]}: {subject.kind} {subject.key} ({problem.reason}): {redact_text(problem.message)}"
+    title = "Trouble ended" if problem.is_ended else _TITLES[problem.topic]
+    text = f"{title}: {subject.kind} {subject.key} ({problem.reason}): {redact_text(problem.message)}"
     return truncate(neutralize(text), limit=limit - len(link)) + link
 
 

@@ -3,9 +3,11 @@
 import enum
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Self
 
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
 
 
 class Topic(enum.StrEnum):
@@ -13,6 +15,7 @@ class Topic(enum.StrEnum):
 
     ROLLOUT_FAILED = "RolloutFailed"
     COMMIT_REFUSED = "CommitRefused"
+    TROUBLE = "Trouble"
     APPROVAL_WAITING = "ApprovalWaiting"
     DRIFT = "Drift"
     TEST = "Test"
@@ -26,6 +29,7 @@ class NotifiedProblem:
         instance: distinguishes it from other problems with this topic and reason, for example by a commit.
         url: a page on which to act.
         is_shared: many objects have it for one cause, so it is announced once for their namespace.
+        is_ended: this announces the end of lasting trouble.
     """
 
     topic: Topic
@@ -34,14 +38,15 @@ class NotifiedProblem:
     instance: str = ""
     url: str = ""
     is_shared: bool = False
+    is_ended: bool = False
 
     @property
     def is_failure(self) -> bool:
-        """True for a failed rollout or a refused commit.
+        """True for a failed rollout, a refused commit, and the start or end of lasting trouble.
 
         Such a notification never expires, however long an endpoint is down.
         """
-        return self.topic in (Topic.ROLLOUT_FAILED, Topic.COMMIT_REFUSED)
+        return self.topic in (Topic.ROLLOUT_FAILED, Topic.COMMIT_REFUSED, Topic.TROUBLE)
 
     @property
     def identity(self) -> tuple[str, str, str]:
@@ -57,6 +62,11 @@ class NotificationSubject:
     kind: str
     key: NamespacedName
     uid: str
+
+    @classmethod
+    def from_object(cls, obj: JsonObject) -> Self:
+        key = NamespacedName.from_object(obj)
+        return cls(get_str(obj, "apiVersion"), get_str(obj, "kind"), key, get_str(obj, "metadata", "uid"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +86,8 @@ class Notification:
     @property
     def id(self) -> str:
         """A digest of the fingerprint and the time, which is the same for each attempt to deliver this notification."""
-        return shorten_digest([self.fingerprint, self.time.isoformat()])
+        ending = ["ended"] if self.problem.is_ended else []
+        return shorten_digest([self.fingerprint, self.time.isoformat(), *ending])
 
 
 def shorten_digest(parts: list[str]) -> str:

@@ -8,7 +8,7 @@ notification, so a crash at any point repeats a notification at worst.
 
 import asyncio
 from collections import OrderedDict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 from typing import Final
 
@@ -17,8 +17,10 @@ from gitops_ctl.app.notify.model import Notification, NotificationSubject, Notif
 from gitops_ctl.app.notify.options import NotificationSettings, load_settings
 from gitops_ctl.app.notify.outbox import NotifyDependencies, Outbox
 from gitops_ctl.app.notify.plan import list_problems, plan_for_event, plan_notifications
-from gitops_ctl.app.notify.record import DeliveryRecord, RecordStore
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.app.notify.record import DeliveryRecord, RecordKeeper
+from gitops_ctl.app.trouble.model import Trouble
+from gitops_ctl.app.trouble.plan import Incident, plan_incidents
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
@@ -29,6 +31,7 @@ REPEAT_S: Final = 3600.0
 """A problem that clears and returns within this time is not announced again."""
 MAX_REMEMBERED: Final = 20_000
 RECORD_RETRY_S: Final = 5.0
+_FINISH_POLL_S: Final = 0.1
 
 log = get_logger(__name__)
 
@@ -44,13 +47,14 @@ class Notifier:
         self._outboxes: dict[str, Outbox] = {}
         self._announced: OrderedDict[str, float] = OrderedDict()
         self._known: dict[str, set[str]] = {}
-        self._store: RecordStore | None = None
+        self._incidents: dict[str, Sequence[Incident]] = {}
+        self._store: RecordKeeper | None = None
         self._saving = PeriodicTask("notification record", self._save, clock=deps.clock, retry_s=RECORD_RETRY_S)
         self._has_settings = asyncio.Event()
         self._last_error = ""
         self._reload()
 
-    async def resume(self, store: RecordStore) -> None:
+    async def resume(self, store: RecordKeeper) -> None:
         """Load the previous manager's delivery record, retrying until that works, and keep saving it to `store`."""
         await self._has_settings.wait()  # without endpoints, what is queued for them would be lost
 
@@ -87,8 +91,33 @@ class Notifier:
         """Queue a notification if an Event reports drift that a Sync repaired. Other Events are ignored."""
         kind = get_str(obj, "kind")
         if (problem := plan_for_event(kind, reason=reason, note=note)) is not None:
-            key, uid = NamespacedName.from_object(obj), get_str(obj, "metadata", "uid")
-            self._announce(NotificationSubject(get_str(obj, "apiVersion"), kind, key, uid), problem)
+            self._announce(NotificationSubject.from_object(obj), problem)
+
+    def observe_trouble(
+        self, detector: str, troubles: Sequence[Trouble], *, unknown: Collection[NamespacedName] = ()
+    ) -> None:
+        """Given all that a detector finds now, queue the starts and ends that are due. Call `resume` first.
+
+        `unknown` are the subjects that it could not check.
+        """
+        stored = list(self._incidents.get(detector, ()))
+        incidents, due = plan_incidents(stored, troubles, now=self._deps.clock.wall(), unknown=unknown)
+        for notification in due:
+            self._enqueue(notification)
+        if incidents != stored:
+            self._incidents[detector] = incidents
+            self._saving.trigger()
+
+    async def finish(self, *, timeout_s: float) -> None:
+        """Before `run` is cancelled, let it send to the endpoints that work, and save the record a last time."""
+        clock = self._deps.clock
+        deadline_s = clock.boot_s() + timeout_s
+        while clock.boot_s() < deadline_s and any(outbox.is_sending for outbox in self._outboxes.values()):
+            await clock.sleep(_FINISH_POLL_S)
+        try:
+            await self._save()
+        except GitopsError as error:
+            log.warning("notification record not saved", error=str(error))
 
     async def run(self) -> None:
         """Send notifications, save the delivery record, and reload the settings file periodically, until cancelled."""
@@ -114,6 +143,9 @@ class Notifier:
             return
         announced[fingerprint] = now_s
         known.add(fingerprint)
+        self._enqueue(notification)
+
+    def _enqueue(self, notification: Notification) -> None:
         for outbox in self._outboxes.values():
             if outbox.endpoint.accepts(notification):
                 outbox.add(notification)
@@ -121,6 +153,7 @@ class Notifier:
 
     def _restore(self, record: DeliveryRecord) -> None:
         self._known = {kind: set(fingerprints) for kind, fingerprints in record.known.items()}
+        self._incidents = dict(record.incidents)
         # A problem may clear for a moment while controllers and workers start.
         recent = [item for items in record.known.values() for item in items]
         for notification, names in record.queued:
@@ -137,7 +170,7 @@ class Notifier:
             for notification in outbox.queued:
                 queued.setdefault(notification, []).append(name)
         known = {kind: list(fingerprints) for kind, fingerprints in self._known.items()}
-        await self._store.save(DeliveryRecord(known, list(queued.items())))
+        await self._store.save(DeliveryRecord(known, list(queued.items()), self._incidents))
 
     def _reload(self) -> None:
         try:

@@ -4,10 +4,11 @@ import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Final
 
-from gitops_ctl.app.notify.model import Notification, NotificationSubject
+from gitops_ctl.app.notify.messages import CHAT_LINES
+from gitops_ctl.app.notify.model import Notification, NotificationSubject, Topic
 from gitops_ctl.app.notify.options import Endpoint
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import TransientError
@@ -68,6 +69,11 @@ class Outbox:
         """What is not delivered yet, including the message that is being sent."""
         return [notification for _, notification in self._queue]
 
+    @property
+    def is_sending(self) -> bool:
+        """True while something is queued, and no attempt to send it has failed."""
+        return bool(self._queue) and not self._retry_s
+
     def add(self, notification: Notification) -> None:
         """Queue a notification, or drop it if the queue is full."""
         if len(self._queue) < (MAX_QUEUED_FAILURES if notification.problem.is_failure else MAX_QUEUED):
@@ -100,8 +106,17 @@ class Outbox:
             self._metrics.dropped.inc(count)
             log.warning("notifications expired", endpoint=self.endpoint.name, count=count)
 
-    async def _send_batch(self) -> None:
+    def _choose_batch(self) -> list[Notification]:
         batch = [notification for _, notification in islice(self._queue, self._batch_size)]
+        if not self.endpoint.chat:
+            return batch
+
+        # A chat message only counts what it cannot list, and lasting trouble is told only once.
+        trouble = list(takewhile(lambda item: item.problem.topic is Topic.TROUBLE, batch))
+        return trouble[:CHAT_LINES] or list(takewhile(lambda item: item.problem.topic is not Topic.TROUBLE, batch))
+
+    async def _send_batch(self) -> None:
+        batch = self._choose_batch()
         try:
             await self._deps.send(self.endpoint, batch, self.cluster)
         except TransientError as error:
@@ -128,7 +143,10 @@ class Outbox:
         """
         if self._queue[0][0] < self._deps.clock.boot_s() - MAX_AGE_S:
             self._batch_size = max(1, count // 2)
-            self._queue.rotate(-1 if count == 1 else 0)
+            if count == 1:
+                # The end of trouble has the fingerprint of its start, and must stay behind it.
+                moved = self._queue[0][1].fingerprint
+                self._queue = deque(sorted(self._queue, key=lambda item: item[1].fingerprint == moved))
 
     def _back_off(self, requested_s: float) -> None:
         self._retry_s = min(MAX_RETRY_S, max(FIRST_RETRY_S, 2 * self._retry_s, requested_s))

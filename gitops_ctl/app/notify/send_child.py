@@ -12,7 +12,6 @@ import re
 import ssl
 import sys
 from contextlib import aclosing, redirect_stdout
-from pathlib import Path
 from typing import Final
 
 import aiohttp
@@ -23,6 +22,7 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.proxy import ALWAYS_DIRECT, build_proxy_error, find_proxy, get_variable
 from gitops_ctl.core.sandbox.limits import die_with_parent
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
+from gitops_ctl.core.system.linux import memory_file
 from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
 
 _STATUS_IN_LOG: Final = re.compile(r"\berror[=:] ?(\d{3})\b")
@@ -88,7 +88,6 @@ class _StatusCollector(logging.Handler):
 def _send_chat(request: JsonObject) -> JsonObject:
     import apprise  # noqa: PLC0415 - a webhook does not need it
 
-    _configure_requests(get_str(request, "ca"))
     collector = _StatusCollector(logging.WARNING)
     logging.getLogger("apprise").addHandler(collector)
     # After a redirect, another server would get the token that many services take in a header or in the body.
@@ -96,19 +95,21 @@ def _send_chat(request: JsonObject) -> JsonObject:
     services = apprise.Apprise(asset=asset)
     if not services.add(get_str(request, "chat")):
         return {"problem": "chat is not a valid Apprise URL"}
-    if services.notify(get_str(request, "body"), body_format="text", notify_type=apprise.NotifyType.WARNING):
-        return {}
+
+    ca = get_str(request, "ca")
+    with memory_file(ca.encode()) as ca_file:  # the disk may be full
+        _configure_requests(ca_file if ca else "")
+        if services.notify(get_str(request, "body"), body_format="text", notify_type=apprise.NotifyType.WARNING):
+            return {}
     return {"problem": f"HTTP status {collector.status}" if collector.status else "no connection, or it was refused"}
 
 
-def _configure_requests(ca: str) -> None:
+def _configure_requests(ca_file: str) -> None:
     """Set the environment so that Apprise uses the same CAs and proxy exceptions as a webhook."""
     os.environ["no_proxy"] = ",".join([*ALWAYS_DIRECT, *get_variable(os.environ, "NO_PROXY").replace(",", " ").split()])
     if "*" in os.environ["no_proxy"].split(","):
         os.environ["no_proxy"] = "*"
-    if ca:
-        Path("ca.pem").write_text(ca, encoding="utf-8")
-    if bundle := "ca.pem" if ca else ssl.get_default_verify_paths().cafile:
+    if bundle := ca_file or ssl.get_default_verify_paths().cafile:
         os.environ["REQUESTS_CA_BUNDLE"] = bundle
 
 

@@ -7,6 +7,7 @@ import json
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Final
 
 from gitops_ctl.app.notify.messages import build_chat_text, build_payload, get_message_id, sign_payload
@@ -16,11 +17,12 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
-from gitops_ctl.core.sandbox.child import start_child
+from gitops_ctl.core.sandbox.child import Child, start_child
 
 SEND_MODULE: Final = "gitops_ctl.app.notify.send_child"
 _VARIABLES: Final = ("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY", "SSL_CERT_FILE", "SSL_CERT_DIR")
 _MAX_RESPONSE_BYTES: Final = 4096
+_MEMORY_DIRECTORY: Final = Path("/dev/shm")  # noqa: S108 - the child gets a private directory in it
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,8 +59,7 @@ class ChildSender:
 
     async def _run_child(self, request: JsonObject) -> JsonObject:
         try:
-            # A traceback could quote the URL.
-            child = await start_child(SEND_MODULE, name="notify", capture_stderr=False)
+            child = await _start_sender()
         except OSError as error:
             return {"problem": f"cannot start a process: {error.strerror}"}
         try:
@@ -72,3 +73,12 @@ class ChildSender:
         finally:
             await child.close()
         return response
+
+
+async def _start_sender() -> Child:
+    """Start the child without its stderr, where a traceback could quote the URL."""
+    try:
+        return await start_child(SEND_MODULE, name="notify", capture_stderr=False)
+    except OSError:
+        # A full disk has no room for its home directory, and may be what the message is about.
+        return await start_child(SEND_MODULE, name="notify", capture_stderr=False, scratch=_MEMORY_DIRECTORY)

@@ -45,6 +45,7 @@ from gitops_ctl.git.source.acceptance import (
 )
 from gitops_ctl.git.source.delivery import select_condition
 from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
+from gitops_ctl.git.source.expiring_keys import build_keys_condition
 from gitops_ctl.git.source.model import GitSourceReason, GitSourceSnapshot
 from gitops_ctl.git.source.plan import (
     PENDING_RETRY_S,
@@ -205,6 +206,9 @@ class GitSourceReconciler:
         snapshot = self._restore_snapshot(context.source, state=state, requested=get_reconcile_request(context.obj))
         result, delay_s = await self._attempt(context, snapshot)
         result = self._add_resolved_files(context, result)
+        if (policy := state.caches.policy) is not None:
+            keys = build_keys_condition(policy, now=self._deps.clock.wall())
+            result = replace(result, snapshot=replace(result.snapshot, expiring_keys=keys))
         await self._write_status(context.obj, source=context.source, snapshot=result.snapshot, state=state)
         # An unchanged status is not written, so no conflict would have revealed a newer object.
         self.handle_change(context.key)

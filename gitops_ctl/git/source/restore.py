@@ -14,6 +14,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.git.source.expiring_keys import parse_keys_condition
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.model import Acceptance, CommitRejection, GitSourceSnapshot, ObservedTip
 from gitops_ctl.git.source.plan import compute_initial_silence_s
@@ -65,6 +66,7 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> GitSourceSnapsh
         accepted=parse_acceptance(status),
         requested_at=status.last_handled_reconcile_at or "",
         restored=status.restored,
+        expiring_keys=parse_keys_condition(status) if trusted else None,
         effects_allowed=not (trusted and is_acceptance_void(status.to_dict())),
     )
     rejected = status.rejected

@@ -1,8 +1,8 @@
 """Build a GitSource's status from its snapshot, and its Events from the difference between two snapshots.
 
 Ready is the summary, Verified is the verdict on the tip, InForce tells whether the accepted revision outlasts a
-rejection, Stalled means that a user must act, and SourceStale and ResolvedFilesStale are alarms. No message contains a
-changing counter, so an unchanged source has an unchanged status.
+rejection, Stalled means that a user must act, and SourceStale, ResolvedFilesStale and KeysExpiring are alarms. No
+message contains a changing counter, so an unchanged source has an unchanged status.
 """
 
 from collections.abc import Iterator
@@ -107,7 +107,10 @@ def _rejection_to_json(rejection: CommitRejection) -> dict[str, JsonValue]:
 
 def build_conditions(snapshot: GitSourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
     """Return a GitSource's conditions: Ready, and those others that apply, such as Verified and SourceStale."""
-    alarms = (*_build_stale(snapshot, interval_s=interval_s), *filter(None, [snapshot.resolved_files]))
+    alarms = (
+        *_build_stale(snapshot, interval_s=interval_s),
+        *filter(None, [snapshot.resolved_files, snapshot.expiring_keys]),
+    )
     return (*_build_ready(snapshot), *_build_verified(snapshot), *alarms)
 
 

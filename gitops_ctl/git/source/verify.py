@@ -14,12 +14,14 @@ from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.clones.layout import has_missing_pack
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import TreeLimits
+from gitops_ctl.core.repository.tree import TreeLimits, find_entry
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.trust.attribution.build import build_provenance
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache
 from gitops_ctl.trust.authority.revision import open_audit
 from gitops_ctl.trust.chain import RangeRequest, RangeVerdict, RefusedCommit, VerdictCache, judge_range
+from gitops_ctl.trust.policy.model import TrustPolicy
+from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.provenance import Provenance
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.review_evidence import collect_used_evidence
@@ -58,6 +60,9 @@ class SourceCaches:
     needed: frozenset[str] = frozenset()
     """The merges whose evidence it rests on."""
     has_resolved_files: bool = False
+    policy: TrustPolicy | None = None
+    """The trust policy of the accepted revision."""
+    policy_blob: str = ""
     history: InputHistoryCache = field(init=False)
 
     def __post_init__(self) -> None:
@@ -114,6 +119,7 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
         if not verdict.effects_allowed:
             # Provenance is not needed now, and under a new root there may be no history to trace it along.
             return VerificationResult(verdict, request.tag, tree)
+        _remember_policy(store, tree, request.policy_path, caches)
         counted = collect_used_evidence(store, verdict.accepted, request=request, caches=caches.verdicts)
         try:
             provenance = _get_provenance(
@@ -126,6 +132,13 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
         return VerificationResult(
             verdict, request.tag, tree, provenance, counted, caches.needed, caches.has_resolved_files
         )
+
+
+def _remember_policy(store: ObjectStore, tree: str, path: str, caches: SourceCaches) -> None:
+    entry = find_entry(store, tree, path)
+    if entry is not None and entry.id != caches.policy_blob:
+        caches.policy = load_policy(store.blob(entry.id), path=path)
+        caches.policy_blob = entry.id
 
 
 def _build_pending_verdict(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:

@@ -11,7 +11,8 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import GROUP, RBAC_GROUP
+from gitops_ctl.api.names import RBAC_GROUP
+from gitops_ctl.api.people import EXPIRES_ANNOTATION, PEOPLE_NAMESPACE, PERSON_LABEL, ROLE_LABEL
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -20,11 +21,6 @@ from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, SERVICE_ACCOUNT
 from gitops_ctl.server.manager import install_object
 from gitops_ctl.server.tokens import request_token
-
-PEOPLE_NAMESPACE: Final = "gitops-ctl-people"
-_PERSON: Final = f"{GROUP}/person"
-_ROLE: Final = f"{GROUP}/role"
-_EXPIRES: Final = f"{GROUP}/expires"
 
 
 class Role(enum.Enum):
@@ -62,8 +58,8 @@ async def grant_access(client: KubeClient, name: str, role: Role, *, days: int) 
     """Create a person's ServiceAccount with a role, and return a token for `days`. Any earlier token stops working."""
     await revoke_access(client, name)
     lifetime, account = timedelta(days=days), f"{role.value}.{name}"
-    labels: JsonObject = {_PERSON: name, _ROLE: role.value}
-    annotations: JsonObject = {_EXPIRES: to_rfc3339(client.clock.wall() + lifetime)}
+    labels: JsonObject = {PERSON_LABEL: name, ROLE_LABEL: role.value}
+    annotations: JsonObject = {EXPIRES_ANNOTATION: to_rfc3339(client.clock.wall() + lifetime)}
     metadata: JsonObject = {"name": account, "labels": labels, "annotations": annotations}
     await client.create(SERVICE_ACCOUNT.path(PEOPLE_NAMESPACE), {"metadata": metadata})
     for cluster_role in _CLUSTER_ROLES[role]:
@@ -82,7 +78,9 @@ async def revoke_access(client: KubeClient, name: str) -> bool:
     found = False
     # The account is last, so that an interrupted run still lists the person.
     for resource in (CLUSTER_ROLE_BINDING, SERVICE_ACCOUNT):
-        for obj in (await client.list_all(resource.path(PEOPLE_NAMESPACE), label_selector=f"{_PERSON}={name}")).items:
+        for obj in (
+            await client.list_all(resource.path(PEOPLE_NAMESPACE), label_selector=f"{PERSON_LABEL}={name}")
+        ).items:
             await client.delete(resource.path(PEOPLE_NAMESPACE, get_str(obj, "metadata", "name")))
             found = True
     return found
@@ -92,10 +90,10 @@ async def list_people(client: KubeClient) -> list[PersonWithAccess]:
     """Return everyone with an account, including those whose token has expired."""
     people = (
         PersonWithAccess(
-            get_str(obj, "metadata", "labels", _PERSON),
-            get_str(obj, "metadata", "labels", _ROLE),
-            from_rfc3339(get_str(obj, "metadata", "annotations", _EXPIRES)),
+            get_str(obj, "metadata", "labels", PERSON_LABEL),
+            get_str(obj, "metadata", "labels", ROLE_LABEL),
+            from_rfc3339(get_str(obj, "metadata", "annotations", EXPIRES_ANNOTATION)),
         )
-        for obj in (await client.list_all(SERVICE_ACCOUNT.path(PEOPLE_NAMESPACE), label_selector=_PERSON)).items
+        for obj in (await client.list_all(SERVICE_ACCOUNT.path(PEOPLE_NAMESPACE), label_selector=PERSON_LABEL)).items
     )
     return sorted(people, key=lambda person: person.name)

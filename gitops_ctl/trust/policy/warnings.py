@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.trust.policy.keys import OwnerKind
-from gitops_ctl.trust.policy.lockout import list_valid_keys
+from gitops_ctl.trust.policy.keys import OwnerKind, TrustedKey
+from gitops_ctl.trust.policy.lockout import list_keys, list_valid_keys
 from gitops_ctl.trust.policy.model import TrustPolicy
 
 EXPIRY_NOTICE: Final = timedelta(days=30)
@@ -39,6 +39,24 @@ def find_expiring_keys(policy: TrustPolicy, *, now: datetime) -> Iterator[Policy
             hint += f" with `gitops-ctl trust add-key {key.owner.name} FILE`"
         message = f"the key {fingerprint} of {key.owner} expires at {to_rfc3339(end)}"
         yield PolicyWarning(_KEY_POINTERS[key.owner.kind], message, hint)
+
+
+def list_ending_keys(policy: TrustPolicy, *, now: datetime) -> Iterator[tuple[TrustedKey, str, datetime]]:
+    """Yield each key that ends within `EXPIRY_NOTICE`, with its fingerprint and its end.
+
+    After its end it is listed for as long again, unless its owner has another key by then.
+    """
+    revoked = {entry.fingerprint for entry in policy.revoked if entry.time is None or entry.time <= now}
+    keys = []
+    for key, fingerprint, expiry in list_keys(policy):
+        if fingerprint not in revoked:
+            ends = (key.valid_until, expiry, _find_subkey_expiry(policy, fingerprint))
+            keys.append((key, fingerprint, min(filter(None, ends), default=None)))
+
+    able_to_sign = {key.owner for key, _, end in keys if end is None or end > now}
+    for key, fingerprint, end in keys:
+        if end is not None and abs(end - now) <= EXPIRY_NOTICE and (end > now or key.owner not in able_to_sign):
+            yield key, fingerprint, end
 
 
 def find_review_gaps(policy: TrustPolicy) -> Iterator[PolicyWarning]:

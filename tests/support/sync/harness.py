@@ -77,7 +77,7 @@ _installed: set[tuple[str, frozenset[str]]] = set()
 async def install_crds(client: KubeClient, *, but: frozenset[str] = frozenset()) -> None:
     """Our kinds, served when this returns, without those of the groups in `but`; what is there already is not sent again."""
     # The ids of a double, which speaks plain HTTP, come again with the next one.
-    if client._config.tls is None:
+    if client.config.tls is None:
         await _install_crds(client, but)
         return
     place: Any = await client.get("/api/v1/namespaces/kube-system")

@@ -133,7 +133,7 @@ class Site:
             self.elected.set()
         deps = NotifyDependencies(self.clock, self.send, lambda *_: None, self.manager.metrics.notifications)
         notifier, store = Notifier(self.settings, deps), record.RecordStore(self.client, "default")
-        work = asyncio.gather(notifier.run(), self.manager.monitor.notify(notifier, store, self.elected, self.clock))
+        work = asyncio.gather(notifier.run(), self.manager.monitor.notify(notifier, store, self.elected, self.client))
         try:
             await self.clock.advance(1)
             self.configs = self.manager.controllers.domains.fleet.load().configs.informer.members[0]
