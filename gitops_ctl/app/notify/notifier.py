@@ -65,6 +65,7 @@ class Notifier:
         loading = PeriodicTask("notification record", load, clock=self._deps.clock, retry_s=RECORD_RETRY_S)
         await loading.run()
         self._store = store
+        self._saving.trigger()  # a store may reserve its space with the first record
 
     def observe_change(self, subject: NotificationSubject, old: ObjectSummary | None, new: ObjectSummary) -> None:
         """Queue a notification for each new problem of an object. `old` is None if this manager has not seen it."""

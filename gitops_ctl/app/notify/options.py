@@ -47,8 +47,11 @@ class Endpoint(StrictModel):
 
     def accepts(self, notification: Notification) -> bool:
         """Return True if the filters let a notification pass."""
-        has_topic = not self.topics or notification.problem.topic in self.topics
-        return has_topic and (not self.namespaces or notification.subject.key.namespace in self.namespaces)
+        return self.wants(notification.problem.topic, notification.subject.key.namespace)
+
+    def wants(self, topic: Topic, namespace: str) -> bool:
+        has_topic = not self.topics or topic in self.topics
+        return has_topic and (not self.namespaces or namespace in self.namespaces)
 
     @field_validator("webhook")
     @classmethod

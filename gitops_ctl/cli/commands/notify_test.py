@@ -1,42 +1,70 @@
-"""`gitops-ctl notify-test`: validate a file of notification endpoints, and send a test message to each."""
+"""`gitops-ctl notify-test`: send a test message to the endpoints of a server, or to those of a file."""
 
 import asyncio
 from pathlib import Path
 
 import click
 
-from gitops_ctl.api.names import API_VERSION
-from gitops_ctl.app.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.app.notify.model import Topic
 from gitops_ctl.app.notify.options import load_settings
-from gitops_ctl.app.notify.sender import ChildSender
+from gitops_ctl.app.notify.trial import send_trial
 from gitops_ctl.cli.output import echo, report_error
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.errors import TransientError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused, TransientError
+from gitops_ctl.server.monitoring.trial import request_trial
+from gitops_ctl.server.service.installation import require_root
+from gitops_ctl.server.state import SystemDirectory, find_system
 
 
 @click.command("notify-test")
-@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.argument("file", required=False, type=click.Path(dir_okay=False, path_type=Path))
 @click.option("--endpoint", "names", multiple=True, help="Send only to the endpoint with this name. Repeatable.")
-def notify_test(file: Path, names: tuple[str, ...]) -> int:
-    """Validate a file of notification endpoints, and send a test message to each.
+@click.option(
+    "--directory",
+    type=click.Path(file_okay=False, readable=False, path_type=Path),
+    help="State directory. Default: that of the server, or else that of `up`.",
+)
+def notify_test(file: Path | None, names: tuple[str, ...], directory: Path | None) -> int:
+    """Send a test message to each notification endpoint.
 
-    No cluster is needed. The exit code is 1 if a message was not delivered.
+    Without FILE, the running server sends it to the endpoints that it keeps, with its own user and proxy. With FILE,
+    this command validates that file and sends the message itself; no cluster is needed.
+
+    The exit code is 1 if a message was not delivered.
     """
-    settings, clock = load_settings(file), SystemClock()
+    if file is not None and directory is not None:
+        raise click.UsageError("give either FILE or --directory")
+    system = SystemDirectory(directory.absolute()) if directory else find_system()
+    path = file or _find_endpoints(system)
+
+    settings = load_settings(path)
     known = [endpoint.name for endpoint in settings.endpoints]
     if unknown := [name for name in names if name not in known]:
-        raise click.UsageError(f"{file} has no endpoint {unknown[0]!r}, only: {', '.join(known)}")
-    subject = NotificationSubject(API_VERSION, "Sync", NamespacedName("example", "example"), "")
-    problem = NotifiedProblem(Topic.TEST, "Test", "notifications reach this endpoint")
-    code = 0
-    for endpoint in settings.endpoints:
-        if names and endpoint.name not in names:
-            continue
-        try:
-            asyncio.run(ChildSender(clock)(endpoint, [Notification(subject, problem, clock.wall())], settings.cluster))
-            echo(f"{endpoint.name}: delivered")
-        except TransientError as error:
-            error.subject, error.hint, code = str(file), "correct the endpoint, or make it reachable", 1
-            report_error(error)
-    return code
+        raise click.UsageError(f"{path} has no endpoint {unknown[0]!r}, only: {', '.join(known)}")
+
+    trial = send_trial(settings, names, clock=SystemClock()) if file else request_trial(system, names)
+    failures = asyncio.run(trial)
+    for name, failure in failures.items():
+        if failure:
+            hint = "correct the endpoint, or make it reachable"
+            report_error(TransientError(failure, code=ErrorCode.NOTIFICATION_FAILED, subject=str(path), hint=hint))
+        else:
+            echo(f"{name}: delivered")
+
+    # The test message passes every filter.
+    if file is None and not any(endpoint.wants(Topic.TROUBLE, SYSTEM_NAMESPACE) for endpoint in settings.endpoints):
+        hint = f"let one have the topic {Topic.TROUBLE} and the namespace {SYSTEM_NAMESPACE}"
+        echo(f"warning: no endpoint would hear of the server's own trouble, such as a full disk; {hint}", err=True)
+    return 1 if any(failures.values()) else 0
+
+
+def _find_endpoints(system: SystemDirectory) -> Path:
+    if system.is_server:
+        require_root()
+    if not system.endpoints.exists():
+        command = "sudo gitops-ctl server install" if system.is_server else system.format_command("up")
+        hint = f"run `{command} --notifications-file FILE`, or test a file with `gitops-ctl notify-test FILE`"
+        raise Refused("no notification endpoints are kept", code=ErrorCode.USAGE, subject=str(system.path), hint=hint)
+    return system.endpoints
