@@ -275,6 +275,7 @@ class ErrorCode(enum.Enum):
     BACKUP_INCOMPLETE = ErrorSpec(9021, "backup-incomplete", "Usage", "remove the cause, and make another backup")
     RESTORE_REFUSED = ErrorSpec(9022, "restore-refused", "Usage", "restore into a new installation")
     DEVICE_LIST_INVALID = ErrorSpec(9010, "device-list-invalid", "Usage", "correct the list of devices at this place")
+    RACK_LIST_INVALID = ErrorSpec(9011, "rack-list-invalid", "Usage", "correct the list of racks at this place")
     # fmt: on
 
     @property
