@@ -153,9 +153,8 @@ class SchedulingOverrides:
     def resolve(self, arguments: Sequence[str] = ()) -> SchedulingOptions:
         """Return the scheduling options of a manager started with `arguments`, overridden by this command's flags."""
         manager = _parse_manager_args(arguments)
-        return _build_options(
-            {name: manager[name] if value in (None, ()) else value for name, value in self.given.items()}
-        )
+        given = {name: value for name, value in self.given.items() if value not in (None, ())}
+        return _build_options({**manager, **given})
 
 
 def override_options(function: Callable[..., R]) -> Callable[..., R]:
