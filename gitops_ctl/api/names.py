@@ -73,6 +73,9 @@ HISTORY_LOCAL: Final = "local"
 """The value of `--history` that keeps the history without a remote."""
 HISTORY_OFF_OPTION: Final = "off"
 """The value of `--history` that keeps none, also where it is on by default."""
+LOGIN_RECORD_SECRET: Final = "gitops-ctl-failed-logins"  # noqa: S105  a name
+"""In a namespace with devices: the failed logins of each account, which the workers and the commands share."""
+
 WORKER_KEY_SECRET: Final = "gitops-ctl-worker-key"  # noqa: S105  a name
 """The Secret of a device namespace in which the network worker keeps a copy of its key, for backups."""
 
@@ -125,6 +128,9 @@ REQUEST_WITHOUT_RETRY: Final = "follow-"
 
 REQUEST_FOR_SECRET: Final = f"{REQUEST_WITHOUT_RETRY}secret-"
 """Prefix of such a request to a device configuration, after a Secret that it uses has changed."""
+
+REQUEST_WITH_LOGIN: Final = "-retry-login"
+"""Suffix of a request to a device configuration that also allows one login with a rejected password."""
 
 ANNOTATION_PAUSES: Final = f"{GROUP}/pauses"
 """On a Sync, set in the cluster by `gitops-ctl pause`; see `api.write_holds`."""

@@ -18,6 +18,7 @@ from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.url_policy import AddressRules
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.command_client import CommandClient, CommandRunner
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.images.sources import ImageSources
@@ -74,6 +75,7 @@ async def build_worker_context(
         lease_namespace=settings.lease_namespace or settings.namespace,
         intervals=build_intervals(settings),
         count_result=counted,
+        accounts=AccountGuard(client, settings.namespace, serves_all=settings.share.total == 1),
     )
 
 
@@ -136,6 +138,7 @@ def build_plane_worker(
         secrets=context.secrets,
         intervals=context.intervals,
         count_result=context.count_result,
+        accounts=context.accounts,
         lease_namespace=context.lease_namespace,
         netconf=netconf,
         open_shell=netconf.open_shell if isinstance(netconf, LabNetconfClient) else SshShell,
@@ -223,17 +226,21 @@ class NetworkPlane:
             )
             self._parts.append(DiagnosticsWorker(diagnostics))
         worker.on_new_login = self.configs.retry_device
+        if deps.accounts is not None:
+            deps.accounts.check_device = self.configs.check_device
         metrics.count_configs = self.configs.count_phases
         metrics.controllers.instrument("iosxeconfig", self.configs.queue)
 
     async def run(self) -> None:
         """Run all parts until `stop`. If one fails, cancel the others."""
         tasks = [asyncio.create_task(part.run()) for part in self._parts]
-        sharing = asyncio.create_task(self._share_key(), name="share the key")
+        background = [asyncio.create_task(self._share_key(), name="share the key")]
+        if (accounts := self.worker.deps.accounts) is not None:
+            background.append(asyncio.create_task(accounts.run(), name="accounts"))
         try:
             await asyncio.gather(*tasks)
         finally:
-            await cancel_tasks(*tasks, sharing)
+            await cancel_tasks(*tasks, *background)
 
     async def _share_key(self) -> None:
         """In the first of several network workers, periodically copy the key that masks secrets to a Secret.

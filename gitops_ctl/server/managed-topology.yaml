@@ -17,6 +17,15 @@ rules:
   verbs:
   - list
   - watch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-failed-logins
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -250,6 +259,15 @@ rules:
   verbs:
   - get
   - patch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-failed-logins
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -335,6 +353,15 @@ rules:
   - ''
   resourceNames:
   - gitops-ctl-worker-key
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-failed-logins
   resources:
   - secrets
   verbs:
@@ -1046,6 +1073,19 @@ data:
     \ \"requiredTopologyKeys\": [\"topology.cisco.vk/managed\"],\n  \"projectedTopologyKeys\": [],\n  \"globalMaxConcurrentTransfers\":
     1,\n  \"globalMaxUnavailable\": 1,\n  \"domainMaxConcurrentTransfers\": {\"topology.cisco.vk/managed\": 1},\n  \"domainMaxUnavailable\":
     {\"topology.cisco.vk/managed\": 1},\n  \"healthFreshnessSeconds\": 300,\n  \"ledgerName\": \"gitops-ctl-topology-ledger\"\n}\n"
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: gitops-ctl-failed-logins
+  namespace: namespace-placeholder
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/part-of: gitops-ctl
+    app.kubernetes.io/managed-by: Helm
+type: gitops-ctl.dev/failed-logins
 ---
 apiVersion: v1
 kind: Secret

@@ -38,6 +38,7 @@ rules:
 {{- $read := list "get" "list" "watch" }}
 {{- $nodes := dict "apiGroups" (list "") "resources" (list "nodes") "verbs" $get }}
 {{- $syncs := dict "apiGroups" (list "gitops-ctl.dev") "resources" (list "syncs") "verbs" $get }}
+{{- $logins := dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-failed-logins") "verbs" (list "get" "patch") }}
 {{- $seen := list
   (merge (dict "verbs" $read) $devices)
   (merge (dict "verbs" (list "list" "watch")) $rollouts)
@@ -49,6 +50,7 @@ rules:
   (dict "apiGroups" (list "ops.cisco.vk") "resources" (list "deviceoperations/status") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create" "patch"))
   (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-key") "verbs" (list "get" "patch"))
+  $logins
 }}
 {{- $workers := dict
   "app-hosting-read-only" (list $nodes)
@@ -56,7 +58,7 @@ rules:
   "app-hosting-pods" (list
     (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list" "watch" "delete"))
     (dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch")))
-  "app-hosting-device-read" (list (merge (dict "verbs" (list "list" "watch")) $devices))
+  "app-hosting-device-read" (list (merge (dict "verbs" (list "list" "watch")) $devices) $logins)
   "network-management-global-read" (list $nodes $syncs (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list")))
   "network-management-read-only" $seen
   "network-management-read-write" (append $seen

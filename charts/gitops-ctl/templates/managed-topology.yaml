@@ -294,6 +294,16 @@ metadata:
     {{- include "gitops-ctl.labels" $root | nindent 4 }}
 type: gitops-ctl.dev/worker-key
 ---
+# The workers count the failed logins of each account here, so that together they do not lock it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: gitops-ctl-failed-logins
+  namespace: {{ . | quote }}
+  labels:
+    {{- include "gitops-ctl.labels" $root | nindent 4 }}
+type: gitops-ctl.dev/failed-logins
+---
 # The workers of one device namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -15,6 +15,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused, TransientError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.credentials import Login
 from gitops_ctl.devices.access.passwords import encode_password, generate_salt, is_form_of
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
@@ -71,7 +72,7 @@ class RotationPlanner:
         self._keys: dict[str, str] = {}
         """By encryption type."""
 
-    async def plan(self, selected: Sequence[StoredLogin]) -> RotationPlan:
+    async def plan(self, selected: Sequence[StoredLogin], accounts: AccountGuard | None = None) -> RotationPlan:
         """Plan the password change for the selected devices, without writing anything.
 
         A device is contacted only if its data shows neither the local user nor that a server checks logins first.
@@ -81,7 +82,7 @@ class RotationPlanner:
         """
         pending = [item for item in selected if item.login != self._new.apply_to(item)]
         unknown = [item for item in pending if self._is_unknown(item)]
-        read = await try_logins([item.build_endpoint(item.login) for item in unknown], read_data)
+        read = await try_logins([item.build_endpoint(item.login, accounts) for item in unknown], read_data)
         edits = [edit for item in pending if (edit := self._plan_device(item, read.get(item.device, {})))]
         if edits:
             self._plan.files, resolved = plan_password_edits(self._tree, edits)

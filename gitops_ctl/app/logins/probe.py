@@ -4,9 +4,12 @@ import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Final, TypeVar
 
+from gitops_ctl.app.logins.stored import StoredLogin
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.access.credentials import LoginRejected, SshEndpoint
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
+from gitops_ctl.devices.access.accounts.turns import LoginHeld
+from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
@@ -37,9 +40,33 @@ async def try_logins(
 
     while waiting and not gate.admitted:
         await visit(first := waiting.pop(0))
-        if isinstance(results[first.name], LoginRejected | LoginUnanswered):
+        if isinstance(results[first.name], LoginRejected | LoginUnanswered | LoginHeld):
             return results
     await asyncio.gather(*map(visit, waiting))
+    return results
+
+
+async def try_new_logins(
+    logins: Sequence[tuple[StoredLogin, Login]], accounts: AccountGuard
+) -> dict[str, GitopsError | None]:
+    """Try the new login of each device like `try_logins`, within the tries that its account has left.
+
+    A person who gives a password that an earlier run has stored asks for one more try.
+    """
+    endpoints = []
+    for stored, new in logins:
+        endpoint = stored.build_endpoint(new, accounts)
+        if stored.login.next == new and endpoint.login.turns is not None:
+            endpoint.login.turns.allow_one_try()
+        endpoints.append(endpoint)
+    results = await try_logins(endpoints, confirm_access)
+
+    # The AAA server may not have the new password yet. A login with the present one resets its count.
+    rejecting = [stored for stored, _ in logins if isinstance(results.get(stored.device), LoginRejected)]
+    if rejecting:
+        stored = rejecting[-1]
+        present = Login(stored.login.username, stored.login.password)
+        await try_logins([stored.build_endpoint(present, accounts)], confirm_access)
     return results
 
 

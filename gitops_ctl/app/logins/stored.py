@@ -12,6 +12,7 @@ from gitops_ctl.app.logins.users import LocalUser
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.credentials import (
     NEXT_PASSWORD_KEY,
     NEXT_USERNAME_KEY,
@@ -59,10 +60,13 @@ class StoredLogin:
         passwords = [login.password for login in (self.login, self.login.next) if login]
         return not any(is_form_of(value, user.encryption, password) for password in passwords)
 
-    def build_endpoint(self, login: Login) -> SshEndpoint:
-        """Return the device's SSH endpoint with `login` in place of the stored one."""
+    def build_endpoint(self, login: Login, accounts: AccountGuard | None = None) -> SshEndpoint:
+        """Return the device's SSH endpoint with `login` in place of the stored one, counted by `accounts`."""
         assert self.endpoint is not None
-        return replace(self.endpoint, login=login)
+        endpoint = replace(self.endpoint, login=login)
+        if accounts is None:
+            return endpoint
+        return accounts.protect(endpoint, is_new=login.password != self.login.password)
 
 
 @dataclass(slots=True)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT, CLI_MANAGER
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITH_LOGIN
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async, run_with_client
 from gitops_ctl.cli.kinds import (
@@ -56,8 +56,15 @@ def suspend(*, what: str, target: ClusterTarget) -> None:
 )
 @click.option("--timeout", default=60.0, show_default=True, help="Seconds to wait.")
 @click.option("--with-source", is_flag=True, help="Fetch the GitSource first; for a config, run its Sync too.")
+@click.option(
+    "--retry-login",
+    is_flag=True,
+    help="Send a rejected password to this device once more. If it is still wrong, that can lock the account.",
+)
 @cluster_options
-def reconcile(*, what: str, wait: bool, timeout: float, with_source: bool, target: ClusterTarget) -> int:
+def reconcile(
+    *, what: str, wait: bool, timeout: float, with_source: bool, retry_login: bool, target: ClusterTarget
+) -> int:
     """Compare a device with Git now, and send a failed change again. WHAT is the name of the device.
 
     WHAT can also be gsrc/NAME, gsync/NAME, iosxeconfig/NAME, iosxrconfig/NAME or nccfg/NAME. For a
@@ -70,12 +77,17 @@ def reconcile(*, what: str, wait: bool, timeout: float, with_source: bool, targe
         ref = parse_object_ref(what, namespace=target.namespace, kinds=(GIT_SOURCE, SYNC, *_WORKERS))
     else:
         ref = _find_device(target, device)
+    if retry_login and ref.kind not in DEVICE_CONFIGS:
+        raise click.UsageError("--retry-login needs the name of a device")
+
     # Each step must be handled before the next is requested, even with --no-wait.
     codes = [
         run_async(_request_reconcile(target, ref=step, limit_s=timeout, clock=SystemClock()))
         for step in (run_async(_list_sources(target, ref)) if with_source else ())
     ]
-    codes.append(run_async(_request_reconcile(target, ref=ref, limit_s=timeout if wait else 0.0, clock=SystemClock())))
+    limit_s = timeout if wait else 0.0
+    request = _request_reconcile(target, ref=ref, limit_s=limit_s, clock=SystemClock(), retry_login=retry_login)
+    codes.append(run_async(request))
     return max(codes)
 
 
@@ -200,8 +212,12 @@ def _is_writing(config: JsonObject) -> bool:
     return phase in ("Applying", "Verifying") or reason in ("SlotPending", "Progressing", "TaskRunning")
 
 
-async def _request_reconcile(target: ClusterTarget, *, ref: ObjectRef, limit_s: float, clock: Clock) -> int:
+async def _request_reconcile(
+    target: ClusterTarget, *, ref: ObjectRef, limit_s: float, clock: Clock, retry_login: bool = False
+) -> int:
     token = make_request_token(clock)
+    if retry_login:
+        token += REQUEST_WITH_LOGIN
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     handled = None
     async with connect(target) as client, suggest_existing_names(client, ref):

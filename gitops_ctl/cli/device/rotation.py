@@ -21,7 +21,7 @@ from gitops_ctl.app.changes.device_files import plan_opt_ins
 from gitops_ctl.app.changes.secret_values import store_value
 from gitops_ctl.app.checkout.sources import list_checkout_sources, reads_checkout
 from gitops_ctl.app.logins.planner import NewLogin, RotationPlan, RotationPlanner
-from gitops_ctl.app.logins.probe import confirm_access, try_logins
+from gitops_ctl.app.logins.probe import confirm_access, try_logins, try_new_logins
 from gitops_ctl.app.logins.progress import LoginResult, LoginState, RotationConfigSummary, judge_write
 from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.pause.scope import list_owners
@@ -33,6 +33,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
+from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.credentials import LoginRejected
 from gitops_ctl.devices.access.passwords import is_form_of
 from gitops_ctl.devices.config.objects import list_configs
@@ -97,10 +99,11 @@ class LoginRotation:
     async def _prepare(self, client: "KubeClient") -> None:
         await self._read_configs(client)
         planner = RotationPlanner(open_work_tree(self._checkout.path), self._store, self._configs, self._new)
-        plan = self._plan = await planner.plan(list(self._selected.values()))
+        accounts = AccountGuard(client, self._store.namespace)
+        plan = self._plan = await planner.plan(list(self._selected.values()), accounts)
         self._states |= plan.left
         if plan.written:
-            await self._end_other_change(client)
+            await self._end_other_change(client, accounts)
         elsewhere = set(plan.elsewhere)
         for stored in self._selected.values():
             # On a server, the next login of an earlier run may be the one that works. It stays until this one does.
@@ -113,7 +116,7 @@ class LoginRotation:
                 await store_value(client, NamespacedName(self._store.namespace, name), key, plan.values[key].encode())
         await self._retry_stopped(client)
 
-    async def _end_other_change(self, client: "KubeClient") -> None:
+    async def _end_other_change(self, client: "KubeClient", accounts: AccountGuard) -> None:
         """Settle an earlier, unfinished change to another password, because this run overwrites the password it stored.
 
         A device that already accepts that password keeps it as its only login. Raises Refused if any other device may
@@ -124,10 +127,11 @@ class LoginRotation:
             for item in self._selected.values()
             if item.login.next not in (None, self._new.apply_to(item)) and item.device not in self._plan.elsewhere
         ]
-        await try_logins([item.build_endpoint(item.login) for item in others], confirm_access)
-        moved = {item.device: item for item in others if _has_next_login(item)}
+        results = await try_logins([item.build_endpoint(item.login, accounts) for item in others], confirm_access)
+        moved = {item.device: item for item in others if _has_next_login(item) and not results.get(item.device)}
         # After exactly one rejection, the device has not said whether it has the next login.
         busy = [item.device for item in others if self._may_get_next(item) or item.login.choice.rejections == 1]
+        busy += [name for name, result in results.items() if isinstance(result, LoginHeld)]
         # Devices that share a stored login may need both of its passwords.
         secrets = {item.secret for item in moved.values()}
         busy += [name for name, item in self._store.logins.items() if item.secret in secrets and name not in moved]
@@ -274,7 +278,8 @@ class LoginRotation:
         await self._read_configs(client)
         before = {name: self._get_last_write(name) for name in names}
         logins = [self._selected[name] for name in names]
-        results = await try_logins([item.build_endpoint(self._new.apply_to(item)) for item in logins], confirm_access)
+        accounts = AccountGuard(client, self._store.namespace)
+        results = await try_new_logins([(item, self._new.apply_to(item)) for item in logins], accounts)
         await self._read_configs(client)
         for name in names:
             if before[name] is None or before[name] != self._get_last_write(name):

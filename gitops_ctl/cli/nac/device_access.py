@@ -18,6 +18,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TerminalError
 from gitops_ctl.core.host_key import find_pinned_keys
 from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.credentials import NETCONF_PORT, SSH_PORT, parse_device_endpoint, parse_jump_host
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.devices.drivers.importing import DeviceRead, read_whole_device
@@ -132,6 +133,13 @@ async def _fetch_secret(reader: SecretReader, name: str, subject: str) -> Mappin
         message = f"the Secret {name} does not exist" if name else "spec.credentialSecretRef is not set"
         raise Refused(message, code=ErrorCode.DEVICE_CREDENTIAL_INVALID, subject=subject)
     return secret.data
+
+
+async def read_stored_device(device: str, target: ClusterTarget) -> DeviceRead:
+    """Read a device with its stored login, which shares the workers' count of failed logins."""
+    endpoint = await fetch_endpoint(device, target)
+    async with connect(target) as client:
+        return await read_device(AccountGuard(client, target.namespace).protect(endpoint))
 
 
 async def read_device(endpoint: SshEndpoint) -> DeviceRead:

@@ -128,10 +128,9 @@ def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
 
     if source["address"]:
         endpoint = device_access.build_direct_endpoint(device, device_access.DirectAccess(source["address"], **login))
-    else:
-        require_no_rehearsal(Path())
-        endpoint = run_async(device_access.fetch_endpoint(device, source["target"]))
-    return run_async(device_access.read_device(endpoint))
+        return run_async(device_access.read_device(endpoint))
+    require_no_rehearsal(Path())
+    return run_async(device_access.read_stored_device(device, source["target"]))
 
 
 def _find_origins(device: str, source: dict[str, Any]) -> SecretOrigins:

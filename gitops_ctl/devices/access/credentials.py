@@ -23,6 +23,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, TerminalError
 from gitops_ctl.core.host_key import HostKey, find_pinned_keys
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
+from gitops_ctl.devices.access.accounts.turns import LoginTurns
 
 NETCONF_PORT: Final = 830
 SSH_PORT: Final = 22
@@ -63,6 +64,8 @@ class Login:
     next: "Login | None" = None
     """The login that is taking the place of this one. The device may have either."""
     choice: LoginChoice = field(default_factory=LoginChoice, compare=False, repr=False)
+    turns: LoginTurns | None = field(default=None, compare=False, repr=False)
+    """Decides when the password may be sent; see `AccountGuard`."""
 
     @property
     def preferred(self) -> "Login":

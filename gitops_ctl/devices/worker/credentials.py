@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_int, get_object, get_str
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.credentials import (
     SshEndpoint,
     build_shell_endpoint,
@@ -67,7 +68,11 @@ class DeviceCredentials:
 
 
 def build_credentials(
-    device: Device, secrets: Mapping[str, ObservedSecret | None], *, template_digest: str
+    device: Device,
+    secrets: Mapping[str, ObservedSecret | None],
+    *,
+    template_digest: str,
+    accounts: AccountGuard | None = None,
 ) -> DeviceCredentials:
     """Build a device's NETCONF and gNOI connection settings from its spec and its Secrets by name.
 
@@ -90,6 +95,8 @@ def build_credentials(
     endpoint, netconf_problem = _build_endpoint(
         device, _get_data(secrets, secret_names.credential), _get_data(secrets, get_jump_secret(device.spec))
     )
+    if endpoint is not None and accounts is not None:
+        endpoint = accounts.protect(endpoint)
     material, material_problem = _parse_provisioning(secrets, secret_names)
     trust = {"ca.crt": material.trusted_pem} if material is not None else None
     target, gnoi_problem = _build_target(

@@ -18,6 +18,7 @@ from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.gnoi.client import SoftwareSessionFactory
 from gitops_ctl.devices.access.images.sources import ImageSources
@@ -75,6 +76,7 @@ class DeviceWorkerDependencies:
         template_digest: the digest of this worker's Pod template.
         lease_namespace: the namespace of the mutation Leases.
         count_result: called after each task with its name and whether it succeeded.
+        accounts: counts the failed logins of each account.
     """
 
     client: KubeClient
@@ -85,6 +87,7 @@ class DeviceWorkerDependencies:
     lease_namespace: str
     intervals: DeviceWorkerIntervals = field(default_factory=DeviceWorkerIntervals)
     count_result: Callable[[str, bool], None] = lambda _task, _succeeded: None
+    accounts: AccountGuard | None = None
 
     @property
     def clock(self) -> Clock:
@@ -101,7 +104,13 @@ class DeviceWorkerDependencies:
 
     def create_context(self, key: NamespacedName, *, get_cached: Callable[[], JsonObject | None]) -> "DeviceContext":
         """Create the context of a device. `get_cached` returns the device from the informer's cache."""
-        return DeviceContext(key, get_cached=get_cached, secrets=self.secrets, template_digest=self.template_digest)
+        return DeviceContext(
+            key,
+            get_cached=get_cached,
+            secrets=self.secrets,
+            template_digest=self.template_digest,
+            accounts=self.accounts,
+        )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -155,6 +164,7 @@ class DeviceContext:
         get_cached: Callable[[], JsonObject | None],
         secrets: SecretReader,
         template_digest: str,
+        accounts: AccountGuard | None = None,
     ) -> None:
         """Create the state of one device. `get_cached` returns the device from the informer's cache."""
         self.key = key
@@ -169,6 +179,8 @@ class DeviceContext:
         self.login_changes = 0
         self._get_cached = get_cached
         self._secrets = secrets
+        self._accounts = accounts
+        self._login_request = ""
         self._template_digest = template_digest
         self._input_key: tuple[str, int, tuple[str, ...]] | None = None
         self._parsed: tuple[str, Device] | None = None
@@ -217,7 +229,8 @@ class DeviceContext:
         input_key = (device.uid, device.generation, (*versions, device.annotations.get(ANNOTATION_SSH_PORT, "")))
         if self.credentials is None or self._input_key != input_key:
             return self._set_credentials(
-                build_credentials(device, secrets, template_digest=self._template_digest), input_key=input_key
+                build_credentials(device, secrets, template_digest=self._template_digest, accounts=self._accounts),
+                input_key=input_key,
             )
         return self.credentials
 
@@ -232,6 +245,15 @@ class DeviceContext:
             if self.credentials is None:
                 raise
             return self.credentials, error
+
+    def allow_one_login(self, endpoint: SshEndpoint, request: str) -> None:
+        """Allow one login with a rejected password, at the device and its jump host, once for each `request`."""
+        if request == self._login_request:
+            return
+        self._login_request = request
+        for server in (endpoint, endpoint.jump_host):
+            if server is not None and server.login.turns is not None:
+                server.login.turns.allow_one_try()
 
     async def run_until_rotated(self, coroutine: Coroutine[Any, Any, T]) -> T:
         """Await a read of the device, and abort it if new credentials are loaded. Never use it to change the device.

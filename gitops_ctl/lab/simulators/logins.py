@@ -36,15 +36,20 @@ class AaaServer:
     passwords: dict[str, str] = field(repr=False)
     max_failures: int = 3
     failures: Counter[str] = field(default_factory=Counter)
+    _mutex: threading.Lock = field(default_factory=threading.Lock, repr=False)
+
+    def is_locked(self, username: str) -> bool:
+        return self.failures[username] >= self.max_failures
 
     def check(self, username: str, password: str) -> bool:
-        if self.failures[username] >= self.max_failures:
-            return False
-        is_right = username in self.passwords and hmac.compare_digest(
-            password.encode(), self.passwords[username].encode()
-        )
-        self.failures[username] = 0 if is_right else self.failures[username] + 1
-        return is_right
+        with self._mutex:  # the devices ask from their own threads
+            if self.is_locked(username):
+                return False
+            is_right = username in self.passwords and hmac.compare_digest(
+                password.encode(), self.passwords[username].encode()
+            )
+            self.failures[username] = 0 if is_right else self.failures[username] + 1
+            return is_right
 
 
 class DeviceLogins:

@@ -1,6 +1,7 @@
 """The client of gNOI against the peer, over TLS: what works, and that each answer of the service becomes the right outcome."""
 
 import hashlib
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -19,6 +20,7 @@ from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRej
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
 from gitops_ctl.lab.simulators.iosxe.flash import put_file
+from tests.support.devices.access.accounts import SharedAccount
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_images import FileContent, order_of, terms
 from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, until
@@ -239,6 +241,17 @@ async def test_a_login_that_is_wrong_is_told_apart_and_never_shown(tmp_path: Pat
                 await session.verify()
     assert caught.value.code is ErrorCode.GNOI_NOT_AUTHORISED
     assert "not-the-one" not in f"{caught.value} {wrong!r}"
+
+
+async def test_a_wrong_password_counts_for_its_account(tmp_path: Path, pki: GnoiPki) -> None:
+    async with a_switch(tmp_path, pki) as switch, SharedAccount(CLOCK).install() as site:
+        codes = []
+        for endpoint in site.start(range(3)):
+            with pytest.raises(BlockedError) as caught:
+                async with open_gnoi_session(replace(switch.target, login=endpoint.login), clock=CLOCK) as session:
+                    await session.verify()
+            codes.append(caught.value.code)
+    assert codes == [ErrorCode.GNOI_NOT_AUTHORISED] * 2 + [ErrorCode.DEVICE_CREDENTIAL_REFUSED]
 
 
 async def test_a_login_goes_over_tls_only(tmp_path: Path, pki: GnoiPki) -> None:

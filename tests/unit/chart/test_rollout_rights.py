@@ -62,7 +62,7 @@ WORKERS: dict[str, dict[tuple[str, str], set[str]]] = {
     "app-hosting-read-only": {("", "nodes"): {"get"}},
     "app-hosting-read-write": {("", "nodes"): {"get"}, ("", "nodes/status"): {"patch"}, SYNCS: {"get"}},
     "app-hosting-pods": {("", "pods"): {"list", "watch", "delete"}, ("", "pods/status"): {"patch"}},
-    "app-hosting-device-read": {DEVICES: {"list", "watch"}},
+    "app-hosting-device-read": {DEVICES: {"list", "watch"}, ("", "secrets"): {"get", "patch"}},
     "network-management-global-read": {("", "nodes"): {"get"}, ("", "pods"): {"list"}, SYNCS: {"get"}},
     "network-management-read-only": OBSERVER,
     "network-management-read-write": {**OBSERVER, ("ops.cisco.vk", "iosxesoftwareupgrades/status"): {"patch"}},

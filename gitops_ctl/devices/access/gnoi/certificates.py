@@ -32,9 +32,7 @@ class CertificateSession(GnoiSession):
         """Return the device's certificates in PEM, by ID. Raises the same as `verify`."""
         stub, subject = cert_pb2_grpc.CertificateManagementStub(self._channel), str(self._target)
         try:
-            response = await self._call(
-                stub.GetCertificates, cert_pb2.GetCertificatesRequest(), timeout_s=READ_TIMEOUT_S
-            )
+            response = await self._read(stub.GetCertificates, cert_pb2.GetCertificatesRequest())
         except TimeoutError:
             raise GnoiUnavailable("GetCertificates: the device did not respond", subject=subject) from None
         except grpc.aio.AioRpcError as error:
@@ -54,6 +52,8 @@ class CertificateSession(GnoiSession):
             certificate = signer.sign(await self._request_csr(stream, name, signer), serial=serial)
         except (TimeoutError, grpc.aio.AioRpcError, Refused) as error:
             stream.cancel()
+            if isinstance(error, grpc.aio.AioRpcError):
+                await self._count_if_rejected(error.code().name)
             return CallRejected("NO_CSR", f"no certificate was sent: {self._describe(error)}")
         return await self._load(stream, certificate, signer)
 

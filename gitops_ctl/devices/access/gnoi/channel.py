@@ -62,7 +62,11 @@ async def open_gnoi_channel(
     Raises:
         GnoiUnavailable: the connection failed; no request was sent.
         GnoiTlsRefused: the TLS handshake failed, and the error names the side at fault; no request was sent.
+        LoginHeld: one more failed login could lock the account.
     """
+    if target.turns is not None:
+        target.turns.require_try_left()
+
     channel = _create_channel(target)
     try:
         if not await _wait_until_connected(channel, connect_s):

@@ -16,8 +16,10 @@ from typing import TYPE_CHECKING, Final, Protocol, TypeVar
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import InternalError
+from gitops_ctl.devices.access.accounts.turns import LoginAnswer, take_turn
 from gitops_ctl.devices.access.gnoi.channel import CONNECT_S, PROBE_S, GnoiUnavailable, open_gnoi_channel
 from gitops_ctl.devices.access.gnoi.errors import (
+    UNAUTHENTICATED,
     build_read_error,
     build_response_error,
     classify_rpc_error,
@@ -101,7 +103,7 @@ class GnoiSession:
         """
         secrets, subject = self._target.secrets, str(self._target)
         try:
-            response = await self._call(self._os.Verify, os_pb2.VerifyRequest(), timeout_s=READ_TIMEOUT_S)
+            response = await self._read(self._os.Verify, os_pb2.VerifyRequest())
         except TimeoutError:
             message = f"Verify: the device did not respond within {READ_TIMEOUT_S:g} s"
             raise GnoiUnavailable(message, subject=subject) from None
@@ -136,6 +138,7 @@ class GnoiSession:
         except TimeoutError:
             raise GnoiUnavailable(f"File.Get: no data for {FILE_STALL_S:g} s", subject=subject) from None
         except grpc.aio.AioRpcError as error:
+            await self._count_if_rejected(error.code().name)
             raise build_read_error(error, method="File.Get", subject=subject, secrets=secrets) from None
         finally:
             call.cancel()
@@ -151,9 +154,12 @@ class GnoiSession:
         if not parameters.version:
             raise InternalError("an install without a version would force a transfer")
         call = self._os.Install(metadata=self._target.metadata)
-        return await InstallStream(
+        outcome = await InstallStream(
             call, parameters, content, limits=limits, clock=self._clock, secrets=self._target.secrets
         ).run()
+        if isinstance(outcome, CallRejected):
+            await self._count_if_rejected(outcome.kind)
+        return outcome
 
     async def activate(self, version: str, *, standby: bool, no_reboot: bool, operation_id: str = "") -> CallOutcome:
         """Activate a version, once. The device reloads unless `no_reboot` is set.
@@ -171,6 +177,7 @@ class GnoiSession:
         except TimeoutError:
             return CallUnknown(f"the reply to Activate is lost: no response within {RESPONSE_TIMEOUT_S:g} s")
         except grpc.aio.AioRpcError as error:
+            await self._count_if_rejected(error.code().name)
             return classify_rpc_error(error, method="Activate", secrets=self._target.secrets)
         match response.WhichOneof("response"):
             case "activate_ok":
@@ -183,6 +190,21 @@ class GnoiSession:
         if self._has_sent_mutation:
             raise InternalError(f"{method}: a session may send only one mutating call")
         self._has_sent_mutation = True
+
+    async def _count_if_rejected(self, status: str) -> None:
+        """Count a failed login of a call that waits for no turn, because it is long or is recorded as sent."""
+        if status == UNAUTHENTICATED and self._target.turns is not None:
+            await self._target.turns.count_rejection()
+
+    async def _read(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q) -> M:
+        """Send a read call when the account allows it. A success proves nothing: a device may ignore the password."""
+        async with take_turn(self._target.turns) as turn:
+            try:
+                return await self._call(stub, request, timeout_s=READ_TIMEOUT_S)
+            except grpc.aio.AioRpcError as error:
+                if error.code().name == UNAUTHENTICATED:
+                    turn.answer = LoginAnswer.REJECTED
+                raise
 
     async def _call(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, timeout_s: float) -> M:
         async def call() -> M:

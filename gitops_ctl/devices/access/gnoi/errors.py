@@ -13,12 +13,13 @@ from gitops_ctl.devices.access.gnoi.libraries import grpc
 from gitops_ctl.devices.access.outcome import CallRejected, CallUnknown
 
 NOT_PROVISIONED: Final = "NOT_PROVISIONED"
+UNAUTHENTICATED: Final = "UNAUTHENTICATED"
 UNIMPLEMENTED: Final = "UNIMPLEMENTED"
 """`CallRejected.kind` for a device that does not implement the call."""
 _MAX_TEXT_LENGTH: Final = 400
 _MAX_VERSION_LENGTH: Final = 128
 _NOT_STARTED_CODES: Final = (
-    "UNAUTHENTICATED",
+    UNAUTHENTICATED,
     "PERMISSION_DENIED",
     UNIMPLEMENTED,
     "INVALID_ARGUMENT",
@@ -28,7 +29,7 @@ _NOT_STARTED_CODES: Final = (
 """These codes prove that the device did not start the operation."""
 
 _UNAVAILABLE_CODES: Final = ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED")
-_AUTH_CODES: Final = ("UNAUTHENTICATED", "PERMISSION_DENIED")
+_AUTH_CODES: Final = (UNAUTHENTICATED, "PERMISSION_DENIED")
 _UNPROVISIONED: Final = re.compile(r"\bnot (?:yet |been )*provisioned|unprovisioned|bootstrapping", re.IGNORECASE)
 """IOS-XE reports "Device has not been provisioned", with or without a period."""
 

@@ -18,6 +18,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat,
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.devices.access.accounts.turns import LoginTurns
 from gitops_ctl.devices.access.credentials import Login
 
 TLS_PORT: Final = 9339
@@ -81,6 +82,11 @@ class GnoiTarget:
         """The values to redact from messages."""
         login = self.login.secrets if self.login is not None else ()
         return (*login, self.tls.key.decode(errors="replace")) if self.tls is not None and self.tls.key else login
+
+    @property
+    def turns(self) -> LoginTurns | None:
+        """The turns of the account, if the calls carry its password."""
+        return self.login.turns if self.login is not None and self.metadata else None
 
     @property
     def metadata(self) -> tuple[tuple[str, str], ...]:

@@ -18,9 +18,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Unavailable, caused_by
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.devices.access.accounts.turns import LoginAnswer, take_turn_in_thread
 from gitops_ctl.devices.access.credentials import LoginRejected, SshEndpoint
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered
-from gitops_ctl.devices.access.netconf.ssh_login import LoginDenied, log_in
+from gitops_ctl.devices.access.netconf.ssh_login import LoginDenied, PasswordRejected, log_in
 from gitops_ctl.devices.access.netconf.ssh_transport import PinnedTransport, Sha1Required
 from gitops_ctl.devices.access.rate_limiter import SSH_SPACER
 from gitops_ctl.devices.access.suppression import log_and_suppress, log_device_event
@@ -241,9 +242,20 @@ class SshConnection:
             raise self._build_unavailable(f"no SSH on port {self._endpoint.port} within {self._step_s:g} s") from error
         return HostKey(presented.get_name(), presented.asbytes())
 
+    def _log_in_at_turn(self, transport: PinnedTransport) -> None:
+        """Log in when the account allows it, and tell the account the answer."""
+        login = self._endpoint.login
+        with take_turn_in_thread(login.turns, self._aborted) as turn:
+            try:
+                log_in(transport, login.preferred, name=self._subject)
+            except PasswordRejected:
+                turn.answer = LoginAnswer.REJECTED
+                raise
+            turn.answer = LoginAnswer.ACCEPTED
+
     def _log_in(self, transport: PinnedTransport) -> None:
         try:
-            log_in(transport, self._endpoint.login.preferred, name=self._subject)
+            self._log_in_at_turn(transport)
         except LoginDenied as error:
             message = f"{self._peer} denied the stored login: {error}"
             kind = BlockedError if self._is_jump_host else LoginRejected

@@ -31,6 +31,10 @@ class LoginDenied(Exception):
     """The server answered, and did not accept the login."""
 
 
+class PasswordRejected(LoginDenied):
+    """The server got the password, and did not accept it."""
+
+
 def log_in(transport: PinnedTransport, login: Login, *, name: str) -> None:
     """Log in on a transport whose host key is verified, with the login's private key or else its password.
 
@@ -84,12 +88,13 @@ class _LoginAttempts(AuthHandler):
             if self._attempt(lambda done: self.auth_interactive(username, lambda *_: [], done)):
                 return
             if self._is_password_sent and not self._asks_for_more:
-                raise LoginDenied(_REJECTED)
+                raise PasswordRejected(_REJECTED)
         if "password" not in self._methods:
             more = ", and it asks for more than a password" if self._asks_for_more else ""
-            raise LoginDenied(self._describe_methods() + more)
+            kind = PasswordRejected if self._is_password_sent else LoginDenied
+            raise kind(self._describe_methods() + more)
         if not self._attempt(lambda done: self.auth_password(username, password, done)):
-            raise LoginDenied(_REJECTED)
+            raise PasswordRejected(_REJECTED)
 
     def _attempt(self, send: Callable[[threading.Event], None]) -> bool:
         """Make one login attempt with `send`, and return True if the server accepted it."""

@@ -7,11 +7,12 @@ once more under the device's lock, and gives up if that plan differs: a consent 
 import asyncio
 from collections.abc import AsyncIterator
 from concurrent.futures import Executor
-from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
+from gitops_ctl.api.names import REQUEST_WITH_LOGIN
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import truncate
@@ -447,8 +448,13 @@ class ConfigPipeline:
             other_members=tuple(name for name in group.members if name != store.key.name) if group else (),
         )
 
-    def _access_device(self) -> AbstractAsyncContextManager[DeviceAccess]:
-        return access_device(self._deps, self._device_key, driver_name=self._store.driver)
+    @asynccontextmanager
+    async def _access_device(self) -> AsyncIterator[DeviceAccess]:
+        store = self._store
+        async with access_device(self._deps, self._device_key, driver_name=store.driver) as device:
+            if store.is_requested and store.request.endswith(REQUEST_WITH_LOGIN):
+                device.context.allow_one_login(device.endpoint, store.request)
+            yield device
 
     def _draw_interval(self) -> float:
         return self._interval_s * (1 - JITTER * self._worker.client.draw())

@@ -133,6 +133,17 @@ class ConfigWorker:
         """Start no new reconcile, and end once the running ones are over."""
         self.queue.close()
 
+    def check_device(self, name: str) -> None:
+        """Log in to a device and compare it now, even if it is in sync, because its account needs or allows that."""
+        device = NamespacedName(self._deps.worker.namespace, name)
+        if (context := self._deps.devices.find_context(device)) is None:
+            return
+        context.login_changes += 1
+        for key in self._informer.cache.by_index(_DEVICE_INDEX, name):
+            self.queue.add(key)
+        if self._recorder is not None:
+            self._recorder.retry(name)
+
     def retry_device(self, device: NamespacedName) -> None:
         """Reconcile a device's configurations now if they are not in sync, and read it again for the history.
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Final
 
-from gitops_ctl.api.names import CONFIG_GROUP, GROUP, WORKER_KEY_SECRET
+from gitops_ctl.api.names import CONFIG_GROUP, GROUP, LOGIN_RECORD_SECRET, WORKER_KEY_SECRET
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -54,7 +54,13 @@ _KEY_RULE: Final = {
     "verbs": ["get", "patch"],
 }
 """For backups, and optional too. Without `create`, which would let a worker ask for another account's token."""
-_KEY_ROLES: Final = ("network-management-read-only", "network-management-read-write")
+_LOGIN_RULE: Final = {**_KEY_RULE, "resourceNames": [LOGIN_RECORD_SECRET]}
+"""For the count of failed logins, and optional too."""
+_NAMED_RULES: Final = {
+    "network-management-read-only": (_KEY_RULE, _LOGIN_RULE),
+    "network-management-read-write": (_KEY_RULE, _LOGIN_RULE),
+    "app-hosting-device-read": (_LOGIN_RULE,),
+}
 WORKER_PERMISSIONS: Final[Mapping[str, Permissions]] = MappingProxyType(
     {
         "app-hosting-read-only": {_NODES: _GET},
@@ -82,7 +88,7 @@ def check_role(live: JsonObject | None, name: str) -> str:
         return "it does not exist"
     if get_object(live, "aggregationRule"):
         return "it is aggregated from other roles"
-    rules = [rule for rule in get_objects(live, "rules") if rule != _KEY_RULE or name not in _KEY_ROLES]
+    rules = [rule for rule in get_objects(live, "rules") if rule not in _NAMED_RULES.get(name, ())]
     if any(rule.get(key) for rule in rules for key in ("resourceNames", "nonResourceURLs")):
         return "it has rules that are not part of this release"
     granted: dict[tuple[str, str], set[str]] = {}

@@ -31,7 +31,7 @@ from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.lab.simulators.iosxr.session import RouterSession
-from gitops_ctl.lab.simulators.logins import DeviceLogins
+from gitops_ctl.lab.simulators.logins import AaaServer, DeviceLogins
 from gitops_ctl.lab.simulators.netconf.framing import Wire
 
 ADDRESS: Final = "127.0.0.1"
@@ -68,12 +68,20 @@ class SwitchServer:
     """Whether the rate limit of each device applies."""
 
     def __init__(
-        self, *, username: str = "automation", password: str = "", host_key_seed: bytes = b"", address: str = ADDRESS
+        self,
+        *,
+        username: str = "automation",
+        password: str = "",
+        host_key_seed: bytes = b"",
+        address: str = ADDRESS,
+        aaa: AaaServer | None = None,
     ) -> None:
         """Prepare a server without switches.
 
-        The same `host_key_seed` of 32 bytes gives the same host key after a restart.
+        The same `host_key_seed` of 32 bytes gives the same host key after a restart. With `aaa`, every switch asks
+        that server, which can lock the account.
         """
+        self._aaa = aaa
         self.address = address
         self.username = username
         self.password = password or token_urlsafe(18)
@@ -103,6 +111,8 @@ class SwitchServer:
 
     def add(self, switch: SimulatedSwitch | SimulatedRouter, *, port: int = 0) -> SshEndpoint:
         """Serve `switch` on `port`, or on a free one, and return what a client needs to reach it."""
+        if self._aaa is not None:
+            self.logins.setdefault(switch.name, DeviceLogins(switch, server=self._aaa))
         listener = socket.create_server((self.address, port))
         listener.setblocking(False)
         self._selector.register(listener, selectors.EVENT_READ, switch)

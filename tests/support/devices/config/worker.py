@@ -22,6 +22,7 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.device_worker import NetworkPlane
 from gitops_ctl.core.errors import ReplyLost, Unavailable
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.command_client import CommandReply
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
@@ -175,6 +176,7 @@ class ConfigRig:
         self.logs: list[Any] = []
         self.on_point: Callable[[str], None] = lambda _point: None
         self.is_away = False
+        self.counts_logins = False
         self.is_killed = False
         self.metrics = DeviceMetrics()
         self._task = None
@@ -236,6 +238,7 @@ class ConfigRig:
                 template_digest="sha256:" + "0" * 64,
                 secrets=SecretReader(client, namespace=NAMESPACE),
                 count_result=self.metrics.count,
+                accounts=AccountGuard(client, NAMESPACE, serves_all=True) if self.counts_logins else None,
                 netconf=this,
                 gnoi=unused,
                 sources=unused,
@@ -306,6 +309,7 @@ class ConfigRig:
                 "events",
                 "ciscodevices",
                 "deviceoperations",
+                "secrets",
             )
             resource = next(name for name in written if name in call.path)
             self._reach(f"{side} {resource}")

@@ -18,6 +18,7 @@ from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.projects.trees import apply_edits, open_work_tree
 from gitops_ctl.cli.device import rotation
 from gitops_ctl.cli.device.login import list_next_steps, login
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
@@ -291,6 +292,7 @@ def test_the_next_password_of_an_earlier_run_is_replaced_only_if_no_device_needs
     async def try_logins(endpoints, _action):
         for choice in (endpoint.login.choice for endpoint in endpoints):
             choice.prefers_next, choice.rejections = works != "old", int(not works)
+        return {}
 
     data = encode({"password": "old", "nextPassword": "earlier"})
     secrets = {"login": {"data": data}, "values": {"data": encode({KEY: "earlier"})}}
@@ -311,7 +313,7 @@ def test_the_next_password_of_an_earlier_run_is_replaced_only_if_no_device_needs
     )
 
     with nullcontext() if stored else pytest.raises(Refused):
-        asyncio.run(run._prepare(SimpleNamespace(patch_merge=patch)))
+        asyncio.run(run._prepare(SimpleNamespace(patch_merge=patch, clock=SystemClock())))
 
     expected = stored or {"password": "old", "nextPassword": "earlier"}
     assert {key: value.decode() for key, value in store.secrets["login"].data.items()} == expected

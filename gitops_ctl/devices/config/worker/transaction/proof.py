@@ -63,9 +63,16 @@ class ChangeProver:
         state.note("transaction step", step="Verifying")
         retries = state.plan_retries("log in and read", confirm_by_s - (change.check.settle_s if change.check else 0))
 
+        async def may_cut_access() -> bool:
+            return change.may_cut_access is not None and await run_callback(partial(change.may_cut_access, before))
+
         async def shorten_if_cut_off() -> None:
-            if change.may_cut_access is not None and await run_callback(partial(change.may_cut_access, before)):
+            if await may_cut_access():
                 retries.until_s = min(retries.until_s, self._clock.boot_s() + CUT_OFF_RETRY_S)
+
+        login = state.context.endpoint.login
+        if login.next is not None and login.turns is not None and await may_cut_access():
+            login.turns.expect_password_change()
 
         read = partial(self._read, state.context.filter)
         return await state.take_snapshot(await self._run_in_new_session(read, retries, shorten_if_cut_off))

@@ -14,6 +14,7 @@ from gitops_ctl.lab.simulators.iosxe.console import enter_commands
 from gitops_ctl.lab.simulators.iosxe.passwords import hash_secret
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
 from gitops_ctl.lab.simulators.logins import DeviceLogins, LoginBlock
+from tests.support.devices.access.accounts import send_password
 from tests.support.devices.config.worker import DEVICE, SECRETS, run_with_worker
 
 pytestmark = pytest.mark.slow
@@ -148,6 +149,30 @@ def test_a_new_user_and_a_new_type_count_as_only_a_new_password(tmp_path, device
         await rig.grant(allowUnconfirmedWrites=True, consents=consents)
         await rig.wait_for_reason("InSync")
         assert DeviceLogins(rig.switch).has_local_user(name, NEW)
+
+    run_with_worker(tmp_path, scenario, **DEVICES[device])
+
+
+@pytest.mark.parametrize("device", DEVICES)
+def test_the_rejection_after_its_own_change_of_a_local_user_does_not_count_for_the_account(tmp_path, device):
+    async def scenario(rig):
+        connect = rig.session
+        logins = check_logins(rig)
+        failures = []
+
+        @contextlib.asynccontextmanager
+        async def log_in(endpoint):
+            failures.extend(endpoint.login.turns.account.store.record.failures)
+            await send_password(endpoint, logins.check)
+            async with connect(endpoint) as session:
+                yield session
+
+        rig.session = lambda endpoint: open_with_either_login(endpoint, log_in)
+        rig.counts_logins = True
+        await rig.restart()
+        await rig.grant(**await plan_new_password(rig))
+        await rig.wait_for_reason("InSync", within_s=90)
+        assert (logins.rejections, failures) == (1, [])
 
     run_with_worker(tmp_path, scenario, **DEVICES[device])
 

@@ -1,0 +1,1 @@
+"""Counts the failed logins of each account, so that a TACACS+ or RADIUS server does not lock it."""
