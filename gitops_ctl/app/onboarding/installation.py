@@ -37,6 +37,15 @@ class LiveState:
     has_manager_deployment: bool = False
 
 
+@dataclass(frozen=True, slots=True)
+class TenantNeeds:
+    """The objects that a Sync must be allowed to apply, the Secrets that they use, and further roles and bindings."""
+
+    resources: Resources
+    secrets: Sequence[JsonObject] = field(default=(), repr=False)
+    rights: Sequence[JsonObject] = ()
+
+
 async def follow_repository(
     client: KubeClient,
     checkout: Checkout,
@@ -52,11 +61,20 @@ async def follow_repository(
     apply CiscoDevices, IOSXEConfigs, rollouts and the configurations of `kinds`; with a new GitSource, also what HEAD
     declares.
     """
-    existing, head = live.existing, checkout.commit("HEAD")
     resources: Resources = {
         ObjectId(kind.gvk.group, kind.gvk.kind, tenant.namespace, "device"): kind
         for kind in (DEVICE, IOSXE_CONFIG, *(DEVICE_CONFIGS[name] for name in kinds))
     }
+    rights = build_rollout_rights(ServiceAccountRef(tenant.namespace, tenant.service_account))
+    await apply_tenant(client, checkout, tenant, live.existing, TenantNeeds(resources, secrets, rights))
+
+
+async def apply_tenant(
+    client: KubeClient, checkout: Checkout, tenant: Tenant, existing: ExistingObjects, needs: TenantNeeds
+) -> None:
+    """Apply a GitSource, its Sync and what they need. A new GitSource trusts HEAD, and its Sync may apply all of it."""
+    head = checkout.commit("HEAD")
+    resources = needs.resources
     if existing.source:
         trust = view_as(GitSource, existing.source).spec.trust
         root, policy_digest = (trust.root.commit, trust.root.policy_digest) if trust else ("", "")
@@ -64,16 +82,17 @@ async def follow_repository(
         root, policy_digest = head, checkout.read_policy_digest(head, POLICY_PATH)
         tree = checkout.store.links(head).tree
         resources = {**list_resources(checkout.store, tree, path=tenant.path, target_namespace=""), **resources}
+
     tenant = replace(tenant, root=root, policy_digest=policy_digest)
     objects = list(build_desired_objects(tenant, existing, given=frozenset() if existing.sync else {"path"}))
-    rbac = build_permissions(tenant, resources)
-    rbac += build_rollout_rights(ServiceAccountRef(tenant.namespace, tenant.service_account))
+    rbac = [*build_permissions(tenant, resources), *needs.rights]
     grant = await plan_grant(client, rbac, declared=resources.keys(), created=tenant.namespace)
+
     # The GitSource and the Sync come last, so that they start with their permissions and the logins.
     last = [obj for obj in objects if ObjectId.from_object(obj).group == GROUP]
     mapper = RestMapper(client)
     await _apply(client, mapper, (*(obj for obj in objects if obj not in last), *grant.objects))
-    for secret in secrets:
+    for secret in needs.secrets:
         await force_apply(client, mapper, obj=secret, manager=TENANT_MANAGER)
     await _apply(client, mapper, last)
 

@@ -16,16 +16,17 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, GROUP, POLICY_PATH
 from gitops_ctl.api.view import view_as
+from gitops_ctl.app.checkout.repository import UserRepository, find_user_repository
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.repository.git_cli import list_git_ignored, read_local_git_section, run_git
+from gitops_ctl.core.repository.git_cli import list_git_ignored, run_git
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT, is_data_file
 from gitops_ctl.documents.files.selection import select_files
-from gitops_ctl.documents.files.worktree import find_repository_root, read_entry, scan_worktree
+from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.nac.controllers.products import list_file_products, select_device_files
 from gitops_ctl.documents.nac.export import find_source, is_same_source
@@ -64,19 +65,15 @@ class RepositoryContents:
 
 
 @dataclass(frozen=True, slots=True)
-class DraftRepository:
+class DraftRepository(UserRepository):
     """A user's checkout, which may not be a Git repository yet, and the temporary clone that `onboard` edits.
 
     Attributes:
         draft: the directory of that clone.
-        head: the checked-out commit; empty if there is none.
         adopted: uncommitted files of the user that were copied into the draft.
     """
 
-    checkout: Path
     draft: Path
-    branch: str
-    head: str
     contents: RepositoryContents
     adopted: frozenset[str]
 
@@ -99,15 +96,6 @@ class DraftRepository:
                 hint = "commit them with `gitops-ctl commit`, or move the file away, and run this command again"
                 raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=hint)
         return changes
-
-    def list_remotes(self) -> dict[str, str]:
-        """Return the names of the checkout's remotes by URL."""
-        settings = read_local_git_section("remote", directory=self.checkout) if self.head else {}
-        return {url: name.removesuffix(".url") for name, url in settings.items() if name.endswith(".url")}
-
-    def has_remote(self) -> bool:
-        """Return True if the checkout has a remote, even before its first commit."""
-        return (self.checkout / ".git").exists() and bool(run_git("remote", directory=self.checkout))
 
     def list_secret_users(self, directory: str) -> list[JsonObject]:
         """Return the documents of the draft's YAML files in `directory` that contain `secretRefs`."""
@@ -142,26 +130,18 @@ def open_draft(directory: Path) -> Iterator[DraftRepository]:
     An empty directory is a new repository of its own. If no CiscoDevice is committed yet, the uncommitted data and
     documents are copied into the clone.
     """
-    directory = directory.resolve()
-    checkout = find_repository_root(directory) if any(directory.iterdir()) else directory
-    branch, head = _read_head(checkout)
+    found = find_user_repository(directory)
+    checkout = found.checkout
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-onboard-") as temporary:
         draft = Path(temporary).resolve()
         settings = ("-c", "core.hooksPath=/dev/null", "-c", "core.autocrlf=false")
-        command = ("clone", "--quiet", "--shared", *settings, str(checkout), ".") if head else ("init", "--quiet")
+        command = ("clone", "--quiet", "--shared", *settings, str(checkout), ".") if found.head else ("init", "--quiet")
         run_git(*command, directory=draft)
         contents = read_contents(draft)
         adopted = frozenset(() if contents.devices else _adopt_working_tree(checkout, draft))
-        yield DraftRepository(checkout, draft, branch, head, read_contents(draft) if adopted else contents, adopted)
-
-
-def _read_head(checkout: Path) -> tuple[str, str]:
-    if not (checkout / ".git").exists():
-        return "main", ""
-    if not (branch := run_git("branch", "--show-current", directory=checkout)):
-        hint = "switch to the branch that the devices should follow"
-        raise Refused("no branch is checked out", code=ErrorCode.USAGE, subject=str(checkout), hint=hint)
-    return branch, run_git("for-each-ref", "--format=%(objectname)", f"refs/heads/{branch}", directory=checkout)
+        if adopted:
+            contents = read_contents(draft)
+        yield DraftRepository(checkout, found.branch, found.head, draft, contents, adopted)
 
 
 def _list_names(directory: Path, *arguments: str) -> set[str]:
@@ -232,17 +212,3 @@ def _find_projects(files: DirectoryFiles, data_files: list[str], configs: Iterab
             hint="add devices to one of them with `gitops-ctl nac import`, or onboard them in a new directory",
         )
     return {product: min(resolved[product]) for product in KIND_BY_PRODUCT if product in resolved}
-
-
-def push_branch(repository: DraftRepository, url: str) -> None:
-    """Push the branch to where the cluster reads it, with the user's own access to Git.
-
-    A checkout without a remote gets that URL as `origin`, so that later commits can be pushed.
-    """
-    remotes, options = repository.list_remotes(), ["--quiet"]
-    if not repository.has_remote():
-        run_git("remote", "add", "--", "origin", url, directory=repository.checkout)
-        remotes, options = {url: "origin"}, ["--quiet", "--set-upstream"]
-    hint = "the commit is made; get it onto that branch, by a pull request if need be, and run this command again"
-    refspec = f"HEAD:refs/heads/{repository.branch}"
-    run_git("push", *options, "--", remotes.get(url, url), refspec, directory=repository.checkout, hint=hint)

@@ -1,9 +1,8 @@
 """`gitops-ctl onboard`: parses its options into an `OnboardRequest`, runs it, and prints the result."""
 
 import os
-from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 import click
 
@@ -16,21 +15,12 @@ from gitops_ctl.cli.onboard.access import login_options, read_access_options
 from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
 from gitops_ctl.cli.onboard.report import is_compared, write_report
 from gitops_ctl.cli.output import OutputFormat, output_option
+from gitops_ctl.cli.setup.options import git_options, pop_git_access
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
 from gitops_ctl.devices.onboarding.lists.files import read_device_file
 from gitops_ctl.devices.onboarding.lists.model import DeviceList
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
-_GIT_FILES: Final = ("password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
-
-
-def _git_options(function: _FunctionT) -> _FunctionT:
-    for name in reversed(("username", *_GIT_FILES)):
-        flag = name.replace("_", "-")
-        help_text = f"The cluster's access to --url, as `bootstrap --{flag}`."
-        function = click.option(f"--git-{flag}", type=_FILE if name in _GIT_FILES else str, help=help_text)(function)
-    return function
 
 
 @click.command()
@@ -74,7 +64,7 @@ def _git_options(function: _FunctionT) -> _FunctionT:
 @click.option("--context", help="Context in that kubeconfig.")
 @click.option("--url", default="", help="Where the cluster reads the repository. The commit is pushed there.")
 @click.option("--image", default="", help="Install gitops-ctl from this image if the cluster does not have it.")
-@_git_options
+@git_options
 @output_option
 def onboard(*, directory: Path, output: OutputFormat, **options: Any) -> int:
     """Read existing switches into a Git repository, and compare them with it. No switch is changed.
@@ -113,7 +103,7 @@ def _build_request(options: dict[str, Any]) -> OnboardRequest:
         context=options["context"],
         url=options["url"],
         image=parse_image(options["image"]),
-        git_access={name: options[f"git_{name}"] for name in ("username", *_GIT_FILES)},
+        git_access=pop_git_access(options),
     )
 
 

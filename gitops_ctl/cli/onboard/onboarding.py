@@ -21,6 +21,7 @@ from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.install import Tenant, build_sync
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.app.checkout.repository import push_branch
 from gitops_ctl.app.onboarding.comparison import wait_for_comparisons
 from gitops_ctl.app.onboarding.device_files import (
     DraftEditor,
@@ -29,12 +30,12 @@ from gitops_ctl.app.onboarding.device_files import (
 )
 from gitops_ctl.app.onboarding.installation import LiveState, follow_repository
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
-from gitops_ctl.app.onboarding.repository import DraftRepository, push_branch
+from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
-from gitops_ctl.cli.onboard.publishing import CommitPlan
+from gitops_ctl.cli.onboard.publishing import DeviceCommitPlan
 from gitops_ctl.cli.onboard.system import choose_system, require_usable
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.conditions import format_list
@@ -91,7 +92,7 @@ class Onboarding:
         self.layout = choose_layout(
             repository.contents, namespace=request.namespace, path=request.path, fallback=fallback
         )
-        self._commits = CommitPlan(
+        self._commits = DeviceCommitPlan(
             repository, inventory=self.layout.inventory, configs=self.layout.configs, key=request.key
         )
         self._tenant = self._build_tenant()

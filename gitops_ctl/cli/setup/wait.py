@@ -33,8 +33,10 @@ async def wait_for_source(client: KubeClient, tenant: Tenant, *, deadline_s: flo
         await client.clock.sleep(_POLL_S)
 
 
-async def wait_until_ready(client: KubeClient, tenant: Tenant, *, deadline_s: float) -> None:
+async def wait_until_ready(client: KubeClient, tenant: Tenant, *, deadline_s: float, revision: str = "") -> None:
     """Wait until the GitSource and the Sync are Ready at the accepted revision, and print the status table.
+
+    With `revision`, that commit must be the accepted one, and the table is printed only on failure.
 
     Raises:
         BlockedError: one of them stays stalled, or the time is up. The status is printed first.
@@ -46,12 +48,14 @@ async def wait_until_ready(client: KubeClient, tenant: Tenant, *, deadline_s: fl
         sync = await client.get(SYNC.path(tenant.namespace, tenant.sync))
         accepted, applied = view_as(GitSource, source).status.accepted, view_as(Sync, sync).status.last_applied_revision
         is_applied = (applied or "") == (accepted.revision if accepted else "")
-        is_ready = is_applied and _is_ready(source) and _is_ready(sync)
+        is_ready = is_applied and revision in ("", applied) and _is_ready(source) and _is_ready(sync)
         end_s = min(end_s, clock.boot_s() + _SETTLE_S) if _is_stalled(source) or _is_stalled(sync) else deadline_s
         if is_ready or clock.boot_s() >= end_s:
             break
         await clock.sleep(_POLL_S)
-    await show_status(client, namespace=tenant.namespace)
+
+    if not (is_ready and revision):
+        await show_status(client, namespace=tenant.namespace)
     if not is_ready:
         hint = await fetch_manager_hint(client, [summarize_object(GIT_SOURCE.resource, source)])
         raise BlockedError(

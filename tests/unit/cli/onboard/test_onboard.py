@@ -11,7 +11,7 @@ import yaml
 from lxml import etree
 
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, POLICY_PATH
-from gitops_ctl.app.onboarding.repository import DraftRepository, RepositoryContents, push_branch
+from gitops_ctl.app.checkout.repository import UserRepository, push_branch
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.nac.options import load_project
@@ -242,8 +242,7 @@ def test_the_url_of_the_cluster_becomes_the_remote_of_a_checkout_without_one(exi
     assert checkout.run("init").code == 0
     if existing:
         git(checkout, "remote", "add", existing, "https://git.example.net/network.git")
-    contents = RepositoryContents({}, {}, (), ())
-    push_branch(DraftRepository(checkout.root, tmp_path, "main", "", contents, frozenset()), remote.as_uri())
+    push_branch(UserRepository(checkout.root, "main", ""), remote.as_uri())
     assert run_git("rev-parse", "main", directory=remote) == git(checkout, "rev-parse", "HEAD")
     assert git(checkout, "remote") == (existing or "origin")
     assert git(checkout, "branch", "--format=%(upstream:short)") == ("" if existing else "origin/main")
