@@ -1,0 +1,164 @@
+"""Reads racks from a CSV file as a spreadsheet saves it: a column of Nodes, and one for each level."""
+
+import re
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.importing.hostlist import expand_hostlist, format_hostlist
+from gitops_ctl.clusters.scheduling.importing.model import ListedHost, Location, RackList, build_refusal
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
+
+_NODE_HEADINGS: Final = (
+    "node",
+    "k8snode",
+    "kubernetesnode",
+    "nodes",
+    "host",
+    "hosts",
+    "fqdn",
+    "name",
+    "server",
+    "machine",
+    "device",
+)
+"""Of several such columns, the earliest here names the Nodes."""
+_UPPER_LEVELS: Final = (
+    "region",
+    "zone",
+    "site",
+    "datacenter",
+    "building",
+    "floor",
+    "location",
+    "hall",
+    "room",
+    "superpod",
+    "pod",
+    "block",
+    "spine",
+    "row",
+)
+_RACK_HEADINGS: Final = ("rack", "cabinet", "leaf", "leafswitch", "tor", "switch")
+"""The earliest of these that a file has is the level `rack`."""
+_BLANKS: Final = frozenset(
+    {"", "-", "--", "\u2014", "?", "n/a", "#n/a", "#ref!", "#value!", "none", "null", "nan", "tbd", "unknown"}
+)
+_SEPARATORS: Final = ",;\t| "
+
+
+def read_rack_csv(path: Path, chosen: Sequence[str] = ()) -> RackList:
+    """Read a table with a header row. `chosen` are the headings of the levels, coarsest first; default: known ones."""
+    header, *rows = _read_table(path, chosen)
+    rows = [row for row in rows if row.headings != header.headings and (not row.is_comment or header.cells[0] == "#")]
+    place = f"{path}:{header.line}"
+    node_column = _find_column(header, _choose_heading(header, _NODE_HEADINGS), place)
+    columns = {level: _find_column(header, heading, place) for level, heading in _choose_levels(header, chosen).items()}
+    columns = {level: column for level, column in columns.items() if any(_get_value(row, column) for row in rows)}
+    if not columns:
+        raise build_refusal("no row gives a rack", place, "add a row for each Node below the header")
+
+    hosts: list[ListedHost] = []
+    skipped: list[str] = []
+    for row in rows:
+        place = f"{path}:{row.line}"
+        _check_shape(row, header, place)
+        names = _split_names(_get_value(row, node_column), place)
+        if names and (location := _read_location(row, columns, place)):
+            hosts += (ListedHost(name, location, place) for name in names)
+        else:
+            skipped.append(str(row.line))
+    if not hosts:
+        raise build_refusal("no row gives both a Node and its rack", f"{path}:{header.line}", "fill in the rows")
+
+    notes = []
+    used = {node_column, *columns.values()}
+    if unused := [cell for column, cell in enumerate(header.cells) if cell and column not in used]:
+        notes.append(f"Columns that are not used; --level chooses the levels: {', '.join(unused)}")
+    if skipped:
+        notes.append(f"Lines of {path} without a Node or a {list(columns)[-1]}: {format_hostlist(skipped)}")
+    return RackList(tuple(columns), tuple(hosts), tuple(notes))
+
+
+def _read_table(path: Path, chosen: Sequence[str]) -> list[CsvRow]:
+    """Return the header and the rows after it. The separator is the one with which a header is found."""
+    text = read_text_file(path, code=ErrorCode.RACK_LIST_INVALID)
+    line = 1
+    for separator in _SEPARATORS:
+        rows = list(split_rows(text, separator, path, code=ErrorCode.RACK_LIST_INVALID))
+        # With spaces, a title such as "Node and rack list" would pass for a header.
+        for position, row in enumerate(rows[:1] if separator == " " else rows):
+            if _choose_heading(row, _NODE_HEADINGS) and len(row.cells) > 1:
+                line = row.line
+                if _choose_levels(row, chosen):
+                    return rows[position:]
+    hint = "start with a header row such as node,block,rack, or name the columns of the levels with --level"
+    raise build_refusal("no row has both a heading for the Nodes and one for a level", f"{path}:{line}", hint)
+
+
+def _normalize_heading(text: str) -> str:
+    """Return `rack` for headings such as `Rack ID`, `rack_name` and `example.net/rack`."""
+    word = re.sub(r"^[\w.-]+\.\w+/|\(.*\)|[\W_]", "", text.lower())
+    return re.sub(r"(?<=...)(name|id|number|no|nr)$", "", word)
+
+
+def _choose_heading(header: CsvRow, candidates: Sequence[str]) -> str:
+    headings = set(map(_normalize_heading, header.cells))
+    return next((heading for heading in candidates if heading in headings), "")
+
+
+def _choose_levels(header: CsvRow, chosen: Sequence[str]) -> dict[str, str]:
+    """Return the heading of each level by the level's name, coarsest first."""
+    if chosen:
+        return {_normalize_heading(heading): heading for heading in chosen}
+    levels = {level: level for level in _UPPER_LEVELS if _choose_heading(header, [level])}
+    if rack := _choose_heading(header, _RACK_HEADINGS):
+        levels["rack"] = rack
+    return levels
+
+
+def _find_column(header: CsvRow, heading: str, place: str) -> int:
+    """Return the column with exactly this heading, or else the one with another spelling of it."""
+    cells = list(enumerate(header.cells))
+    found = [column for column, cell in cells if cell.lower() == heading.lower()]
+    found = found or [column for column, cell in cells if _normalize_heading(cell) == _normalize_heading(heading)]
+    if not found:
+        raise build_refusal(f"there is no column {heading}", place, f"choose from {', '.join(header.cells)}")
+    if len(found) > 1:
+        message = f"the columns {' and '.join(header.cells[column] for column in found)} both give the {heading}"
+        raise build_refusal(message, place, "remove or rename one of them")
+    return found[0]
+
+
+def _get_value(row: CsvRow, column: int) -> str:
+    value = row.get(column)
+    return "" if value.lower() in _BLANKS else value
+
+
+def _check_shape(row: CsvRow, header: CsvRow, place: str) -> None:
+    if len(row.cells) > len(header.cells):
+        message = f"the row has {len(row.cells)} cells, and the header has {len(header.cells)}"
+        raise build_refusal(message, place, "give each column a heading, and quote a cell that holds the separator")
+    if re.search(rf"\n(?:[^\n,;\t|]*[,;\t|]){{{len(header.cells) - 1}}}", row.cells[-1]):
+        raise build_refusal("a quoted cell runs into the next rows", place, "close the quote in this line")
+
+
+def _split_names(cell: str, place: str) -> list[str]:
+    """Return the hosts of a cell. A space alone separates none, since an inventory also lists things like `PDU 1`."""
+    if re.search(r"\[[0-9]", cell):
+        return expand_hostlist(cell, place)
+    return [name.strip() for name in re.split(r"[,;\n]", cell) if name.strip()]
+
+
+def _read_location(row: CsvRow, columns: Mapping[str, int], place: str) -> Location:
+    """Return the row's value for each level, or nothing if it lacks the finest."""
+    location = tuple(_get_value(row, column) for column in columns.values())
+    if not location[-1]:
+        return ()
+    if "" in location:
+        levels = list(columns)
+        message = f"the row has a {levels[-1]}, but no {levels[location.index('')]}"
+        hint = "fill in every row, also where cells were merged, or choose the levels with --level"
+        raise build_refusal(message, place, hint)
+    return location
