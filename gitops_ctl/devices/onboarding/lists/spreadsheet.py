@@ -1,13 +1,13 @@
 """Reads devices from a CSV file as a spreadsheet saves it."""
 
-import csv
-import io
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.onboarding.lists.model import (
     DeviceList,
     ListedDevice,
@@ -20,6 +20,7 @@ from gitops_ctl.devices.onboarding.lists.model import (
     require_within_limit,
 )
 from gitops_ctl.devices.onboarding.lists.text import read_list_text
+from gitops_ctl.documents.files.spreadsheet import CsvRow, split_rows
 
 # Headings in lower case and without punctuation. Of several columns for one field, the earlier pattern wins.
 _HOST_NAME: Final = ("host", "hostname", "fqdn", "dnsname")
@@ -42,23 +43,7 @@ _HEADINGS: Final = {
 _GROUP_HEADING: Final = re.compile(r"(device)?(groups?|role)|site")
 _PASSWORD_HEADING: Final = re.compile(r"pass|pwd|secret|kennwort|community|^enable$|^pw$")
 _HEADER_HINT: Final = "start the file with a header row such as name,address,port"
-
-
-@dataclass(frozen=True, slots=True)
-class _Row:
-    line: int
-    cells: tuple[str, ...]
-
-    @property
-    def headings(self) -> list[str]:
-        return [re.sub(r"\(.*\)|[\W_]", "", cell.lower()) for cell in self.cells]
-
-    @property
-    def is_comment(self) -> bool:
-        return self.cells[0].startswith("#")
-
-    def get(self, column: int | None) -> str:
-        return self.cells[column] if column is not None and column < len(self.cells) else ""
+_split_rows = partial(split_rows, code=ErrorCode.DEVICE_LIST_INVALID)
 
 
 def read_csv(path: Path) -> DeviceList:
@@ -71,7 +56,7 @@ def read_csv(path: Path) -> DeviceList:
     return _read_table(rows[start], rows[start + 1 :], path)
 
 
-def _read_rows(text: str, path: Path) -> list[_Row]:
+def _read_rows(text: str, path: Path) -> list[CsvRow]:
     if declared := re.match(r'"?sep=(.).*', text, re.IGNORECASE):
         return list(_split_rows(text[declared.end() :], declared[1], path))
     tables = [list(_split_rows(text, separator, path)) for separator in ",;\t|"]
@@ -81,31 +66,11 @@ def _read_rows(text: str, path: Path) -> list[_Row]:
     return list(_split_rows(text, " ", path))
 
 
-def _split_rows(text: str, separator: str, path: Path) -> Iterator[_Row]:
-    reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
-    line = 1
-    try:
-        for cells in reader:
-            cleaned = [_clean_cell(cell) for cell in cells]
-            while cleaned and not cleaned[-1]:
-                cleaned.pop()
-            if cleaned:
-                yield _Row(line, tuple(cleaned))
-            line = reader.line_num + 1
-    except csv.Error:
-        raise build_refusal("a cell is too long", f"{path}:{line}", "close the quote in this line") from None
-
-
-def _clean_cell(cell: str) -> str:
-    """Remove the marks that make a spreadsheet keep a cell as text, and quotes that CSV does not know."""
-    return re.sub(r"""^="(.*)"$|^['‘“](.*?)['’”]?$""", r"\1\2", cell.strip()).strip()  # noqa: RUF001
-
-
-def _count_split_rows(rows: list[_Row]) -> int:
+def _count_split_rows(rows: list[CsvRow]) -> int:
     return sum(len(row.cells) > 1 and not row.is_comment for row in rows)
 
 
-def _find_header(rows: list[_Row]) -> int | None:
+def _find_header(rows: list[CsvRow]) -> int | None:
     """Return the position of the header row, or None. A title or comments may come before it, but no device."""
     for position, row in enumerate(rows):
         if not row.is_comment and any(map(is_ip_address, row.cells)):
@@ -116,13 +81,13 @@ def _find_header(rows: list[_Row]) -> int | None:
     return None
 
 
-def _find_columns(header: _Row, patterns: tuple[str, ...], taken: int | None = None) -> list[int]:
+def _find_columns(header: CsvRow, patterns: tuple[str, ...], taken: int | None = None) -> list[int]:
     headings = [(column, heading) for column, heading in enumerate(header.headings) if column != taken]
     matches = ([column for column, heading in headings if re.fullmatch(pattern, heading)] for pattern in patterns)
     return next(filter(None, matches), [])
 
 
-def _assign_columns(header: _Row, rows: list[_Row], place: str) -> dict[str, int]:
+def _assign_columns(header: CsvRow, rows: list[CsvRow], place: str) -> dict[str, int]:
     columns: dict[str, int] = {}
     for field, patterns in _HEADINGS.items():
         found = _find_columns(header, patterns, columns.get("address"))
@@ -140,7 +105,7 @@ def _assign_columns(header: _Row, rows: list[_Row], place: str) -> dict[str, int
     return columns
 
 
-def _read_table(header: _Row, rows: list[_Row], path: Path) -> DeviceList:
+def _read_table(header: CsvRow, rows: list[CsvRow], path: Path) -> DeviceList:
     headings = header.headings
     rows = [row for row in rows if row.headings != headings and not (row.is_comment and header.cells[0] != "#")]
     columns = _assign_columns(header, rows, f"{path}:{header.line}")
@@ -168,7 +133,7 @@ def _read_table(header: _Row, rows: list[_Row], path: Path) -> DeviceList:
     return DeviceList(tuple(devices), (*notes, *describe_skipped(skipped)))
 
 
-def _check_shape(row: _Row, header: _Row, place: str) -> None:
+def _check_shape(row: CsvRow, header: CsvRow, place: str) -> None:
     if len(row.cells) > len(header.cells):
         message = f"the row has {len(row.cells)} cells, and the header has {len(header.cells)}"
         raise build_refusal(message, place, "give each column a heading, and quote a cell that holds the separator")
@@ -186,7 +151,7 @@ def _find_skip_reason(fields: Mapping[str, str]) -> str:
     return "not made by Cisco" if is_other_maker and not names_ios(system) else ""
 
 
-def _read_without_header(rows: list[_Row], path: Path) -> DeviceList:
+def _read_without_header(rows: list[CsvRow], path: Path) -> DeviceList:
     devices = []
     for row in rows:
         place, cells = f"{path}:{row.line}", list(row.cells)
