@@ -38,7 +38,9 @@ TIMINGS: Final[Mapping[TroubleReason, TroubleTiming]] = {
 JOIN_S: Final = 300
 """An incident takes a new member for this long after the last one, plus the interval of the member's checks."""
 FLAPPING_S: Final = 3600
-"""A member that fails again within this time of an announcement must then stay well as long."""
+"""An announced member that fails again within this time of its recovery must then stay well as long."""
+_RETRY_S: Final = 60
+"""A status may show another reason for this long during a retry. That is not flapping."""
 _PRESENT: Final = 0
 
 _GroupKey = tuple[TroubleReason, str, str]
@@ -130,7 +132,7 @@ def _add_member(group: list[Incident], trouble: Trouble, now_s: int) -> None:
         incident.joined_at = now_s
 
     well_since_s = max((item.members.get(name, 0) for item in group if item.is_announced), default=0)
-    if TIMINGS[trouble.reason].end_s and _get_age_s(well_since_s, now_s) < FLAPPING_S:
+    if TIMINGS[trouble.reason].end_s and _RETRY_S < _get_age_s(well_since_s, now_s) < FLAPPING_S:
         incident.flapping |= {name}
     incident.members[name] = _PRESENT
 

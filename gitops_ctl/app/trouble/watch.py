@@ -10,7 +10,7 @@ from gitops_ctl.app.notify.model import NotificationSubject
 from gitops_ctl.app.notify.notifier import Notifier
 from gitops_ctl.app.trouble import credentials, objects
 from gitops_ctl.app.trouble.expiry import find_gnoi_trouble
-from gitops_ctl.app.trouble.model import Trouble
+from gitops_ctl.app.trouble.model import Trouble, TroubleReason
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.kube.client import KubeClient
@@ -80,7 +80,12 @@ class TroubleWatch:
                     site = objects.get_site(device.unpack()) if device else ""
                     subject = NotificationSubject(gvk.api_version, gvk.kind, key, config.summary.uid)
                     found.append(objects.describe_access_trouble(subject, config.summary, site=site))
-        self._notifier.observe_trouble("devices", found)
+
+        # While an account is refused, the worker tries no device. So it cannot tell whether one is back.
+        refused = [trouble for trouble in found if trouble.reason is TroubleReason.LOGIN_REFUSED]
+        unreachable = [trouble for trouble in found if trouble.reason is TroubleReason.DEVICES_UNREACHABLE]
+        self._notifier.observe_trouble("logins", refused)
+        self._notifier.observe_trouble("devices", unreachable, unknown={trouble.subject.key for trouble in refused})
         return STATUS_PERIOD_S
 
     async def _check_network_controllers(self) -> float:

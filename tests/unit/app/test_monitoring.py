@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_SITE
 from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.app.controllers import build_controllers
 from gitops_ctl.app.metrics import build_refresher
@@ -267,3 +268,38 @@ async def test_each_paused_device_is_exported_with_the_person_and_the_reason_unt
     (family,) = (item for item in harness.metrics.registry.collect() if item.name == "gitops_ctl_resource_paused")
     labels = [tuple(sample.labels[name] for name in ("device", "by", "reason")) for sample in family.samples]
     assert labels == [("*", "noc", ""), ("a", "oncall", "incident"), ("b", "oncall", "incident")]
+
+
+@pytest.mark.slow
+async def test_the_outage_of_each_site_and_its_end_reach_each_endpoint_once_across_restarts(site):
+    sites = {"north-1": "north", "north-2": "north", "south-1": "south"}
+
+    async def run_manager(reason):
+        for name in sites:
+            site.put(name, conditions=[a_condition(status=str(reason == "InSync"), reason=reason)])
+            site.objects[name]["spec"] = {"deviceRef": {"name": name}}
+        async with site.run():
+            fleet = site.manager.controllers.domains.fleet.load()
+            for name, place in sites.items():
+                metadata = {"namespace": "campus", "name": name, "annotations": {ANNOTATION_SITE: place}}
+                site.manager.put(fleet.devices.caches.devices, {"metadata": metadata})
+
+            # Caches that are not filled yet must not end the outage.
+            await site.clock.advance(400)
+            for informer in (fleet.devices.caches.devices, *fleet.configs.informer.members):
+                informer.synced.set()
+            await site.clock.advance(400)
+
+    site.away = {"b"}
+    await run_manager("DeviceUnreachable")
+    await run_manager("DeviceUnreachable")
+    assert site.got == {"a": ["north-1", "south-1"], "b": []}
+
+    await run_manager("DeviceCredentialRefused")
+    assert site.got["a"][2:] == ["north-1"]
+
+    await run_manager("InSync")
+    site.away = set()
+    await site.restart()
+    assert site.got["a"] == site.got["b"] == ["north-1", "south-1", "north-1", "north-1", "north-1", "south-1"]
+    assert len(site.ids) == 6

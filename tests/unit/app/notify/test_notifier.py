@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary
 from gitops_ctl.app.notify.notifier import RELOAD_S, REPEAT_S, Notifier
 from gitops_ctl.app.notify.outbox import BURST, INTERVAL_S, MAX_AGE_S, MAX_QUEUED, MAX_RETRY_S, NotifyDependencies
+from gitops_ctl.app.trouble.model import SERVER, Trouble, TroubleReason
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.kube.telemetry.metrics import Metrics
@@ -160,3 +161,26 @@ async def test_unusable_settings_are_reported_and_the_last_valid_ones_stay(harne
     harness.drift("a")
     await harness.clock.advance(1)
     assert (harness.read("notification_settings_invalid", ""), harness.delivered) == (1, {"chat": ["a"]})
+
+
+@pytest.mark.parametrize("retries", [4, 5])
+async def test_the_end_of_trouble_stays_behind_its_start_however_long_an_endpoint_is_down(harness, retries):
+    harness.start(endpoint("dead"))
+    harness.notifier.observe_trouble("backup", [Trouble(TroubleReason.BACKUP_OLD, SERVER, "old", "make one")])
+    harness.notifier.observe_trouble("backup", [])
+    await harness.clock.advance(MAX_AGE_S + retries * MAX_RETRY_S)
+    write_settings(harness.path, endpoint("ok"))
+    await harness.clock.advance(2 * MAX_RETRY_S)
+
+    start, end = harness.attempts[0][1]
+    assert [ids for _, ids in harness.attempts[-2:]] == [[start], [end]]
+    assert len(harness.delivered["chat"]) == 2
+
+
+async def test_a_chat_gets_no_more_trouble_in_a_message_than_that_lists(harness):
+    harness.start(endpoint("ok"))
+    harness.drift("a")
+    found = [Trouble(TroubleReason.EXPIRING, SERVER, "soon", "renew it", group) for group in "abcdefg"]
+    harness.notifier.observe_trouble("people", found)
+    await harness.clock.advance(INTERVAL_S)
+    assert [len(ids) for _, ids in harness.attempts] == [1, 5, 2]

@@ -13,7 +13,7 @@ from gitops_ctl.trust.policy.editing import add_revocation
 from gitops_ctl.trust.policy.lockout import find_lockout
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.removal import find_fingerprint, plan_removal
-from gitops_ctl.trust.policy.warnings import find_expiring_keys, find_review_gaps
+from gitops_ctl.trust.policy.warnings import find_expiring_keys, find_review_gaps, list_ending_keys
 from tests.support.trust.scenario import NOW, POLICY_PATH, person, ssh_line
 
 ROLES = {"author": ["ann", "bob"], "approver": ["bob", "ann"], "admin": ["ann", "bob"], "night": ["bob"]}
@@ -59,6 +59,16 @@ def test_a_key_is_announced_for_30_days_before_it_expires(team, days, count):
     key = {"ssh": ssh_line(team["forge"]), "validUntil": to_rfc3339(NOW + timedelta(days=days))}
     policy = load_policy(team.policy(merges={"forgeKeys": [key]}).encode())
     assert [item.pointer for item in find_expiring_keys(policy, now=NOW)] == ["/merges"] * count
+
+
+@pytest.mark.parametrize(
+    ("days", "has_other", "count"), [(31, False, 0), (30, True, 1), (-1, False, 1), (-1, True, 0), (-31, False, 0)]
+)
+def test_an_expired_key_stays_listed_while_its_owner_cannot_sign(team, days, has_other, count):
+    keys = [{"ssh": ssh_line(team["forge"]), "validUntil": to_rfc3339(NOW + timedelta(days=days))}]
+    keys += [{"ssh": ssh_line(team["eve"])}] * has_other
+    policy = load_policy(team.policy(merges={"forgeKeys": keys}).encode())
+    assert len(list(list_ending_keys(policy, now=NOW))) == count
 
 
 @pytest.mark.parametrize(
