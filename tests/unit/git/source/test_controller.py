@@ -3,6 +3,7 @@
 import asyncio
 import shutil
 from collections.abc import AsyncIterator
+from datetime import timedelta
 from functools import cache
 from itertools import count
 from pathlib import Path
@@ -22,6 +23,7 @@ from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.clones.gc import collect_garbage
 from gitops_ctl.core.repository.clones.layout import list_pack_files
 from gitops_ctl.core.repository.remote.fetch import FetchRequest, RemoteTip
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
@@ -38,7 +40,7 @@ from tests.support.cluster.controllers import ShiftedClock
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.proposal.harness import BareRemoteReader, LocalGit
 from tests.support.sync.harness import until
-from tests.support.trust.scenario import POLICY_PATH, Team, config_map
+from tests.support.trust.scenario import POLICY_PATH, Team, config_map, ssh_line
 
 SOURCES = f"/apis/{API_VERSION}/namespaces/lab/gitsources"
 HANGS = "https://hangs.example.net/network.git"
@@ -399,3 +401,21 @@ async def test_the_check_of_resolved_files_waits_for_its_turn_and_then_takes_the
     assert checked.empty()
     is_quiet.set()
     assert await asyncio.wait_for(checked.get(), 30) == second
+
+
+async def test_an_expiring_key_is_named_until_the_policy_changes_even_without_a_clone(lab: Lab) -> None:
+    end = to_rfc3339(lab.client.clock.wall() + timedelta(days=10))
+    merges = {"forgeKeys": [{"ssh": ssh_line(lab.team["forge"]), "validUntil": end}]}
+    lab.repo.commit({POLICY_PATH: lab.team.policy(merges=merges)}, signer=lab.team["adm"])
+    condition = (await lab.look())["KeysExpiring"]
+    assert lab.team["forge"].fingerprint in condition["message"]
+
+    await lab.end()
+    shutil.rmtree(lab.cache)
+    lab.git.is_away = True
+    await lab.restart()
+    assert (await lab.look())["KeysExpiring"] == condition
+
+    lab.git.is_away = False
+    lab.repo.commit({POLICY_PATH: lab.team.policy()}, signer=lab.team["adm"])
+    assert "KeysExpiring" not in await lab.look()

@@ -66,7 +66,7 @@ def test_a_key_is_announced_for_30_days_before_it_expires(team, days, count):
 )
 def test_an_expired_key_stays_listed_while_its_owner_cannot_sign(team, days, has_other, count):
     keys = [{"ssh": ssh_line(team["forge"]), "validUntil": to_rfc3339(NOW + timedelta(days=days))}]
-    keys += [{"ssh": ssh_line(team["eve"])}] * has_other
+    keys += [{"ssh": ssh_line(team["next-forge"])}] * has_other
     policy = load_policy(team.policy(merges={"forgeKeys": keys}).encode())
     assert len(list(list_ending_keys(policy, now=NOW))) == count
 
