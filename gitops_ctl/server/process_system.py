@@ -3,7 +3,7 @@
 import asyncio
 import os
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import AbstractAsyncContextManager, suppress
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.clock import Clock
@@ -18,6 +18,7 @@ from gitops_ctl.server.programs.binaries import Binaries
 from gitops_ctl.server.replacements import ReplacementRecord
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.upkeep import Upkeep
+from gitops_ctl.server.watch import watch_server
 
 if TYPE_CHECKING:
     from gitops_ctl.server.product import LocalProduct
@@ -47,6 +48,15 @@ class ProcessSystem:
     @property
     def url(self) -> str:
         return self._plane.url
+
+    def watch(self) -> AbstractAsyncContextManager[None]:
+        """Return a context in which the system's trouble is announced and its metrics are served."""
+        return watch_server(
+            self._job,
+            clock=self._clock,
+            list_replacements=lambda: self._replacements.entries,
+            list_statuses=self._list_statuses,
+        )
 
     async def start(self) -> None:
         """Start the control plane, then Gitea and the manager if the job has them, and write the state file.

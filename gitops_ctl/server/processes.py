@@ -23,7 +23,7 @@ from typing import NotRequired, TypedDict
 
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.system.ports import pick_ports
+from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 
 _SHIM = Path(__file__).with_name("child.py")
 _TAIL_BYTES = 4096
@@ -44,14 +44,16 @@ PYTHON_MALLOC_ENVIRONMENT: Mapping[str, str] = {"MALLOC_ARENA_MAX": "1"}
 class Probe:
     """The health endpoint of a process.
 
-    With `port_option`, each start gets that option and a free port, which replaces `{port}` in both texts.
+    With `port_option`, each start gets that option and a free port, which replaces `{port}` in both texts. With
+    `has_metrics`, it gets a second port as `--metrics-address`, unless its command line names a fixed one.
     """
 
     url: str
     port_option: str = ""
+    has_metrics: bool = False
 
 
-HEALTH_PROBE = Probe("http://127.0.0.1:{port}/healthz", "--health-address=127.0.0.1:{port}")
+HEALTH_PROBE = Probe("http://127.0.0.1:{port}/healthz", "--health-address=127.0.0.1:{port}", has_metrics=True)
 """The probe of the manager and of every worker."""
 
 
@@ -65,6 +67,15 @@ class ProcessSpec:
     environment: Mapping[str, str] = field(default_factory=dict)
     grace_s: float = 5.0
     probe: Probe | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class _ProcessStart:
+    """The command line of one start of a process, and the URLs that follow from it."""
+
+    argv: tuple[str, ...]
+    probe_url: str = ""
+    metrics_url: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +100,7 @@ class ProcessStatus(TypedDict):
 
     Attributes:
         pid: 0 while it waits for a restart.
-        probe: the URL of its health endpoint, if it has one.
+        probe, metrics: the URLs of its health endpoint and of its metrics, if it has them.
         last_exit: the cause of its last restart.
         is_silent: it has answered no probe for a minute.
     """
@@ -97,6 +108,7 @@ class ProcessStatus(TypedDict):
     pid: int
     restarts: int
     probe: NotRequired[str]
+    metrics: NotRequired[str]
     last_exit: NotRequired[str]
     is_silent: NotRequired[bool]
 
@@ -161,7 +173,7 @@ class ProcessGroup:
     def __init__(self) -> None:
         self._running: list[tuple[ProcessSpec, asyncio.subprocess.Process, asyncio.Task[ProcessExit]]] = []
         self._restarts: Counter[str] = Counter()
-        self._probe_urls: dict[str, str] = {}
+        self._starts: dict[str, _ProcessStart] = {}
         self._last_exits: dict[str, str] = {}
 
     @property
@@ -176,7 +188,8 @@ class ProcessGroup:
             spec.name: ProcessStatus(
                 pid=0 if task.done() else process.pid,
                 restarts=self._restarts[spec.name],
-                probe=self._probe_urls[spec.name],
+                probe=self._starts[spec.name].probe_url,
+                metrics=self._starts[spec.name].metrics_url,
                 last_exit=self._last_exits.get(spec.name, ""),
             )
             for spec, process, task in self._running
@@ -189,10 +202,10 @@ class ProcessGroup:
         with suppress(FileNotFoundError):
             spec.log.replace(spec.log.with_name(f"{spec.log.name}.1"))
 
-        argv, self._probe_urls[spec.name] = _assign_probe_port(spec)
+        start = self._starts[spec.name] = _assign_ports(spec)
         with spec.log.open("ab") as log:
             process = await asyncio.create_subprocess_exec(
-                *build_child_argv(argv),
+                *build_child_argv(start.argv),
                 stdin=asyncio.subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -257,14 +270,25 @@ class ProcessGroup:
             self._running.pop()
 
 
-def _assign_probe_port(spec: ProcessSpec) -> tuple[tuple[str, ...], str]:
-    """Return the command line and the probe's URL for one start. The port of the last start may be taken by now."""
-    if spec.probe is None:
-        return spec.argv, ""
-    if not spec.probe.port_option:
-        return spec.argv, spec.probe.url
-    (port,) = pick_ports(1)
-    return (*spec.argv, spec.probe.port_option.format(port=port)), spec.probe.url.format(port=port)
+def _assign_ports(spec: ProcessSpec) -> _ProcessStart:
+    """Pick the ports for one start. Those of the last start may be taken by now."""
+    probe = spec.probe
+    if probe is None:
+        return _ProcessStart(spec.argv)
+    if not probe.port_option:
+        return _ProcessStart(spec.argv, probe.url)
+
+    port, metrics_port = pick_ports(2)
+    argv = (*spec.argv, probe.port_option.format(port=port))
+    url = probe.url.format(port=port)
+    if not probe.has_metrics:
+        return _ProcessStart(argv, url)
+
+    given = [word.partition("=")[2] for word in spec.argv if word.startswith("--metrics-address=")]
+    address = given[-1] if given else ""
+    if address in ("", f"{LOOPBACK}:0"):
+        address = f"{LOOPBACK}:{metrics_port}"
+    return _ProcessStart((*argv, f"--metrics-address={address}"), url, f"http://{address}/metrics")
 
 
 async def _watch(spec: ProcessSpec, process: asyncio.subprocess.Process) -> ProcessExit:

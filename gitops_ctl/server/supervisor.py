@@ -9,7 +9,7 @@ import os
 import signal
 import sys
 from collections.abc import Coroutine
-from contextlib import suppress
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -45,15 +45,16 @@ async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
     systemd = SystemdNotifier(os.environ, clock=clock, log=partial(_log, clock))
     reporting: asyncio.Task[None] | None = None
     with directory.lock():
-        system = _build_system(job, directory, clock)
+        system, watch = _build_system(job, directory, clock)
 
         async def run() -> None:
             nonlocal reporting
-            await system.start()
-            _log(clock, "ready at", system.url)
-            # It outlasts this task, so that the watchdog does not cut short a worker's last write.
-            reporting = asyncio.create_task(systemd.report_running(), name="systemd")
-            await system.keep_running()
+            async with watch:
+                await system.start()
+                _log(clock, "ready at", system.url)
+                # It outlasts this task, so that the watchdog does not cut short a worker's last write.
+                reporting = asyncio.create_task(systemd.report_running(), name="systemd")
+                await system.keep_running()
 
         running = asyncio.create_task(run(), name="system")
         stop_tasks = [
@@ -72,15 +73,19 @@ async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
                 task.cancel()
 
 
-def _build_system(job: SupervisorJob, directory: SystemDirectory, clock: Clock) -> "ProcessSystem | KindManager":
+def _build_system(
+    job: SupervisorJob, directory: SystemDirectory, clock: Clock
+) -> "tuple[ProcessSystem | KindManager, AbstractAsyncContextManager[None]]":
+    """Return the system of a job, and the context that announces its trouble."""
     # Imported lazily to keep `--help` fast.
     if job.binaries is not None:
         from gitops_ctl.server.process_system import ProcessSystem  # noqa: PLC0415
 
-        return ProcessSystem(job, job.binaries, clock=clock, log=partial(_log, clock))
+        system = ProcessSystem(job, job.binaries, clock=clock, log=partial(_log, clock))
+        return system, system.watch()
     from gitops_ctl.server.cluster.kind_manager import KindManager  # noqa: PLC0415
 
-    return KindManager(directory, clock=clock, log=partial(_log, clock))
+    return KindManager(directory, clock=clock, log=partial(_log, clock)), nullcontext()
 
 
 async def start_supervisor(job: SupervisorJob, *, clock: Clock) -> SystemState:

@@ -30,7 +30,7 @@ def spin(*_):
     while True: pass
 signal.signal(signal.SIGUSR1, block)
 signal.signal(signal.SIGUSR2, spin)
-server = socket.create_server(("127.0.0.1", int(sys.argv[-1].rpartition(":")[2])))
+server = socket.create_server(("127.0.0.1", int(sys.argv[1].rpartition(":")[2])))
 print("listens", flush=True)
 while True:
     with server.accept()[0] as connection:
