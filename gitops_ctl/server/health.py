@@ -2,13 +2,13 @@
 
 import asyncio
 import os
-import shutil
-from collections.abc import AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Final
 
+from gitops_ctl.app.trouble.model import Trouble
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.tasks import cancel_tasks
@@ -17,17 +17,17 @@ from gitops_ctl.server.cluster.store import QUOTA_BYTES, open_store
 from gitops_ctl.server.liveness.activity import read_activity
 from gitops_ctl.server.liveness.probe import API_SERVER, ETCD, ProbeResult, send_probe
 from gitops_ctl.server.processes import ProcessStatus
+from gitops_ctl.server.replacements import read_replacements
 from gitops_ctl.server.service.systemd import JOURNAL_HINT, SERVICE, read_service_state
 from gitops_ctl.server.state import SystemDirectory, SystemState
+from gitops_ctl.server.trouble import find_disk_trouble, find_replaced_processes
 
 _MIB: Final = 1024**2
-_DISK_WARNING_BYTES: Final = 1024 * _MIB
-_DISK_ERROR_BYTES: Final = 128 * _MIB
-"""etcd allocates its write-ahead log in files of 64 MB."""
 _EXPIRY_WARNING: Final = timedelta(days=90)
 """Warn of a certificate that expires within this time. Renewal is due earlier, so a warning means that it failed."""
+_REPLACED_WARNING: Final = timedelta(days=1)
 _MANY_RESTARTS: Final = 3
-_STORE_TIMEOUT_S: Final = 7.0
+_STORE_TIMEOUT_S: Final = 5.0
 _PROBE_TIMEOUT_S: Final = 4.0
 _HEARTBEAT_LIMIT_S: Final = 60.0
 
@@ -64,13 +64,15 @@ async def run_checks(directory: SystemDirectory, *, clock: Clock) -> AsyncIterat
 
     state = directory.state()
     has_store = directory.etcd.exists()
+    replaced = find_replaced_processes(read_replacements(directory), now=clock.wall(), within=_REPLACED_WARNING)
+
     # Begun now, so that its wait and that of the probes do not add up.
     store = asyncio.create_task(_check_store(directory, state))
     try:
-        yield "processes", await _check_processes(directory, state)
+        yield "processes", await _check_processes(directory, state) + _build_problems("processes", replaced)
         yield "certificates", list(_check_certificates(directory, clock.wall())) if has_store else []
         yield "encryption", list(_check_encryption(directory)) if has_store else []
-        yield "disk", list(_check_disk(directory))
+        yield "disk", _build_problems("disk", find_disk_trouble(directory))
         if state is not None:
             yield "store", await store
     finally:
@@ -212,12 +214,8 @@ def _check_encryption(directory: SystemDirectory) -> Iterator[SystemProblem]:
         )
 
 
-def _check_disk(directory: SystemDirectory) -> Iterator[SystemProblem]:
-    if (free := shutil.disk_usage(directory.path).free) < _DISK_WARNING_BYTES:
-        message = f"only {free // _MIB} MiB are free for {directory.path}"
-        yield SystemProblem(
-            "disk", free < _DISK_ERROR_BYTES, message, "free at least 1 GiB; the system then goes on by itself"
-        )
+def _build_problems(check: str, troubles: Sequence[Trouble]) -> list[SystemProblem]:
+    return [SystemProblem(check, trouble.is_error, trouble.message, trouble.fix) for trouble in troubles]
 
 
 async def _check_store(directory: SystemDirectory, state: SystemState | None) -> list[SystemProblem]:

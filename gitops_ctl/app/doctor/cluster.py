@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.app.doctor import devices, forges, product, sources
+from gitops_ctl.app.doctor import devices, forges, product, sources, trouble
 from gitops_ctl.app.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, find_manager
 from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
 from gitops_ctl.core.json_value import get_str
@@ -22,6 +22,8 @@ CLUSTER_CHECKS: Final[Mapping[str, Callable[[CheckedInstallation], AsyncIterator
     "syncs": sources.check_syncs,
     "workers": devices.check_workers,
     "secrets": devices.check_secrets,
+    "devices": trouble.check_devices,
+    "expiry": trouble.check_expiry,
 }
 
 

@@ -16,7 +16,7 @@ from gitops_ctl.app.doctor.cluster import Findings, check_cluster
 from gitops_ctl.cli.commands.transcript import fetch_transcript
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.database_watch import watch_database
-from gitops_ctl.cli.installation import choose_system, find_system_at, installation_options, load_installation
+from gitops_ctl.cli.installation import choose_system, installation_options, load_installation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -105,7 +105,7 @@ async def _run_checks(
         if system is not None:
             await _check_system(system, report)
         config = await load_installation(path, target.kubeconfig, target.context)
-        if system is None and (system := _find_system_at(config.host, target)):
+        if system is None and (system := _find_system_at(config.host)):
             await _check_system(system, report)
 
         async with connect(config) as client, watch_database(client, namespace=target.namespace):
@@ -129,14 +129,11 @@ def _check_programs() -> list[DoctorFinding]:
     ]
 
 
-def _find_system_at(url: str, target: ClusterTarget) -> SystemDirectory | None:
+def _find_system_at(url: str) -> SystemDirectory | None:
     """Return the local system whose API server has this URL, or None.
 
     A server is also found while it is stopped, and by the names in the kubeconfigs that it gave out.
     """
-    if running := find_system_at(url, None, target.kubeconfig):
-        return running
-
     system = find_system()
     if not os.access(system.path, os.R_OK):
         return None

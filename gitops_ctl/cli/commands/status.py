@@ -99,6 +99,7 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
     deadline_s = clock.boot_s() + _CHECK_WAIT_S
     shown: tuple[list[JsonObject], str] | None = None
     async with connect(target) as client, watch_database(client, namespace=target.namespace):
+        _warn_of_expiring_login(client)
         while True:
             items = await list_summaries(client, namespace=target.namespace)
             unserved = build_worker_hint(target)
@@ -118,6 +119,13 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
                 checks = (is_acceptable, is_running, is_in_progress, is_config_pending, is_controller_pending)
                 return 0 if not unserved and all(any(check(item) for check in checks) for item in items) else 1
             await clock.sleep(_REFRESH_S)
+
+
+def _warn_of_expiring_login(client: "KubeClient") -> None:
+    from gitops_ctl.app.trouble.expiry import find_own_login_trouble  # noqa: PLC0415 - slow to import
+
+    for trouble in find_own_login_trouble(client.config, now=client.clock.wall()):
+        echo(f"warning: {trouble.message}; {trouble.fix}", err=True)
 
 
 def build_worker_hint(target: ClusterTarget) -> str:

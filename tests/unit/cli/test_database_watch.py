@@ -12,6 +12,7 @@ from gitops_ctl.cli.commands import doctor, status
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden, Unavailable
+from gitops_ctl.kube.config import ClusterConfig
 
 
 @pytest.fixture(autouse=True)
@@ -24,7 +25,14 @@ async def wait_forever(*_arguments, **_options):
 
 
 def connect_without_database(_target):
-    return nullcontext(Mock(find=wait_forever, list_all=wait_forever, collect=wait_forever))
+    return nullcontext(
+        Mock(
+            config=ClusterConfig("https://gitops.example.net"),
+            find=wait_forever,
+            list_all=wait_forever,
+            collect=wait_forever,
+        )
+    )
 
 
 async def test_an_outage_in_the_middle_ends_the_block():

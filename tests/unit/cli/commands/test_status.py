@@ -5,7 +5,7 @@ import socket
 from contextlib import nullcontext
 from datetime import UTC, datetime
 from pathlib import Path
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 
@@ -26,6 +26,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.sync.status import SyncOutcome, build_status
 from gitops_ctl.trust.attribution.declared import SyncOwner, find_declared_document, parse_owner
 from tests.support.cluster.controllers import config_map
@@ -277,10 +278,14 @@ def test_foreign_text_moves_no_cursor_and_forges_no_line(
     assert all(line.isprintable() and not line.startswith("forged") for line in lines)
 
 
+def connect_to_nothing(_target):
+    return nullcontext(Mock(config=ClusterConfig("https://gitops.example.net")))
+
+
 async def test_a_watch_of_nothing_reports_it(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr("gitops_ctl.cli.commands.status.connect", nullcontext)
+    monkeypatch.setattr("gitops_ctl.cli.commands.status.connect", connect_to_nothing)
     monkeypatch.setattr("gitops_ctl.cli.commands.status.list_summaries", AsyncMock(side_effect=[[], EOFError]))
     monkeypatch.setattr("gitops_ctl.cli.commands.status._REFRESH_S", 0)
     with pytest.raises(EOFError):
@@ -331,7 +336,7 @@ async def test_a_source_is_ready_only_once_its_resolved_files_are_known_to_be_cu
 ) -> None:
     conditions = [{**READY, "status": "True"}, {**READY, "type": "ResolvedFilesStale", "reason": reason}]
     item = summarize_object(GIT_SOURCE.resource, {**SOURCE_TREE, "status": {"conditions": conditions}})
-    monkeypatch.setattr("gitops_ctl.cli.commands.status.connect", nullcontext)
+    monkeypatch.setattr("gitops_ctl.cli.commands.status.connect", connect_to_nothing)
     monkeypatch.setattr("gitops_ctl.cli.commands.status.list_summaries", AsyncMock(return_value=[item]))
     monkeypatch.setattr("gitops_ctl.cli.commands.status.fetch_manager_hint", AsyncMock(return_value=""))
     monkeypatch.setattr("gitops_ctl.cli.commands.status._CHECK_WAIT_S", 0)
