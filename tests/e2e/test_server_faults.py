@@ -1,30 +1,15 @@
 """A change to ten switches finishes without help, whichever process of the server is killed, and after a full disk."""
 
-import json
-
 import pytest
 
-from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.api.network_controllers import a_controller
-from tests.support.cluster.server import NAMESPACE, Server, run_server
-from tests.support.cluster.watched_site import Site, check_change
+from tests.support.cluster.server import run_server
+from tests.support.cluster.watched_site import CONTROLLER_WORKER, Site, check_change, start_controller_worker
 from tests.support.runner.processes import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
-CONTROLLER_WORKER = "campus-controller-worker"
 soak = pytest.mark.soak
-
-
-def start_controller_worker(server: Server) -> None:
-    """Its controller never answers: only the process matters here."""
-    file = server.home / "controller.json"
-    endpoint = f"https://127.0.0.1:{pick_ports(1)[0]}"
-    file.write_text(json.dumps(a_controller(namespace=NAMESPACE, type="catalyst-center", endpoint=endpoint)))
-    server.run_kubectl("create", "secret", "generic", "login", "--from-literal=username=a", "--from-literal=password=b")
-    server.run_kubectl("create", "-f", str(file))
-    until(lambda: CONTROLLER_WORKER in server.wait_for_state().processes, timeout_s=120)
 
 
 @pytest.fixture(scope="module")

@@ -1,6 +1,7 @@
-"""A server with ten switches, at whose requests a test can cause a fault."""
+"""A server with switches, at whose requests a test can cause a fault."""
 
 import itertools
+import json
 import os
 import signal
 import threading
@@ -10,12 +11,15 @@ from contextlib import suppress
 from lxml import etree
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from tests.support.api.network_controllers import a_controller
 from tests.support.cluster.server import NAMESPACE, Server
 from tests.support.runner.processes import is_running, until
 
 DATA = "iosxe: {{global: {{configuration: {{vlan: {{vlans: [{{id: 30, name: {0}}}, {{id: 31, name: {0}}}]}}}}}}}}\n"
+CONTROLLER_WORKER = "campus-controller-worker"
 FULL_FOR_S = 25
 """Longer than a Lease of the manager."""
 
@@ -39,9 +43,9 @@ class WatchedSwitch(SimulatedSwitch):
 class Site:
     """The server and its switches."""
 
-    def __init__(self, server: Server) -> None:
+    def __init__(self, server: Server, *, size: int = 10) -> None:
         self.server, self.value = server, ""
-        self.switches = [WatchedSwitch(f"sw{number}", self._count) for number in range(10)]
+        self.switches = [WatchedSwitch(f"sw{number}", self._count) for number in range(size)]
         self.was_struck = threading.Event()
         self._rounds, self._lock = itertools.count(), threading.Lock()
         self._due: tuple[str, int, Callable[[], None]] | None = None
@@ -77,9 +81,9 @@ class Site:
     def wait_until_landed(self) -> None:
         """Only reads, so that it is no help."""
         until(lambda: all(item.show("startup").count(self.value) == 2 for item in self.switches), timeout_s=600)
-        until(self._is_in_sync, timeout_s=400)
+        until(self.is_in_sync, timeout_s=400)
 
-    def _is_in_sync(self) -> bool:
+    def is_in_sync(self) -> bool:
         configs = self.server.list_objects(IOSXE_CONFIG.path(NAMESPACE))
         current = [
             item for item in configs if item["status"].get("observedGeneration") == item["metadata"]["generation"]
@@ -106,6 +110,16 @@ class Site:
     def free_disk_later(self) -> None:
         """The disk is freed after a time, since the change may or may not get on without it."""
         threading.Timer(FULL_FOR_S, (self.server.directory.path / "filler").unlink).start()
+
+
+def start_controller_worker(server: Server) -> None:
+    """Its controller never answers: only the process matters here."""
+    file = server.home / "controller.json"
+    endpoint = f"https://127.0.0.1:{pick_ports(1)[0]}"
+    file.write_text(json.dumps(a_controller(namespace=NAMESPACE, type="catalyst-center", endpoint=endpoint)))
+    server.run_kubectl("create", "secret", "generic", "login", "--from-literal=username=a", "--from-literal=password=b")
+    server.run_kubectl("create", "-f", str(file))
+    until(lambda: CONTROLLER_WORKER in server.wait_for_state().processes, timeout_s=120)
 
 
 def check_change(site: Site, expected: dict[str, tuple[str, str]], url: str) -> None:
