@@ -5481,6 +5481,10 @@ spec:
                 x-kubernetes-validations:
                 - message: keys of this domain cannot be given to a source
                   rule: '!self.matches(r''(^|\.)(kubernetes\.io|k8s\.io|topology\.gpustack\.ai|feature\.gpustack\.ai|fabric\.topograph\.run|accelerator\.topograph\.run)/$'')'
+              detectHardware:
+                type: boolean
+                description: Give the selected Nodes hardware labels from their resources and NVIDIA's labels, unless they
+                  have GPUStack's.
               nodeLabels:
                 description: Use the labels that the Nodes already have. Set it to `{}` to select this source type.
                 type: object
@@ -5846,6 +5850,10 @@ spec:
                 x-kubernetes-validations:
                 - message: keys of this domain cannot be given to a source
                   rule: '!self.matches(r''(^|\.)(kubernetes\.io|k8s\.io|topology\.gpustack\.ai|feature\.gpustack\.ai|fabric\.topograph\.run|accelerator\.topograph\.run)/$'')'
+              detectHardware:
+                type: boolean
+                description: Give the selected Nodes hardware labels from their resources and NVIDIA's labels, unless they
+                  have GPUStack's.
               nodeLabels:
                 description: Use the labels that the Nodes already have. Set it to `{}` to select this source type.
                 type: object

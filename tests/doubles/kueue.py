@@ -421,8 +421,13 @@ def _usable(node: Tree, tolerations: Any) -> bool:
     """Ready, schedulable, and without a taint that is not tolerated."""
     spec = node.get("spec", {})
     open_taints = [each for each in spec.get("taints", ()) if each["effect"] in ("NoSchedule", "NoExecute")]
-    tolerated = any(each.get("operator") == "Exists" and not each.get("key") for each in tolerations)
-    return condition(node, "Ready") == "True" and not spec.get("unschedulable") and (tolerated or not open_taints)
+    tolerated = all(any(_tolerates(each, taint) for each in tolerations) for taint in open_taints)
+    return condition(node, "Ready") == "True" and not spec.get("unschedulable") and tolerated
+
+
+def _tolerates(toleration: Tree, taint: Tree) -> bool:
+    has_value = toleration.get("operator") == "Exists" or toleration.get("value") == taint.get("value")
+    return has_value and all(toleration.get(name, taint[name]) == taint[name] for name in ("key", "effect"))
 
 
 def _named(trees: list[Tree]) -> dict[str, Tree]:

@@ -188,6 +188,8 @@ class TopologySourceSpec(Model):
     """Label keys of the topology levels, coarsest first. `kubernetes.io/hostname` is appended automatically."""
     additional_write_prefix: WritePrefix = ""
     """An additional label prefix that snapshots may write, including its trailing slash."""
+    detect_hardware: bool | None = None
+    """Give the selected Nodes hardware labels from their resources and NVIDIA's labels, unless they have GPUStack's."""
     node_labels: NodeLabelsSource | None = None
     config_map: ConfigMapSource | None = None
     webhook: WebhookSource | None = None

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
-from gitops_ctl.core.conditions import get_condition, get_ready_condition, is_true
+from gitops_ctl.core.conditions import get_condition, get_ready_condition
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, MODEL_DEPLOYMENT, TOPOLOGY_SOURCE
@@ -66,14 +66,17 @@ def source_summary(obj: JsonObject) -> JsonObject:
     """Return the JSON summary of a TopologySource for `status`."""
     status = get_object(obj, "status")
     ready, valid = get_ready_condition(obj), get_condition(status, "Valid") or EMPTY
-    message = get_str(valid, "message") if not is_true(status, "Ready") else ""
+    cause = get_str(valid, "message")
+    message = get_str(ready, "message")
+    if cause not in message:
+        message = "; ".join(filter(None, (cause, message)))
     return {
         "kind": "TopologySource",
         "namespace": "",
         "name": get_str(obj, "metadata", "name"),
         "ready": get_str(ready, "status", default="Unknown"),
         "reason": get_str(ready, "reason"),
-        "message": message or get_str(ready, "message"),
+        "message": message,
         "revision": get_str(status, "lastSuccessfulRevision"),
         "since": get_str(ready, "lastTransitionTime"),
         "sourceKind": get_str(status, "sourceKind"),

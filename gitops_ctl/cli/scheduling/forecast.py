@@ -70,7 +70,11 @@ def _source_text(source: SourceChange) -> str:
     if source.revision:
         parts.append(f"revision {source.revision}, {pluralize(source.described, 'Node')} described")
     if source.reason and source.reason != "Observed":
-        later = ", and lose its labels when maxStaleness is over" if source.reason == "Stale" else ""
+        later = (
+            ", and lose its labels when maxStaleness is over and its flavors are idle"
+            if source.reason == "Stale"
+            else ""
+        )
         parts.append(f"would be {source.reason}{later}")
     return "; ".join([*parts, *([source.message] if source.message else [])])
 

@@ -105,13 +105,17 @@ _FLAGS: Final = (
         help="NodeFeature writes per second and source; 0 is unlimited.  [default: 0]",
     ),
     _boolean_flag(
-        "require-drain-approval", "Require a consent or a drain window in Git for a drain that evicts.  [default: no]"
+        "require-drain-approval", "Require a consent or a drain window in Git for a drain that evicts.  [default: yes]"
     ),
     click.option(
         "--drain-warn-after",
         type=_Duration(),
         default=None,
         help="Report a drain as stuck after this time.  [default: 15m]",
+    ),
+    _boolean_flag("await-labels", "Report a source as Ready only while its labels are on the Nodes.  [default: yes]"),
+    _boolean_flag(
+        "tolerate-every-taint", "Let new flavors tolerate all taints if their queues declare none.  [default: no]"
     ),
     _boolean_flag("mixed-on-node", "Count Nodes with accelerators toward CPU flavors too.  [default: yes]"),
     click.option(
@@ -134,8 +138,9 @@ _FLAGS: Final = (
 _REFERENCE: Final = click.option(
     "--reference-defaults/--no-reference-defaults",
     default=None,
-    help="Use the defaults of gpustack-operator: profiles change while a source is stale, and large removals, a "
-    "missing nodes field and a short maxStaleness are not checked.  [default: no]",
+    help="Use the defaults of gpustack-operator: drains need no consent, new flavors tolerate every taint, a source "
+    "does not wait for its labels, profiles change while it is stale, and large removals, a missing nodes field and a "
+    "short maxStaleness are not checked.  [default: no]",
 )
 
 
@@ -225,6 +230,8 @@ _NAMES: Final = (
     "hold_before_drop",
     "write_rate",
     "require_drain_approval",
+    "await_labels",
+    "tolerate_every_taint",
     "mixed_on_node",
     "drain_when_no_flavors",
     "mirror_devices_profile",

@@ -1,6 +1,6 @@
 """Trimmed informer entries that keep only what the planners need.
 
-Clusters have thousands of Nodes, so only a Node's labels and deletion state are kept, and shared strings are interned.
+Clusters have thousands of Nodes, so only a Node's labels, resources and taints are kept, and shared strings are interned.
 Nothing is kept of ConfigMaps and Secrets; only their change events matter.
 """
 
@@ -10,6 +10,7 @@ from sys import intern
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.scheduling.names import SOURCE_UID
+from gitops_ctl.clusters.scheduling.node_resources import NO_RESOURCES, NodeResources
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.node_features import get_controller, get_node_name
 from gitops_ctl.core.ids import is_terminating
@@ -27,6 +28,7 @@ class CachedNode:
 
     labels: Labels
     is_deleted: bool = False
+    resources: NodeResources = NO_RESOURCES
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,10 +51,10 @@ class CachedFeature:
 
 
 def trim_node(obj: JsonObject) -> CachedNode:
-    """Return the cache entry of a Node: its labels, and whether it is being deleted."""
+    """Return the cache entry of a Node: its labels and resources, and whether it is being deleted."""
     labels = get_object(obj, "metadata", "labels")
     kept = {intern(key): intern(value) for key, value in labels.items() if isinstance(value, str)}
-    return CachedNode(kept, is_terminating(obj))
+    return CachedNode(kept, is_terminating(obj), NodeResources.from_json(obj))
 
 
 def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:

@@ -22,6 +22,8 @@ from gitops_ctl.clusters.scheduling.names import PROFILE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.convergence import remaining_wait_s
 from gitops_ctl.clusters.scheduling.queues.model import MARK as QUEUE_MARK
+from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
+from gitops_ctl.clusters.scheduling.queues.pending import list_pinned_flavors
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.topologies.plan import MARK as TOPOLOGY_MARK
 from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type
@@ -51,6 +53,7 @@ class SchedulingCaches:
 
     Attributes:
         missed: the areas, such as `flavors`, in which a reconcile was skipped because the caches were not ready.
+        pools: the managed queues as last seen by their informer.
     """
 
     def __init__(self, client: KubeClient, *, options: SchedulingOptions, timing: InformerTiming | None = None) -> None:
@@ -64,7 +67,7 @@ class SchedulingCaches:
                 client, resource, trim=trim_to_nothing, namespace=namespace, timing=timing, metadata_only=True
             )
 
-        self.nodes: Informer[CachedNode] = Informer(client, NODE, trim=trim_node, timing=timing, metadata_only=True)
+        self.nodes: Informer[CachedNode] = Informer(client, NODE, trim=trim_node, timing=timing)
         self.nodes.cache.add_index(PROFILE_INDEX, lambda _key, cached: cached.labels.get(PROFILE, "").split())
         self.sources = whole(TOPOLOGY_SOURCE)
         self._clock = client.clock
@@ -78,6 +81,8 @@ class SchedulingCaches:
         self.kueue = OptionalApi(client, (self.topologies, self.flavors, self.queues, self.checks))
         self.nfd = OptionalApi(client, (self.features,))
         self.missed: set[str] = set()
+        self.pools: dict[NamespacedName, ManagedQueue] = {}
+        self._options = options
         self._needs_checks = bool(options.admission_checks)
 
     def _trim_feature(self, obj: JsonObject) -> CachedFeature:
@@ -112,19 +117,19 @@ class SchedulingCaches:
 
     @property
     def profiles_ready(self) -> bool:
-        """True if the caches of Nodes, TopologySources and Topologies are usable, which profiles need."""
-        return self.nodes.usable and self.sources.usable and self.topologies.usable
+        """True if the caches of Nodes, TopologySources, Topologies and queues are usable, which profiles need."""
+        return self.nodes.usable and self.sources.usable and self.topologies.usable and self.queues.usable
 
     @property
     def flavors_ready(self) -> bool:
-        """True if the caches of Nodes and ResourceFlavors are usable, which the flavor reconciler needs."""
-        return self.nodes.usable and self.flavors.usable
+        """True if the caches of Nodes, ResourceFlavors and queues are usable, which the flavor reconciler needs."""
+        return self.nodes.usable and self.flavors.usable and self.queues.usable
 
     @property
     def queues_ready(self) -> bool:
         """True if all caches that the ClusterQueue reconciler needs are usable."""
         checks = self.checks.usable or not self._needs_checks
-        return self.profiles_ready and self.flavors_ready and self.features_ready and self.queues.usable and checks
+        return self.profiles_ready and self.flavors_ready and self.features_ready and checks
 
     def readiness(self) -> Mapping[str, bool]:
         """Return whether the caches are ready, for each area: sources, features, profiles, flavors and queues."""
@@ -154,6 +159,15 @@ class SchedulingCaches:
     def node_labels(self) -> Mapping[str, Labels]:
         """Return a new mapping with the labels of every Node, by name."""
         return {key.name: cached.labels for key, cached in self.nodes.cache.items()}
+
+    def list_pinned_flavors(self) -> frozenset[str]:
+        """Return the flavors that must not change because Workloads run in them."""
+        return list_pinned_flavors(self.pools.values(), options=self._options)
+
+    @property
+    def is_usage_known(self) -> bool:
+        """True if all queues are known. If Kueue is not installed, there are none."""
+        return self.queues.usable or self.kueue.is_absent
 
     def objects(self, informer: Informer[JsonObject]) -> tuple[JsonObject, ...]:
         """Return all cached objects of one informer."""

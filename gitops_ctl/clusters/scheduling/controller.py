@@ -93,9 +93,7 @@ class SchedulingController(ManagedController):
     def drains(self) -> Mapping[str, float | None]:
         """Return the age in seconds of each running drain of a ClusterQueue, by queue name; None if it is unknown."""
         now = self._clock.wall()
-        return {
-            key.name: drain_age_s(queue, now=now) for key, queue in self._handlers.pools.items() if is_draining(queue)
-        }
+        return {key.name: drain_age_s(queue, now=now) for key, queue in self.caches.pools.items() if is_draining(queue)}
 
     def _build_controllers(self, client: KubeClient) -> list[WiredController]:
         """Return one controller for each field of `WorkQueues`, in the same order."""
@@ -188,6 +186,7 @@ class SchedulingController(ManagedController):
             nodes=lambda: caches.node_labels() if caches.nodes.usable else None,
             sources=lambda: caches.objects(caches.sources) if caches.sources.usable else None,
             features=lambda: caches.feature_objects() if caches.features.usable else None,
+            pinned_flavors=lambda: caches.list_pinned_flavors() if caches.is_usage_known else None,
             clock=client.clock,
             emit=emit,
             require_leader=require_leader,

@@ -4,20 +4,23 @@ A handler compares the old and new object and enqueues keys, mostly with a short
 one reconcile. A status write enqueues only the reconcilers that wait for that status or own it.
 """
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.cached import CachedFeature, CachedNode, node_object
 from gitops_ctl.clusters.scheduling.caches import cluster_key
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
+from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
 from gitops_ctl.clusters.scheduling.names import PROFILE
+from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN, DRAIN_WINDOW
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, is_managed
+from gitops_ctl.clusters.scheduling.queues.pending import list_pinned_flavors
 from gitops_ctl.clusters.scheduling.queues.plan import pool_nodes, queues_for_flavor
 from gitops_ctl.clusters.scheduling.sources.triggers import (
     DEDUPLICATION_S,
     SourceReference,
+    list_delivering_sources,
     sources_for_feature,
     sources_for_node,
     sources_for_reference,
@@ -60,7 +63,7 @@ class EventHandlers:
         self._options = deps.options
         self._work = work
         self._topologies = topologies
-        self._pools: dict[NamespacedName, ManagedQueue] = {}
+        self._pools = deps.caches.pools
 
     def register(self) -> None:
         """Register the handlers with the informers."""
@@ -90,6 +93,8 @@ class EventHandlers:
             self._work.flavors.add_after(cluster_key(name), FLAVOR_S)
         sources = self._caches.objects(self._caches.sources)
         self._enqueue_sources(sources_for_node(sources, node_object(old), node_object(new)))
+        if self._options.await_labels and old is not None and new is not None:
+            self._enqueue_sources(list_delivering_sources(self._profiles.sources, old.labels, new.labels))
         self._enqueue_node_queues(change.key.name, old, new)
         before = old.labels.get(PROFILE, "") if old is not None else ""
         if before and (new is None or new.labels.get(PROFILE) != before):
@@ -105,6 +110,8 @@ class EventHandlers:
         if self._profiles.update_source(change.key.name, new):
             for key in self._caches.nodes.cache:
                 self._work.nodes.add(key)
+            if self._caches.list_pinned_flavors():
+                self._enqueue_all_queues()  # a pinned Node is not relabelled, so no Node event follows
 
     def on_feature(self, change: CacheChange[CachedFeature]) -> None:
         """Enqueue the source that controls a NodeFeature, and the queues that now wait for its labels."""
@@ -132,8 +139,7 @@ class EventHandlers:
             if topology_name(self._profiles.get(key, cached).name) == change.key.name:
                 # Delay it: the Node for which the Topology was created may be getting its label right now.
                 self._work.nodes.add_after(key, DEDUPLICATION_S)
-        for key in self._pools:
-            self._work.queues.add_after(key, QUEUE_S)
+        self._enqueue_all_queues()
 
     def on_flavor(self, change: CacheChange[JsonObject]) -> None:
         """Enqueue a changed ResourceFlavor and its queues, and its Topology if the flavor was deleted.
@@ -157,10 +163,12 @@ class EventHandlers:
         write may send it long after another has taken over.
         """
         old, new = change.values
+        known = self._pools.get(change.key)
         if new is None or not is_managed(new):
             self._pools.pop(change.key, None)
         else:
             self._pools[change.key] = ManagedQueue.from_json(new)
+        self._enqueue_dependents(known, self._pools.get(change.key))
         if (
             old is None
             or new is None
@@ -175,10 +183,24 @@ class EventHandlers:
             for key in self._pools:
                 self._work.queues.add(key)
 
-    @property
-    def pools(self) -> Mapping[NamespacedName, ManagedQueue]:
-        """The managed queues as last seen by their informer."""
-        return self._pools
+    def _enqueue_dependents(self, old: ManagedQueue | None, new: ManagedQueue | None) -> None:
+        """Enqueue what a queue's change may let through: it pins flavors, declares their taints and has consents."""
+        before, after = (list_pinned_flavors(filter(None, [queue]), options=self._options) for queue in (old, new))
+        for flavor in before - after:
+            self._work.flavors.add(cluster_key(flavor))
+            for node in self._flavor_index.list_nodes(flavor):
+                self._work.nodes.add(cluster_key(node))
+
+        is_redeclared = _get_declarations(old) != _get_declarations(new)
+        if is_redeclared:
+            for key in self._caches.flavors.cache:
+                self._work.flavors.add(key)
+        if is_redeclared or before - after:
+            self._enqueue_all_queues()
+
+    def _enqueue_all_queues(self) -> None:
+        for key in self._pools:
+            self._work.queues.add_after(key, QUEUE_S)
 
     def _on_reference(self, kind: str, key: NamespacedName) -> None:
         sources = self._caches.objects(self._caches.sources)
@@ -209,6 +231,12 @@ class EventHandlers:
 def _content(flavor: JsonObject) -> tuple[object, ...]:
     metadata = get_object(flavor, "metadata")
     return flavor.get("spec"), metadata.get("labels"), metadata.get("annotations"), is_terminating(flavor)
+
+
+def _get_declarations(queue: ManagedQueue | None) -> tuple[object, ...]:
+    if queue is None:
+        return ()
+    return queue.labels, *map(queue.annotations.get, (TOLERATE_TAINTS, ALLOW_DRAIN, DRAIN_WINDOW))
 
 
 def _trigger_fields(queue: JsonObject) -> tuple[object, ...]:

@@ -33,6 +33,8 @@ ACCELERATABLE: Final = "feature.gpustack.ai/acceleratable"
 CPU_ONLY: Final = "feature.gpustack.ai/cpu-only"
 GENERAL: Final = "general.feature.gpustack.ai/"
 ACCELERATOR: Final = "acceleratable.feature.gpustack.ai/"
+DETECTED: Final = f"{GENERAL}detected"
+"""The CPU type of a Node whose hardware labels the controller wrote."""
 
 MAX_LEVELS: Final = 16
 MAX_LABEL_LENGTH: Final = 63

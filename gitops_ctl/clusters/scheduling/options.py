@@ -20,6 +20,8 @@ class SchedulingOptions:
         drain_warn_after_s: the seconds after which a drain is reported as stuck.
         write_rate: NodeFeature writes per second and source; 0 is unlimited.
         model_namespaces: the namespaces in which ModelDeployments run; none disables their controller.
+        await_labels: a source is Ready only once its labels are on the Nodes.
+        tolerate_every_taint: a new flavor tolerates all taints unless its queues declare some.
     """
 
     worker_namespace: str = WORKER_NAMESPACE
@@ -31,7 +33,7 @@ class SchedulingOptions:
     short_staleness: ShortStaleness = "warn"
     sort_fabric_tiers: bool = False
     hold_before_drop: bool = False
-    require_drain_approval: bool = False
+    require_drain_approval: bool = True
     drain_warn_after_s: int = 15 * 60
     mixed_on_node: bool = True
     admission_checks: tuple[str, ...] = ()
@@ -39,10 +41,18 @@ class SchedulingOptions:
     write_rate: int = 0
     model_namespaces: tuple[str, ...] = ()
     mirror_devices_profile: bool = False
+    await_labels: bool = True
+    tolerate_every_taint: bool = False
 
     @classmethod
     def upstream_defaults(cls) -> Self:
         """Return the options for `--reference-defaults`, which turns off the safeguards that gpustack-operator lacks."""
         return cls(
-            keep_profile_while_stale=False, snapshot_drop_percent=100, require_nodes=False, short_staleness="off"
+            keep_profile_while_stale=False,
+            snapshot_drop_percent=100,
+            require_nodes=False,
+            short_staleness="off",
+            require_drain_approval=False,
+            await_labels=False,
+            tolerate_every_taint=True,
         )

@@ -14,14 +14,18 @@ from gitops_ctl.clusters.scheduling.explain.decisions import (
     hostname_clashes,
 )
 from gitops_ctl.clusters.scheduling.explain.forecast import LiveCluster
+from gitops_ctl.clusters.scheduling.explain.preview import ProposedInventory, relabel_nodes
 from gitops_ctl.clusters.scheduling.flavors.hardware import compute_node_flavors
 from gitops_ctl.clusters.scheduling.names import HOSTNAME, PROFILE
+from gitops_ctl.clusters.scheduling.node_resources import parse_node_resources
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.convergence import LABEL_WAIT_S, PublishedLabels, check_convergence
 from gitops_ctl.clusters.scheduling.profiles.plan import NodeProfile, compute_profile
 from gitops_ctl.clusters.scheduling.queues.drain import vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, DesiredQueue, UnsettledNodes
-from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas, is_managed
+from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas, parse_managed_queues
+from gitops_ctl.clusters.scheduling.queues.notes import list_notes
+from gitops_ctl.clusters.scheduling.queues.pending import find_pending_changes, list_left_flavors, list_pinned_flavors
 from gitops_ctl.clusters.scheduling.queues.plan import QueueInputs, QueuePlan, plan_queue, pool_nodes
 from gitops_ctl.clusters.scheduling.queues.workload import (
     KueueWorkload,
@@ -87,7 +91,8 @@ def queue_lines(
 def build_queue_inputs(live: LiveCluster) -> QueueInputs:
     """Return what the ClusterQueue planner needs of a live cluster: flavors, Topology names and Node labels."""
     topologies = frozenset(get_str(obj, "metadata", "name") for obj in live.topologies)
-    return QueueInputs(live.flavors or (), topologies, {name: get_labels(node) for name, node in live.nodes.items()})
+    nodes = {name: get_labels(node) for name, node in live.nodes.items()}
+    return QueueInputs(live.flavors or (), topologies, nodes, parse_node_resources(live.nodes))
 
 
 def compute_desired(
@@ -103,7 +108,19 @@ def compute_desired(
     if isinstance(plan, QueuePlan):
         vacated = vacated_flavors(queue.managed.groups, plan.groups, before=None, members=plan.members or {})
     pool = pool_nodes(queue, inputs.nodes, options=options)
-    return DesiredQueue(plan, _find_unsettled(pool, live, now, options), queue.managed.checks, vacated, bool(pool))
+
+    sources = _sources(live, now)
+    staying = {name: labels for name, labels in inputs.nodes.items() if not is_terminating(live.nodes[name])}
+    profiles = {name: compute_profile(labels, sources, options=options).name for name, labels in staying.items()}
+    relabelled = relabel_nodes(ProposedInventory(staying, sources, inputs.resources), profiles)
+    changes = find_pending_changes(
+        queue, parse_managed_queues(live.queues), inputs, relabelled, now=now, options=options
+    )
+
+    awaited = {name: profile for name, profile in profiles.items() if name not in changes.pinned}
+    unsettled = _find_unsettled({name: pool[name] for name in pool if name in staying}, awaited, live, now)
+    notes = list_notes(queue, plan, inputs, options=options)
+    return DesiredQueue(plan, unsettled, queue.managed.checks, vacated, bool(pool), changes.drain, notes)
 
 
 def _sources(live: LiveCluster, now: datetime) -> tuple[TopologySource, ...]:
@@ -111,20 +128,16 @@ def _sources(live: LiveCluster, now: datetime) -> tuple[TopologySource, ...]:
 
 
 def _find_unsettled(
-    pool: Mapping[str, Labels], live: LiveCluster, now: datetime, options: SchedulingOptions
+    pool: Mapping[str, Labels], profiles: Mapping[str, str], live: LiveCluster, now: datetime
 ) -> UnsettledNodes | None:
-    sources = _sources(live, now)
-    staying = {name: labels for name, labels in pool.items() if not is_terminating(live.nodes[name])}
-    profiles = {name: compute_profile(labels, sources, options=options).name for name, labels in staying.items()}
-    convergence = check_convergence(
-        staying, profiles=profiles, published=_published_labels(sources, live), now_s=now.timestamp()
-    )
+    published = _published_labels(_sources(live, now), live)
+    convergence = check_convergence(pool, profiles=profiles, published=published, now_s=now.timestamp())
     nodes = tuple(name for name, _ in convergence.pending)
     return UnsettledNodes(*convergence.pending[0], since_s=0.0, nodes=nodes) if nodes else None
 
 
 def _published_labels(sources: Iterable[TopologySource], live: LiveCluster) -> Iterator[PublishedLabels]:
-    ready = [source.uid for source in sources if source.writes and source.ready[0] == "True"]
+    ready = [source.uid for source in sources if source.writes and source.is_applied]
     for obj in live.features:
         if any(is_owned(obj, uid) for uid in ready):
             until_s = last_write_time(obj).timestamp() + LABEL_WAIT_S
@@ -191,10 +204,15 @@ def _serving_lines(
     }
     pools = [
         queue
-        for queue in map(ManagedQueue.from_json, filter(is_managed, live.queues))
+        for queue in parse_managed_queues(live.queues)
         if name in pool_nodes(queue, {name: labels}, options=options)
     ]
     for queue in sorted(pools, key=lambda item: item.name):
+        left = list_left_flavors(labels, {**labels, PROFILE: profile.name}, options=options)
+        if pinned := sorted(left & list_pinned_flavors([queue], options=options)):
+            text = f"keeps it in flavor {', '.join(pinned)} until that is idle or a drain is approved"
+            yield ExplanationLine(f"queue {queue.name}", text)
+            continue
         served = sorted(node_flavors & flavor_quotas(queue.managed.groups).keys())
         text = (
             f"serves it through flavor {', '.join(served)}"

@@ -1,7 +1,7 @@
 """Explain how the profile of a Node and the plan of a queue were computed."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from gitops_ctl.clusters.scheduling.flavors.hardware import compute_node_flavors
@@ -93,7 +93,9 @@ def explain_queue(
         for name, quota in flavor_quotas(plan.groups).items():
             nodes = sum(flavor == name for flavor in (plan.members or {}).values())
             yield ExplanationLine(f"flavor {name}", f"{nodes} Nodes, quota {format_quantity(quota)}")
-        yield from _removal_lines(queue, desired, now, options)
+        for group in plan.groups:
+            yield ExplanationLine("resources", ", ".join(group.resources))
+    yield from _removal_lines(queue, desired, now, options)
     if desired.unsettled is not None:
         yield ExplanationLine("unsettled", desired.unsettled.message)
         if len(desired.unsettled.nodes) > 1:
@@ -119,6 +121,8 @@ def explain_queue(
 def _removal_lines(
     queue: ManagedQueue, desired: DesiredQueue, now: datetime, options: SchedulingOptions
 ) -> Iterator[ExplanationLine]:
+    if desired.pending is not None:
+        desired = replace(desired, plan=desired.pending.target, vacated=desired.pending.flavors)
     if isinstance(desired.plan, PlanRejection):
         return
     dropped = dropped_flavors(queue.managed.groups, desired.plan.groups)

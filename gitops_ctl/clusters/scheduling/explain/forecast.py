@@ -24,6 +24,8 @@ from gitops_ctl.clusters.scheduling.explain.preview import (
     project_labels,
 )
 from gitops_ctl.clusters.scheduling.flavors.plan import MARK as FLAVOR_MARK
+from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
+from gitops_ctl.clusters.scheduling.node_resources import parse_node_resources
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import (
     DESIRED_POLICY,
@@ -31,7 +33,9 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     ManagedQueue,
     discriminators,
     is_managed,
+    parse_managed_queues,
 )
+from gitops_ctl.clusters.scheduling.queues.pending import list_pinned_flavors
 from gitops_ctl.clusters.scheduling.queues.workload import (
     KueueWorkload,
     count_workloads,
@@ -59,7 +63,7 @@ PROJECTED: Final = "nfd.node.kubernetes.io/feature-labels"
 """Node annotation that lists the labels which NFD has set and removes once they are no longer requested."""
 
 _ANNOTATIONS_OF_GIT: Final = frozenset(
-    {DESIRED_POLICY, ANNOTATION_ALLOW_DRAIN, ANNOTATION_DRAIN_WINDOW, ANNOTATION_ALLOW_NODE_DROP}
+    {DESIRED_POLICY, ANNOTATION_ALLOW_DRAIN, ANNOTATION_DRAIN_WINDOW, ANNOTATION_ALLOW_NODE_DROP, TOLERATE_TAINTS}
 )
 """The annotations that affect scheduling and are removed when the document no longer has them."""
 
@@ -211,9 +215,8 @@ def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, o
         for change, obj in queues.values()
         if change is not DocumentChange.REMOVED and is_managed(obj)
     ]
-    preview = build_preview(
-        labels, ProposedInventory(nodes, selected), staying, flavors=_managed_flavors(live.flavors), options=options
-    )
+    inventory = ProposedInventory(nodes, selected, parse_node_resources(live.nodes), live.flavors or ())
+    preview = build_preview(labels, inventory, staying, flavors=_managed_flavors(live.flavors), options=options)
     return Forecast(
         tuple(_source_change(obj, change, evaluated.get(name)) for name, (change, obj) in sorted(sources.items())),
         tuple(_label_changes(labels, nodes)),
@@ -267,9 +270,9 @@ class _SourceEvaluator:
         return self._plan(obj, read, kept)
 
     def _plan(self, obj: JsonObject, read: str | SnapshotFailure, kept: Mapping[str, Labels]) -> _SourceResult:
-        cluster = SourceInputs(
-            self.labels, tuple(TopologySource.from_json(other) for other in self.sources.values()), self.live.features
-        )
+        sources = tuple(map(TopologySource.from_json, self.sources.values()))
+        pinned = list_pinned_flavors(parse_managed_queues(self.live.queues), options=self.options)
+        cluster = SourceInputs(self.labels, sources, self.live.features, pinned)
         decision = plan_source(obj, read, cluster, now=self.now, options=self.options).decision
         if decision is None:
             return _SourceResult(("False", "Terminating"))

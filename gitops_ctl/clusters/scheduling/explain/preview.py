@@ -4,28 +4,33 @@ Profiles, flavors and queues are computed offline, as the reconcilers would comp
 """
 
 import enum
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field
 from fractions import Fraction
 
-from gitops_ctl.clusters.scheduling.flavors.plan import build_flavor, compute_flavors
+from gitops_ctl.clusters.scheduling.flavors.plan import compute_flavors
 from gitops_ctl.clusters.scheduling.names import PROFILE
+from gitops_ctl.clusters.scheduling.node_resources import NO_RESOURCES, NodeResources
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.profiles.labels import compute_own_labels, merge_own_labels
 from gitops_ctl.clusters.scheduling.profiles.plan import compute_profile
 from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN, dropped_flavors, plan_digest, vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, flavor_quotas
+from gitops_ctl.clusters.scheduling.queues.pending import list_left_flavors, list_outdated_flavors, predict_inputs
 from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, QueuePlan, plan_queue
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
-from gitops_ctl.clusters.scheduling.topologies.plan import topology_name
+from gitops_ctl.core.json_value import JsonObject
 
 
 @dataclass(frozen=True, slots=True)
 class ProposedInventory:
-    """The Nodes with their proposed labels, and the sources that select them."""
+    """The Nodes with their proposed labels, the sources that select them, and what a commit does not change."""
 
     nodes: Mapping[str, Labels]
     sources: tuple[TopologySource, ...]
+    resources: Mapping[str, NodeResources] = field(default_factory=dict)
+    live_flavors: tuple[JsonObject, ...] = ()
 
 
 class QueueOutcome(enum.StrEnum):
@@ -106,10 +111,19 @@ def project_labels(
     }
 
 
+def relabel_nodes(inventory: ProposedInventory, profiles: Mapping[str, str]) -> Mapping[str, Labels]:
+    """Return the labels of each Node once the controller has written its profile and its detected hardware."""
+    relabelled = {}
+    for name, labels in inventory.nodes.items():
+        own = compute_own_labels(labels, inventory.resources.get(name, NO_RESOURCES), profiles[name], inventory.sources)
+        relabelled[name] = merge_own_labels(labels, own)
+    return relabelled
+
+
 def build_preview(
     live: Mapping[str, Labels],
     after: ProposedInventory,
-    queues: Iterable[ManagedQueue],
+    queues: Collection[ManagedQueue],
     *,
     flavors: Collection[str] | None = None,
     options: SchedulingOptions,
@@ -122,29 +136,36 @@ def build_preview(
     """
     profiles = {name: compute_profile(labels, after.sources, options=options) for name, labels in after.nodes.items()}
     names = {name: profile.name for name, profile in profiles.items()}
-    new = {name: {**labels, PROFILE: names[name]} for name, labels in after.nodes.items()}
+    new = relabel_nodes(after, names)
     old_flavors, new_flavors = compute_flavors(live, options=options), compute_flavors(new, options=options)
-    topologies = frozenset(topology_name(profile) for profile in names.values())
-    inputs = QueueInputs(tuple(build_flavor(flavor) for flavor in new_flavors.values()), topologies, new)
+    inputs = predict_inputs(QueueInputs((), frozenset(), new, after.resources), new_flavors)
+    outdated = list_outdated_flavors(new_flavors, after.live_flavors, queues, options=options)
+    changed = outdated.union(*(list_left_flavors(after.nodes[name], new[name], options=options) for name in new))
     contributors = {flavor: desired.contributors for flavor, desired in old_flavors.items()}
     known = set(old_flavors if flavors is None else flavors)
     return SchedulingPreview(
         tuple(_profile_changes(live, names)),
         {profile.name: profile.levels for profile in profiles.values()},
-        tuple(sorted(new_flavors.keys() - known)),
-        tuple(sorted(known - new_flavors.keys())),
+        tuple(sorted((new_flavors.keys() - known) | outdated)),
+        tuple(sorted((known - new_flavors.keys()) | outdated)),
         tuple(
-            _queue_change(queue, inputs, contributors, options) for queue in sorted(queues, key=lambda item: item.name)
+            _queue_change(queue, inputs, contributors, changed, options)
+            for queue in sorted(queues, key=lambda item: item.name)
         ),
     )
 
 
 def _queue_change(
-    queue: ManagedQueue, inputs: QueueInputs, contributors: Mapping[str, tuple[str, ...]], options: SchedulingOptions
+    queue: ManagedQueue,
+    inputs: QueueInputs,
+    contributors: Mapping[str, tuple[str, ...]],
+    changed: frozenset[str],
+    options: SchedulingOptions,
 ) -> QueueChange:
     """Return how a ClusterQueue's quotas would change with the flavors in `inputs`, and whether it needs a drain.
 
-    `contributors` holds the current Nodes of each flavor.
+    `contributors` holds the current Nodes of each flavor. `changed` are the flavors that the controller would replace
+    or take a Node from.
     """
     before = flavor_quotas(queue.managed.groups)
     plan = plan_queue(queue, inputs, options=options)
@@ -156,6 +177,7 @@ def _queue_change(
     removed = dropped_flavors(queue.managed.groups, plan.groups) | vacated_flavors(
         queue.managed.groups, plan.groups, before=members, members=plan.members or {}
     )
+    removed |= changed.intersection(before)
     busy = tuple(sorted(name for name in removed if not queue.usage.is_idle(name)))
     is_kept = _is_pool_lost(queue, plan) and not options.drain_when_no_flavors and queue.usage.is_anything_reserved
     if is_kept and not is_migrating:

@@ -1,4 +1,4 @@
-"""Derive a Node's flavors from the hardware labels that other components set."""
+"""Derive a Node's flavors from its hardware labels."""
 
 import re
 from collections.abc import Iterator
@@ -10,6 +10,7 @@ from gitops_ctl.clusters.scheduling.names import (
     ACCELERATOR,
     ARCH,
     CPU_ONLY,
+    DETECTED,
     GENERAL,
     MANAGED,
     MAX_LABEL_LENGTH,
@@ -117,6 +118,11 @@ def compute_node_flavors(labels: Labels, *, options: SchedulingOptions) -> NodeF
     return NodeFlavors(flavors, tuple(warnings))
 
 
+def shares_cpus(labels: Labels, *, options: SchedulingOptions) -> bool:
+    """Return True if a Node is in a CPU flavor even if it has accelerators. With detected hardware, it never is."""
+    return options.mixed_on_node and DETECTED not in labels
+
+
 def get_count(labels: Labels, key: str) -> int | None:
     """Return the number in the label `<key>.count`, or None if it is missing or not a plain positive integer."""
     text = labels.get(f"{key}{COUNT}", "")
@@ -147,8 +153,9 @@ def _identities(
     labels: Labels, general: str, options: SchedulingOptions, warnings: list[str]
 ) -> Iterator[FlavorIdentity]:
     cores = get_count(labels, f"{GENERAL}{general}") or 0
-    base = FlavorIdentity(general, "", labels[OS], labels[ARCH], cores, labels[PROFILE], not options.mixed_on_node)
-    if options.mixed_on_node or labels.get(ACCELERATABLE) != "true":
+    is_mixed = shares_cpus(labels, options=options)
+    base = FlavorIdentity(general, "", labels[OS], labels[ARCH], cores, labels[PROFILE], not is_mixed)
+    if is_mixed or labels.get(ACCELERATABLE) != "true":
         yield base
     for key in feature_keys(labels, ACCELERATOR):
         accelerator = key.removeprefix(ACCELERATOR)

@@ -59,6 +59,10 @@ class FlavorIndex:
         """The names of all flavors that have a contributor."""
         return frozenset(self._by_flavor)
 
+    def list_nodes(self, name: str) -> frozenset[str]:
+        """Return the Nodes that contribute to a flavor."""
+        return frozenset(self._by_flavor.get(name, ()))
+
     def flavor(self, name: str) -> DesiredFlavor | None:
         """Return the desired flavor, or None if no Node contributes to it."""
         nodes: Mapping[str, Labels] = {node: self._labels[node] for node in self._by_flavor.get(name, ())}

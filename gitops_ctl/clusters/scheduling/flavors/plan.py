@@ -1,7 +1,7 @@
 """Plan the ResourceFlavors that the Nodes need.
 
-Flavors are immutable: a differing spec is reported and never rewritten. The only exception is the selector for
-`mixed-on-node`, for which the flavor is deleted and recreated once the old object is gone.
+Flavors are immutable: a differing spec is reported and never rewritten. The exceptions are the tolerations and the
+selector for `mixed-on-node`, for which the flavor is deleted and recreated once the old object is gone.
 """
 
 import enum
@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.flavors.hardware import CAPACITY, COUNT, FlavorIdentity, compute_node_flavors
+from gitops_ctl.clusters.scheduling.flavors.tolerations import Tolerations, encode_toleration, get_tolerations
 from gitops_ctl.clusters.scheduling.names import (
     ACCELERATABLE,
     ARCH,
@@ -36,7 +37,6 @@ from gitops_ctl.core.json_value import (
     JsonValue,
     get_list,
     get_object,
-    get_objects,
     get_str,
 )
 
@@ -60,6 +60,7 @@ class DesiredFlavor:
     identity: FlavorIdentity
     contributors: tuple[str, ...]
     notes: Mapping[str, str]
+    tolerations: Tolerations = ()
 
     @property
     def name(self) -> str:
@@ -114,6 +115,7 @@ def compute_flavors(nodes: Mapping[str, Labels], *, options: SchedulingOptions) 
 
 def build_flavor(flavor: DesiredFlavor) -> JsonObject:
     """Return the ResourceFlavor object."""
+    tolerations = [encode_toleration(toleration) for toleration in flavor.tolerations]
     return {
         "apiVersion": KUEUE_API_VERSION,
         "kind": "ResourceFlavor",
@@ -124,8 +126,8 @@ def build_flavor(flavor: DesiredFlavor) -> JsonObject:
         },
         "spec": {
             "nodeLabels": flavor.identity.node_labels,
-            # Labels alone decide whether a Node takes part; taints never do.
-            "tolerations": [{"operator": "Exists"}],
+            # Kueue's own updates omit an empty list, which its rule of immutability would refuse.
+            **({"tolerations": tolerations} if tolerations else {}),
             "topologyName": flavor.identity.topology,
         },
     }
@@ -135,7 +137,7 @@ def plan_flavor(flavor: DesiredFlavor, live: JsonObject | None) -> FlavorStep:
     """Return the next action that brings the `live` ResourceFlavor, None if missing, in line with the desired one.
 
     It is created or its metadata is updated. A differing spec is reported as drift, or recreated if only the selector
-    for `mixed-on-node` differs. One that is being deleted is left alone.
+    for `mixed-on-node` or the tolerations differ. One that is being deleted is left alone.
     """
     if live is None:
         return FlavorStep(FlavorAction.CREATE, build_flavor(flavor))
@@ -143,7 +145,16 @@ def plan_flavor(flavor: DesiredFlavor, live: JsonObject | None) -> FlavorStep:
         return FlavorStep(FlavorAction.NOTHING)
     difference = _spec_difference(live, flavor)
     if difference:
-        return FlavorStep(FlavorAction.RECREATE if difference == _MIXING else FlavorAction.DRIFT, reason=difference)
+        return FlavorStep(
+            FlavorAction.RECREATE if difference in (_MIXING, _TOLERATIONS) else FlavorAction.DRIFT, reason=difference
+        )
+    return plan_metadata(flavor, live)
+
+
+def plan_metadata(flavor: DesiredFlavor | None, live: JsonObject | None) -> FlavorStep:
+    """Return the update of only the capacity and notes of a flavor, if it exists, has Nodes, and they differ."""
+    if flavor is None or live is None:
+        return FlavorStep(FlavorAction.NOTHING)
     desired = _merge_metadata(live, flavor)
     return FlavorStep(FlavorAction.NOTHING) if desired == live else FlavorStep(FlavorAction.UPDATE, desired)
 
@@ -190,6 +201,7 @@ def node_labels(flavor: JsonObject) -> Labels:
 
 
 _MIXING: Final = "only the selector for mixed-on-node differs"
+_TOLERATIONS: Final = "only the tolerations differ"
 
 
 def _build_labels(flavor: DesiredFlavor) -> dict[str, str]:
@@ -229,10 +241,10 @@ def _build_notes(identity: FlavorIdentity, labels: Labels) -> dict[str, str]:
 
 def _spec_difference(live: JsonObject, flavor: DesiredFlavor) -> str:
     actual, desired = dict(node_labels(live)), dict(flavor.identity.node_labels)
-    rest = (get_str(live, "spec", "topologyName"), _tolerations(live), list(get_list(live, "spec", "nodeTaints")))
-    is_rest_same = rest == (flavor.identity.topology, [("Exists", "", "", "")], [])
+    rest = (get_str(live, "spec", "topologyName"), list(get_list(live, "spec", "nodeTaints")))
+    is_rest_same = rest == (flavor.identity.topology, [])
     if is_rest_same and actual == desired:
-        return ""
+        return "" if get_tolerations(live) == flavor.tolerations else _TOLERATIONS
     for labels in (actual, desired):
         labels.pop(CPU_ONLY, None)
     if actual.get(ACCELERATABLE) == "false":  # written by older versions for the same purpose
@@ -240,13 +252,6 @@ def _spec_difference(live: JsonObject, flavor: DesiredFlavor) -> str:
     if is_rest_same and actual == desired and not flavor.identity.is_accelerated:
         return _MIXING
     return f"immutable topology drift: the spec of ResourceFlavor {flavor.name} does not match its Nodes"
-
-
-def _tolerations(live: JsonObject) -> list[tuple[str, str, str, str]]:
-    return [
-        (get_str(item, "operator"), get_str(item, "key"), get_str(item, "value"), get_str(item, "effect"))
-        for item in get_objects(live, "spec", "tolerations")
-    ]
 
 
 def _merge_metadata(live: JsonObject, flavor: DesiredFlavor) -> JsonObject:

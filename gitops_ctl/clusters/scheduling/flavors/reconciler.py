@@ -13,10 +13,12 @@ from gitops_ctl.clusters.scheduling.flavors.plan import (
     FlavorAction,
     FlavorStep,
     plan_flavor,
+    plan_metadata,
     plan_unused_flavor,
     retiring_siblings,
 )
 from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
+from gitops_ctl.clusters.scheduling.queues.taints import add_tolerations
 from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -60,6 +62,8 @@ class FlavorReconciler:
         if flavor is not None or live is None:
             self._unused_since_s.pop(key.name, None)
         if flavor is not None:
+            existing = deps.caches.objects(deps.caches.flavors)
+            flavor = add_tolerations(flavor, deps.caches.pools.values(), existing, options=deps.options)
             return await self._execute(plan_flavor(flavor, live), key.name, live)
         if live is None:
             self._warned.pop(key.name, None)
@@ -71,6 +75,11 @@ class FlavorReconciler:
         return await self._execute(step, key.name, live)
 
     async def _execute(self, step: FlavorStep, name: str, live: JsonObject | None) -> float | None:
+        is_removal = step.action in (FlavorAction.DELETE, FlavorAction.RECREATE)
+        if is_removal and name in self._deps.caches.list_pinned_flavors():
+            # A deletion cannot be taken back. The end of the pin enqueues the flavor again.
+            step = plan_metadata(self._deps.flavor_index.flavor(name), live)
+
         client, path = self._deps.client, RESOURCE_FLAVOR.path("", name)
         if step.action in (FlavorAction.CREATE, FlavorAction.UPDATE, FlavorAction.DELETE, FlavorAction.RECREATE):
             self._deps.require_leader()

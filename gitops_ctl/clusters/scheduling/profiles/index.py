@@ -7,7 +7,9 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.cached import CachedNode
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.profiles.labels import compute_own_labels, merge_own_labels
 from gitops_ctl.clusters.scheduling.profiles.plan import compute_profile, profile_name
+from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
 from gitops_ctl.clusters.scheduling.topologies.plan import get_levels, topology_name
 from gitops_ctl.core.clock import Clock
@@ -82,6 +84,19 @@ class ProfileIndex:
         profile = self._by_levels.get(levels) or self._intern(levels)
         self._known[key] = (node, self._generation, profile)
         return profile
+
+    def get_own_labels(self, key: NamespacedName, node: CachedNode) -> Labels:
+        """Return the labels that the controller should own on a Node."""
+        return compute_own_labels(node.labels, node.resources, self.get(key, node).name, self._sources.values())
+
+    def list_relabelled(self) -> dict[str, Labels]:
+        """Return all future labels of each Node that the controller has yet to relabel."""
+        return {
+            key.name: labels
+            for key, node in self._nodes.items()
+            if not node.is_deleted
+            and (labels := merge_own_labels(node.labels, self.get_own_labels(key, node))) != node.labels
+        }
 
     def _intern(self, levels: tuple[str, ...]) -> DesiredProfile:
         profile = self._by_levels[levels] = DesiredProfile(profile_name(levels), levels)

@@ -17,6 +17,8 @@ from gitops_ctl.clusters.scheduling.sources.snapshot_rules import find_parent_co
 
 PROFILES_KEPT: Final = "profiles are kept unless levels or nodeSelector were changed (keep-profile-while-stale)"
 """A stale source still applies with its current spec, so a new level that Nodes lack is a gap."""
+_NO_TOPOLOGY: Final = "no-topology"
+"""Topograph gives this value to all Nodes that it knows nothing about, so it is no switch."""
 _TIER: Final = re.compile(r"fabric\.topograph\.run/tier-([+-]?[0-9]{1,18})")
 
 
@@ -74,6 +76,8 @@ def compute_profile(labels: Labels, sources: Iterable[TopologySource], *, option
     if len(applicable) != 1:
         return NodeProfile((HOSTNAME,), candidates=candidates)
     levels = normalize_levels(applicable[0].levels, by_number=options.sort_fabric_tiers)
+    if options.require_drain_approval:
+        labels = {key: labels[key] for key in levels if labels.get(key, _NO_TOPOLOGY) != _NO_TOPOLOGY}
     kept = _without_gap(levels, labels)
     gap = levels[len(kept)] if len(kept) < len(levels) else ""
     return NodeProfile((*kept, HOSTNAME), applicable[0].name, gap, candidates)
@@ -122,8 +126,13 @@ def _evaluate_source(source: TopologySource, labels: Labels, options: Scheduling
     status, reason = source.ready
     if not source.selects(labels):
         return SourceCandidate(source.name, False, "its selector does not match the Node")
-    if status == "True":
-        return SourceCandidate(source.name, True, "Ready")
+    if source.is_applied:
+        return SourceCandidate(source.name, True, "Ready" if status == "True" else reason)
+    if options.require_drain_approval and reason == "InvalidHierarchy":
+        # Kueue identifies a domain by all its levels, so one Node with wrong labels misplaces no other.
+        return SourceCandidate(
+            source.name, True, "some labels form no hierarchy, but each Node keeps the levels it has"
+        )
     if options.keep_profile_while_stale and (status, reason) == ("False", "Stale"):
         return SourceCandidate(source.name, True, f"Stale, and {PROFILES_KEPT}")
     if options.keep_profile_while_stale and source.usable_until is not None:

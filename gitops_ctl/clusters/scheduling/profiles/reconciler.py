@@ -1,6 +1,6 @@
-"""Reconciler for the profile label, the only Node label that the scheduling controller writes itself.
+"""Reconciler for the only Node labels that the scheduling controller writes itself: profile and detected hardware.
 
-The Topology is created first. The label follows in a server-side apply that contains nothing else. A Node without a
+The Topology is created first. The labels follow in a server-side apply that contains nothing else. A Node without a
 profile gets it in a single write: while its source is not yet reconciled or its labels are still pending, a
 hostname-only profile would be a guess.
 """
@@ -13,7 +13,10 @@ from gitops_ctl.clusters.scheduling.caches import NODE_INDEX
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
 from gitops_ctl.clusters.scheduling.flavors.hardware import compute_node_flavors
 from gitops_ctl.clusters.scheduling.names import PROFILE
+from gitops_ctl.clusters.scheduling.profiles.labels import merge_own_labels
 from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
+from gitops_ctl.clusters.scheduling.queues.pending import list_left_flavors
+from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.topologies.plan import topology_name
 from gitops_ctl.clusters.scheduling.topologies.reconciler import TopologyReconciler
 from gitops_ctl.core.conditions import format_list
@@ -60,7 +63,7 @@ class ProfileReconciler:
         """Ensure the Topology of a Node's desired profile, and set its label. Return the requeue delay, or None.
 
         It waits for a while if the Node's topology labels are pending or have just disappeared, and while the Topology
-        has drifted. A terminating Node is left alone.
+        has drifted. A terminating Node is left alone, and so is one that would leave a pinned flavor.
         """
         deps = self._deps
         entry = deps.caches.nodes.cache.get_entry(key)
@@ -76,14 +79,28 @@ class ProfileReconciler:
             return wait_s
         if self._keeps_profile(key, entry.value):
             return LOST_POLL_S
-        profile = deps.profiles.get(key, entry.value)
-        if await self._topologies.ensure(profile.levels):
+        return await self._relabel(key, entry.uid, entry.value)
+
+    async def _relabel(self, key: NamespacedName, uid: str, node: CachedNode) -> float | None:
+        profiles = self._deps.profiles
+        own = profiles.get_own_labels(key, node)
+        labels = merge_own_labels(node.labels, own)
+        if self._is_pinned(node.labels, labels):
+            return None  # the end of the pin enqueues the Node again
+
+        if await self._topologies.ensure(profiles.get(key, node).levels):
             return DRIFT_S
-        if entry.value.labels.get(PROFILE) != profile.name:
-            await self._apply_label(key.name, entry.uid, profile.name)
+        if labels != node.labels:
+            await self._apply_labels(key.name, uid, own)
         else:
-            self._warn(key, entry.uid, entry.value)
+            self._warn(key, uid, node)
         return None
+
+    def _is_pinned(self, before: Labels, after: Labels) -> bool:
+        if before == after:
+            return False
+        left = list_left_flavors(before, after, options=self._deps.options)
+        return bool(left & self._deps.caches.list_pinned_flavors())
 
     def _remaining_wait_s(self, key: NamespacedName, node: CachedNode) -> float:
         """Return how many more seconds a Node without a profile should wait for its labels; zero or less for none.
@@ -111,7 +128,7 @@ class ProfileReconciler:
         selected = [source for source in self._deps.profiles.sources if source.selects(node.labels)]
         if any(source.ready == ("", "") for source in selected):
             return True
-        ready = {source.uid for source in selected if source.writes and source.ready[0] == "True"}
+        ready = {source.uid for source in selected if source.writes and source.is_applied}
         features = self._deps.caches.features.cache
         published = (features.get(item) for item in features.by_index(NODE_INDEX, key.name))
         return any(
@@ -143,11 +160,11 @@ class ProfileReconciler:
         published = (caches.features.cache.get(item) for item in caches.features.cache.by_index(NODE_INDEX, key.name))
         return not caches.features_ready or any(item is not None and missing & item.labels.keys() for item in published)
 
-    async def _apply_label(self, node: str, uid: str, profile: str) -> None:
+    async def _apply_labels(self, node: str, uid: str, labels: Labels) -> None:
         # Include the UID: without it, applying to a deleted Node would create one.
         obj: JsonObject = {
             **_identity(node, uid),
-            "metadata": {"name": node, "uid": uid, "labels": {PROFILE: profile}},
+            "metadata": {"name": node, "uid": uid, "labels": labels},
         }
         self._deps.require_leader()
         try:

@@ -2,11 +2,19 @@
 
 import hashlib
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import datetime
 from fractions import Fraction
 from typing import Final
 
-from gitops_ctl.clusters.scheduling.queues.model import HOLD_AND_DRAIN, Groups, ManagedQueue, flavor_quotas
+from gitops_ctl.clusters.scheduling.queues.model import (
+    HOLD_AND_DRAIN,
+    USED_CONSENT,
+    Groups,
+    ManagedFields,
+    ManagedQueue,
+    flavor_quotas,
+)
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.quantity import format_quantity
 
@@ -41,11 +49,28 @@ def vacated_flavors(
 
 
 def plan_digest(queue: ManagedQueue, plan: Groups) -> str:
-    """Return the digest by which a user approves a drain. It covers the queue's UID and its old and new quotas."""
+    """Return the digest by which a user approves a drain. It covers the queue's UID and its old and new quotas.
+
+    It also covers the last consent that was used, so one that stays in Git does not approve the same change again.
+    """
     lines = [f"from/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(queue.managed.groups).items()]
     lines += [f"to/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(plan).items()]
+    if used := queue.managed.annotations.get(USED_CONSENT):
+        lines.append(f"after/{used}")
     text = "".join(f"{line}\n" for line in sorted([*lines, f"queue/{queue.uid}"]))
     return f"sha256:{hashlib.sha256(text.encode()).hexdigest()}"
+
+
+def use_consent(queue: ManagedQueue, managed: ManagedFields) -> ManagedFields:
+    """Return `managed` with the queue's consent, if it has one, recorded as used."""
+    if ALLOW_DRAIN not in queue.annotations:
+        return managed
+    return replace(managed, annotations=managed.annotations_with({USED_CONSENT: queue.annotations[ALLOW_DRAIN]}))
+
+
+def has_consent(queue: ManagedQueue, plan: Groups) -> bool:
+    """Return True if the queue has a consent to the drain for exactly this plan."""
+    return queue.annotations.get(ALLOW_DRAIN) == plan_digest(queue, plan)
 
 
 def would_evict(queue: ManagedQueue, removed: frozenset[str]) -> bool:
@@ -60,7 +85,7 @@ def is_approved(queue: ManagedQueue, plan: Groups, *, now: datetime) -> bool:
     """
     if queue.desired_policy == queue.applied_policy == queue.managed.policy == HOLD_AND_DRAIN:
         return True
-    if queue.annotations.get(ALLOW_DRAIN) == plan_digest(queue, plan):
+    if has_consent(queue, plan):
         return True
     window = parse_window(queue.annotations.get(DRAIN_WINDOW, ""))
     return window is not None and window[0] <= now < window[1]

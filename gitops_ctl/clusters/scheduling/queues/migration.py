@@ -14,8 +14,10 @@ from gitops_ctl.clusters.scheduling.queues.drain import (
     ALLOW_DRAIN,
     DRAIN_WINDOW,
     dropped_flavors,
+    has_consent,
     is_approved,
     plan_digest,
+    use_consent,
     would_evict,
 )
 from gitops_ctl.clusters.scheduling.queues.holds import (
@@ -42,6 +44,7 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     ManagedFields,
     ManagedQueue,
 )
+from gitops_ctl.clusters.scheduling.queues.pending import PendingDrain
 from gitops_ctl.clusters.scheduling.queues.plan import RETRY_S, PlanRejection, QueuePlan
 from gitops_ctl.core.conditions import Condition, Status, format_list
 from gitops_ctl.core.duration import format_duration
@@ -51,6 +54,7 @@ from gitops_ctl.core.json_fields import (
 from gitops_ctl.core.timestamps import to_rfc3339
 
 CONDITION: Final = "TopologyReady"
+AWAITING_APPROVAL: Final = "AwaitingDrainApproval"
 DRAINING: Final = "draining"
 SWITCHED: Final = "switched"
 POLL_S: Final = 5.0
@@ -84,6 +88,8 @@ class DesiredQueue:
         checks: the names of the AdmissionChecks.
         vacated: flavors that stay in the plan but from which a Node has moved.
         has_nodes: whether the pool contains any managed Node.
+        pending: the drain that changes of the queue's pinned flavors wait for.
+        notes: what the condition of a Ready queue says.
     """
 
     plan: QueuePlan | PlanRejection
@@ -91,6 +97,8 @@ class DesiredQueue:
     checks: tuple[str, ...] = ()
     vacated: frozenset[str] = frozenset()
     has_nodes: bool = True
+    pending: PendingDrain | None = None
+    notes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,8 +155,12 @@ def plan_migration(
             return QueueDecision()
         return _decision(context, replace(queue.managed, policy=HOLD_AND_DRAIN), None, None)
     if PHASE in queue.managed.annotations:
-        return _warn_no_nodes(context, _warn_stuck_drain(context, _plan_migrating(context)))
-    return _warn_no_nodes(context, _warn_foreign_policy(context, _plan_steady(context)))
+        decision = _warn_stuck_drain(context, _plan_migrating(context))
+    else:
+        decision = _warn_foreign_policy(context, _plan_steady(context))
+    if desired.notes and decision.condition == _ready_condition():
+        decision = replace(decision, condition=_ready_condition("; ".join(desired.notes)))
+    return _warn_no_nodes(context, decision)
 
 
 def _warn_foreign_policy(context: _QueueContext, decision: QueueDecision) -> QueueDecision:
@@ -167,7 +179,7 @@ def _warn_no_nodes(context: _QueueContext, decision: QueueDecision) -> QueueDeci
     """Add a warning if the pool has no managed Node. The condition keeps its status and reason."""
     if context.desired.has_nodes:
         return decision
-    message = "no managed Node matches the labels of the queue"
+    message = "no managed Node matches the labels of the queue; without GPUStack, set detectHardware in the source"
     event = QueueEvent("NoManagedNodes", message)
     if decision.condition is None:
         return replace(decision, events=(*decision.events, event))
@@ -241,6 +253,8 @@ def _plan_steady(context: _QueueContext) -> QueueDecision:
     plan = context.desired.plan
     if context.desired.unsettled is not None:
         return _decision(context, hold_if_empty(context.queue), _unsettled_condition(context.desired.unsettled), POLL_S)
+    if context.desired.pending is not None:
+        return _plan_pending(context, context.desired.pending)
     if isinstance(plan, PlanRejection):
         return _decision(context, hold_if_empty(context.queue), _refused_condition(plan), plan.retry_s)
     if not context.managed.groups:
@@ -266,6 +280,39 @@ def _finish_pending(context: _QueueContext) -> ManagedFields | None:
     return None if released == context.managed or is_followed else released
 
 
+def _plan_pending(context: _QueueContext, pending: PendingDrain) -> QueueDecision:
+    """Start the drain that pinned flavors wait for, if it is approved. Until then, make the changes that need none."""
+    queue = context.queue
+    kept = end_short_hold(context.managed)
+    target = pending.target
+    if isinstance(target, PlanRejection):
+        return _decision(context, kept, _refused_condition(target), RETRY_S)
+    if not target.groups and not context.options.drain_when_no_flavors:
+        return _plan_empty_pool(context, target)
+
+    if is_approved(queue, target.groups, now=context.now):
+        if pending.unapproved:
+            message = f"the drain is approved, but these queues use the same Nodes and need a consent too: {format_list(pending.unapproved)}"
+        elif pending.is_recent and not has_consent(queue, target.groups):
+            message = "the drain is approved, and starts once the change has lasted for a minute"
+        else:
+            return _start_drain(context, target, pending.flavors)
+        return _decision(context, kept, _condition("False", AWAITING_APPROVAL, message), APPROVAL_S)
+
+    plan = context.desired.plan
+    if isinstance(plan, QueuePlan) and plan.groups and all(map(queue.usage.is_idle, _list_removed(context, plan))):
+        interim = _plan_change(context, plan)
+        if interim.condition != _ready_condition():
+            return interim
+        kept = interim.write or kept
+    condition = _approval_condition(replace(context, queue=replace(queue, managed=kept)), target, pending.flavors)
+    return _decision(context, kept, condition, APPROVAL_S)
+
+
+def _list_removed(context: _QueueContext, plan: QueuePlan) -> frozenset[str]:
+    return dropped_flavors(context.managed.groups, plan.groups) | context.desired.vacated
+
+
 def _plan_first_groups(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
     if not plan.groups:
         held = hold_if_empty(context.queue)
@@ -281,7 +328,7 @@ def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
     first.
     """
     target = _with_plan(end_short_hold(context.managed), context, plan)
-    removed = dropped_flavors(context.managed.groups, plan.groups) | context.desired.vacated
+    removed = _list_removed(context, plan)
     if not removed:
         return _decision(context, target, _ready_condition(), None)
     if not context.queue.usage.is_current:
@@ -290,10 +337,14 @@ def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
         return _start_drain(context, plan, removed)
     is_due = context.options.hold_before_drop or is_short_hold(context.managed)
     if not is_due or context.queue.usage.is_stopped:
-        return _decision(context, target, _ready_condition(), None)
+        return _decision(context, use_consent(context.queue, target), _ready_condition(), None)
+    return _hold_briefly(context, "hold-before-drop")
+
+
+def _hold_briefly(context: _QueueContext, option: str) -> QueueDecision:
     # A Workload admitted after Kueue's last status write is not counted yet, so stop admissions and check again.
     held = start_short_hold(context.managed) if context.managed.is_open else context.managed
-    message = "the queue is held briefly until Kueue confirms that nothing new was reserved (hold-before-drop)"
+    message = f"the queue is held briefly until Kueue confirms that nothing new was reserved ({option})"
     return _decision(context, held, _condition("Unknown", "AwaitingQueueStatus", message), POLL_S)
 
 
@@ -319,12 +370,14 @@ def _start_drain(context: _QueueContext, plan: QueuePlan, removed: frozenset[str
     if context.options.require_drain_approval:
         if not context.queue.usage.is_current:
             return _awaiting_status()
-        if would_evict(context.queue, removed) and not is_approved(context.queue, plan.groups, now=context.now):
-            return _decision(
-                context, end_short_hold(context.managed), _approval_condition(context, plan, removed), APPROVAL_S
-            )
+        if not is_approved(context.queue, plan.groups, now=context.now):
+            if would_evict(context.queue, removed):
+                condition = _approval_condition(context, plan, removed)
+                return _decision(context, end_short_hold(context.managed), condition, APPROVAL_S)
+            if not context.queue.usage.is_stopped:
+                return _hold_briefly(context, "require-drain-approval")
     saved = context.managed.annotations.get(SAVED_POLICY, context.managed.policy or UNSET)
-    annotations = context.managed.annotations_with(
+    annotations = use_consent(context.queue, context.managed).annotations_with(
         {SAVED_POLICY: saved, PHASE: DRAINING, STARTED_AT: to_rfc3339(context.now)}
     )
     return _decision(
@@ -402,9 +455,15 @@ def _describe_usage(context: _QueueContext) -> str:
 
 def _approval_condition(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> Condition:
     digest = plan_digest(context.queue, plan.groups)
+    pending = context.desired.pending
+    change = f"a change of {format_list(sorted(removed), limit=3)}"
+    if pending is not None and pending.nodes:
+        change = f"moving {format_list(pending.nodes)} out of {format_list(sorted(removed), limit=3)}"
     # The digest comes first, because the message may be truncated and approving is impossible without it.
     message = (
-        f"to approve a drain, annotate the queue with {ALLOW_DRAIN}: {digest}, or open a {DRAIN_WINDOW} "
-        f"(require-drain-approval); it would remove {format_list(sorted(removed))}; {_describe_usage(context)}"
+        f"evicting needs the consent {ALLOW_DRAIN}: {digest}, or a {DRAIN_WINDOW} (require-drain-approval); "
+        f"{change} waits for that or for the Workloads to end, and the last plan stays in effect; to consent, run "
+        f"`gitops-ctl consent drain {digest} FILE --name {context.queue.name}` on the queue's file, and commit it; "
+        f"{_describe_usage(context)}"
     )
-    return _condition("False", "AwaitingDrainApproval", message)
+    return _condition("False", AWAITING_APPROVAL, message)

@@ -4,7 +4,7 @@ Every change is one server-side apply of all `ManagedFields` with the resourceVe
 `build_removal_patch` for the only exception.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Final, Self
@@ -39,7 +39,17 @@ EMPTY_HOLD: Final = f"{TOPOLOGY}/empty-plan-hold"
 APPLIED_POLICY: Final = f"{TOPOLOGY}/applied-stop-policy"
 HOLD_RELEASE: Final = f"{TOPOLOGY}/hold-release"
 DESIRED_POLICY: Final = f"{TOPOLOGY}/wanted-stop-policy"
-_OWNED_ANNOTATIONS: Final = (TAS_QUEUE, PHASE, SAVED_POLICY, STARTED_AT, EMPTY_HOLD, APPLIED_POLICY, HOLD_RELEASE)
+USED_CONSENT: Final = f"{TOPOLOGY}/used-drain-consent"
+_OWNED_ANNOTATIONS: Final = (
+    TAS_QUEUE,
+    PHASE,
+    SAVED_POLICY,
+    STARTED_AT,
+    EMPTY_HOLD,
+    APPLIED_POLICY,
+    HOLD_RELEASE,
+    USED_CONSENT,
+)
 _OWNED_SPEC_FIELDS: Final = ("stopPolicy", "resourceGroups", "admissionChecksStrategy")
 
 Quota = tuple[str, Fraction]
@@ -113,6 +123,10 @@ class QueueUsage:
         """Return True if Kueue reports zero reservation and zero usage for the flavor."""
         return self.reserved.get(flavor) is False and self.used.get(flavor) is False
 
+    def is_busy(self, flavor: str) -> bool:
+        """Return True if Kueue reports a reservation or usage for the flavor."""
+        return self.reserved.get(flavor, False) or self.used.get(flavor, False)
+
     def reports(self, flavor: str) -> bool:
         """Return True if Kueue reports both reservation and usage for the flavor."""
         return flavor in self.reserved and flavor in self.used
@@ -184,6 +198,11 @@ def is_managed(obj: JsonObject) -> bool:
     return has_resource_type(obj, MARK) and pool_selector(get_labels(obj)) is not None
 
 
+def parse_managed_queues(objects: Iterable[JsonObject]) -> list[ManagedQueue]:
+    """Parse those of the ClusterQueues that are managed."""
+    return [ManagedQueue.from_json(obj) for obj in objects if is_managed(obj)]
+
+
 def discriminators(labels: Labels) -> Labels:
     """Return only the labels that distinguish Node pools: OS, architecture, and the CPU and accelerator types."""
     return {
@@ -211,10 +230,8 @@ def parse_groups(obj: JsonObject) -> Groups:
 
 
 def flavor_quotas(groups: Groups) -> Mapping[str, Fraction]:
-    """Return the quota of each flavor, summed over its resources."""
-    return {
-        name: sum((value for _, value in quotas), Fraction(0)) for group in groups for name, quotas in group.flavors
-    }
+    """Return the quota of each flavor for its first resource: cores, GPUs or credits."""
+    return {name: quotas[0][1] if quotas else Fraction(0) for group in groups for name, quotas in group.flavors}
 
 
 def build_apply(queue: ManagedQueue, desired: ManagedFields) -> JsonObject:

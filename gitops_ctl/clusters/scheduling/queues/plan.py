@@ -5,24 +5,31 @@ The checks run in a fixed order and the first failure is reported. After any fai
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Final, Literal
 
-from gitops_ctl.clusters.scheduling.flavors.hardware import CAPACITY, COUNT
+from gitops_ctl.clusters.scheduling.flavors.hardware import CAPACITY, COUNT, compute_node_flavors, shares_cpus
 from gitops_ctl.clusters.scheduling.flavors.plan import MARK as FLAVOR_MARK
 from gitops_ctl.clusters.scheduling.flavors.plan import node_labels
-from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, ACCELERATOR, GENERAL, MANAGED, PROFILE
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, ACCELERATOR, DETECTED, GENERAL, MANAGED, PROFILE
+from gitops_ctl.clusters.scheduling.node_resources import CPU, NO_RESOURCES, NVIDIA_GPU, NodeResources
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import (
     PHASE,
     TAS_QUEUE,
     Groups,
     ManagedQueue,
-    ResourceGroup,
     discriminators,
     flavor_quotas,
     pool_selector,
+)
+from gitops_ctl.clusters.scheduling.queues.quotas import (
+    CREDITS,
+    CREDITS_PER_DEVICE,
+    build_group,
+    is_accelerator_resource,
+    sum_allocatable,
 )
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, topology_name
@@ -30,10 +37,7 @@ from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 
 MAX_FLAVORS: Final = 64
-CREDITS_PER_DEVICE: Final = 1_600_000
 RETRY_S: Final = 30.0
-_CPU: Final = "cpu"
-_CREDITS: Final = "credits.gpustack.ai/"
 _NUMBER: Final = re.compile(r"[0-9]{1,18}")
 _COUNT: Final = re.compile(r"[1-9][0-9]{0,8}")
 
@@ -69,7 +73,7 @@ class QueuePlan:
     """The desired resource groups of a queue.
 
     Attributes:
-        groups: one group with one resource; none if the pool has no flavor.
+        groups: one group; none if the pool has no flavor.
         members: the flavor of each Node, by Node name.
     """
 
@@ -85,11 +89,17 @@ class QueueInputs:
         flavors: all ResourceFlavors.
         topologies: the names of the existing Topologies.
         nodes: the labels of all Nodes, by name.
+        resources: their resources and taints.
     """
 
     flavors: tuple[JsonObject, ...]
     topologies: frozenset[str]
     nodes: Mapping[str, Labels]
+    resources: Mapping[str, NodeResources] = field(default_factory=dict)
+
+    def get_resources(self, node: str) -> NodeResources:
+        """Return a Node's resources; none if they are unknown."""
+        return self.resources.get(node, NO_RESOURCES)
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,11 +135,11 @@ class _Candidate:
 
     @property
     def resource(self) -> tuple[str, int]:
-        """The covered resource and its amount per core or device."""
+        """The resource that GPUStack counts, and its amount per core or device."""
         if not self.is_accelerated:
-            return _CPU, 1
+            return CPU, 1
         manufacturer = self.key.removeprefix(ACCELERATOR).partition("-")[0]
-        return f"{_CREDITS}{manufacturer}", CREDITS_PER_DEVICE
+        return f"{CREDITS}{manufacturer}", CREDITS_PER_DEVICE
 
 
 def plan_queue(queue: ManagedQueue, inputs: QueueInputs, *, options: SchedulingOptions) -> QueuePlan | PlanRejection:
@@ -148,7 +158,7 @@ def plan_queue(queue: ManagedQueue, inputs: QueueInputs, *, options: SchedulingO
         or _check_coverage(queue, candidates, inputs, options)
         or _check_single_resource(candidates)
     )
-    return rejection or _build_plan(candidates)
+    return rejection or _build_plan(queue, candidates, inputs)
 
 
 def flavor_counts(queue: ManagedQueue, inputs: QueueInputs) -> tuple[tuple[str, int, int | None], ...]:
@@ -167,11 +177,11 @@ def pool_nodes(queue: ManagedQueue, nodes: Mapping[str, Labels], *, options: Sch
         # Nodes have this label only with the value `true`.
         del selector[ACCELERATABLE]
     selector[MANAGED] = "true"
-    skip_accelerated = is_cpu and not options.mixed_on_node
     return {
         name: labels
         for name, labels in nodes.items()
-        if selector.items() <= labels.items() and not (skip_accelerated and labels.get(ACCELERATABLE) == "true")
+        if selector.items() <= labels.items()
+        and not (is_cpu and labels.get(ACCELERATABLE) == "true" and not shares_cpus(labels, options=options))
     }
 
 
@@ -291,7 +301,7 @@ def _check_coverage(
     """Return a rejection if a Node of the queue's pool has a profile but is in no flavor; otherwise None.
 
     Nodes whose flavor is terminating but still in this queue's groups are exempt. That flavor is recreated only after
-    the queue drops it, so waiting would deadlock.
+    the queue drops it, so waiting would deadlock. A Node with unusable hardware labels is left out.
     """
     covered = frozenset[str]().union(*(candidate.nodes for candidate in candidates))
     pool = pool_nodes(queue, inputs.nodes, options=options)
@@ -306,6 +316,7 @@ def _check_coverage(
         if labels.get(PROFILE)
         and name not in covered
         and not any(selector.items() <= labels.items() for selector in leaving)
+        and not (options.require_drain_approval and _is_unusable(labels, candidates[0], options))
     )
     if not missing:
         return None
@@ -314,16 +325,37 @@ def _check_coverage(
     )
 
 
+def _is_unusable(labels: Labels, like: _Candidate, options: SchedulingOptions) -> bool:
+    """Return True if a Node's labels give no flavor of the same kind, CPU or accelerator, as `like`."""
+    flavors = compute_node_flavors(labels, options=options).flavors
+    return all(flavor.is_accelerated != like.is_accelerated for flavor in flavors)
+
+
 def _check_single_resource(candidates: tuple[_Candidate, ...]) -> PlanRejection | None:
     """Return a rejection if the flavors provide several resources, else None. All CPU flavors share `cpu`."""
     resources = sorted({candidate.resource[0] for candidate in candidates})
     return PlanRejection("MixedPool", f"the flavors provide {', '.join(resources)}") if len(resources) > 1 else None
 
 
-def _build_plan(candidates: tuple[_Candidate, ...]) -> QueuePlan:
+def _build_plan(queue: ManagedQueue, candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> QueuePlan:
     """Return the plan with one resource group. Its flavors are ordered by size, so that small Nodes fill first."""
-    resource, unit = candidates[0].resource
     ordered = sorted(candidates, key=lambda candidate: (candidate.count, candidate.name))
-    flavors = tuple((item.name, ((resource, Fraction((item.capacity or 0) * unit)),)) for item in ordered)
+    amounts = {candidate.name: _sum_resources(candidate, inputs) for candidate in ordered}
+
+    main, unit = candidates[0].resource
+    if all(candidate.is_accelerated and DETECTED in candidate.selector for candidate in candidates):
+        main = NVIDIA_GPU  # without GPUStack, nothing uses credits
+    else:
+        for candidate in candidates:
+            amounts[candidate.name][main] = Fraction((candidate.capacity or 0) * unit)
+
     members = {node: candidate.name for candidate in ordered for node in candidate.nodes}
-    return QueuePlan((ResourceGroup((resource,), flavors),), members)
+    return QueuePlan((build_group(queue, main, amounts),), members)
+
+
+def _sum_resources(candidate: _Candidate, inputs: QueueInputs) -> dict[str, Fraction]:
+    totals = sum_allocatable(map(inputs.get_resources, candidate.nodes))
+    if candidate.is_accelerated or all(inputs.nodes[node].get(ACCELERATABLE) != "true" for node in candidate.nodes):
+        return totals
+    # The accelerators have a flavor of their own, and Kueue would allocate them once in each.
+    return {resource: total for resource, total in totals.items() if not is_accelerator_resource(resource)}

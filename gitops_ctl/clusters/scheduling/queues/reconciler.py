@@ -11,7 +11,12 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.caches import cluster_key
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
-from gitops_ctl.clusters.scheduling.profiles.convergence import PoolConvergence, PublishedLabels, check_convergence
+from gitops_ctl.clusters.scheduling.profiles.convergence import (
+    LABEL_WAIT_S,
+    PoolConvergence,
+    PublishedLabels,
+    check_convergence,
+)
 from gitops_ctl.clusters.scheduling.queues.drain import vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.migration import (
     CONDITION,
@@ -30,6 +35,8 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     build_removal_patch,
     is_managed,
 )
+from gitops_ctl.clusters.scheduling.queues.notes import list_notes
+from gitops_ctl.clusters.scheduling.queues.pending import PendingChanges, PendingDrain, find_pending_changes
 from gitops_ctl.clusters.scheduling.queues.plan import (
     PlanRejection,
     QueueInputs,
@@ -70,6 +77,7 @@ class _QueueState:
     uid: str
     members: Mapping[str, str] | None = None
     unsettled_since_s: float | None = None
+    pending_since_s: float | None = None
     reported_s: float = 0.0
     events: dict[str, str] = field(default_factory=dict)
     timed_out: frozenset[tuple[str, str]] = frozenset()
@@ -140,33 +148,58 @@ class QueueReconciler:
         deps, caches = self._deps, self._deps.caches
         nodes = caches.node_labels()
         pool = pool_nodes(queue, nodes, options=deps.options)
-        unsettled = self._find_unsettled(pool, state)
+        topologies = frozenset(key.name for key in caches.topologies.cache)
+        resources = {key.name: cached.resources for key, cached in caches.nodes.cache.items()}
+        inputs = QueueInputs(caches.objects(caches.flavors), topologies, nodes, resources)
+        changes = find_pending_changes(
+            queue,
+            caches.pools.values(),
+            inputs,
+            deps.profiles.list_relabelled(),
+            now=deps.clock.wall(),
+            options=deps.options,
+        )
+        pending = self._mark_recent(changes.drain, state)
+
+        unsettled = self._find_unsettled(pool, changes, state)
         if unsettled is not None:
             # No plan is applied before the pool has settled, so do not compute one.
             return DesiredQueue(QueuePlan((), {}), unsettled, checks=self._active_checks(), has_nodes=True)
-        topologies = frozenset(key.name for key in caches.topologies.cache)
-        inputs = QueueInputs(caches.objects(caches.flavors), topologies, nodes)
+
         plan = plan_queue(queue, inputs, options=deps.options)
         vacated = frozenset[str]()
         if isinstance(plan, QueuePlan):
             vacated = vacated_flavors(
                 queue.managed.groups, plan.groups, before=state.members, members=plan.members or {}
             )
-        return DesiredQueue(plan, None, self._active_checks(), vacated, has_nodes=bool(pool))
+        notes = list_notes(queue, plan, inputs, options=deps.options)
+        return DesiredQueue(plan, None, self._active_checks(), vacated, bool(pool), pending, notes)
 
-    def _find_unsettled(self, pool: Mapping[str, Labels], state: _QueueState) -> UnsettledNodes | None:
-        convergence = self._check_convergence(pool)
+    def _mark_recent(self, drain: PendingDrain | None, state: _QueueState) -> PendingDrain | None:
+        if drain is None:
+            state.pending_since_s = None
+            return None
+        now_s = self._deps.clock.boot_s()
+        if state.pending_since_s is None:
+            state.pending_since_s = now_s
+        return replace(drain, is_recent=now_s - state.pending_since_s < LABEL_WAIT_S)
+
+    def _find_unsettled(
+        self, pool: Mapping[str, Labels], changes: PendingChanges, state: _QueueState
+    ) -> UnsettledNodes | None:
+        convergence = self._check_convergence(pool, changes.pinned)
         self._warn_timed_out(convergence, state)
         now_s = self._deps.clock.boot_s()
-        if not convergence.pending:
+        waiting = convergence.pending or [(node, "its new flavor") for node in changes.awaited]
+        if not waiting:
             state.unsettled_since_s = None
             return None
         if state.unsettled_since_s is None:
             state.unsettled_since_s = now_s
-        node, missing = convergence.pending[0]
+        node, missing = waiting[0]
         return UnsettledNodes(node, missing, now_s - state.unsettled_since_s)
 
-    def _check_convergence(self, pool: Mapping[str, Labels]) -> PoolConvergence:
+    def _check_convergence(self, pool: Mapping[str, Labels], pinned: frozenset[str]) -> PoolConvergence:
         caches, profiles = self._deps.caches, self._deps.profiles
         active: dict[str, Labels] = {}
         expected: dict[str, str] = {}
@@ -175,8 +208,9 @@ class QueueReconciler:
             cached = caches.nodes.cache.get(key)
             if cached is not None and not cached.is_deleted:  # a terminating Node counts as settled
                 active[name] = cached.labels
-                expected[name] = profiles.get(key, cached).name
-        ready = {source.uid for source in profiles.sources if source.writes and source.ready[0] == "True"}
+                if name not in pinned:
+                    expected[name] = profiles.get(key, cached).name
+        ready = {source.uid for source in profiles.sources if source.writes and source.is_applied}
         published = [
             PublishedLabels(feature.node, feature.labels, feature.awaited_until_s)
             for _, feature in caches.features.cache.items()
@@ -254,5 +288,6 @@ class QueueReconciler:
             return
         managed = decision.write or queue.managed
         is_running = decision.condition is not None and decision.condition.status == "True"
-        if managed.groups == plan.groups and (is_running or managed.annotations.get(PHASE) == SWITCHED):
+        is_interim = desired.pending is not None and all(map(queue.usage.is_idle, desired.vacated))
+        if managed.groups == plan.groups and (is_running or is_interim or managed.annotations.get(PHASE) == SWITCHED):
             state.members = plan.members

@@ -28,6 +28,7 @@ class TopologySourceDependencies:
             controller enqueues every source once they are available.
         require_leader: raises LeadershipLost if this process may no longer write.
         http: sends one webhook request.
+        pinned_flavors: the flavors in which Workloads run; None until the queues are known.
     """
 
     client: KubeClient
@@ -39,3 +40,4 @@ class TopologySourceDependencies:
     require_leader: Callable[[], None] = lambda: None
     options: SchedulingOptions = field(default_factory=SchedulingOptions)
     http: Callable[[WebhookRequest], Awaitable[bytes | SnapshotFailure]] = fetch_snapshot
+    pinned_flavors: Callable[[], frozenset[str] | None] = frozenset

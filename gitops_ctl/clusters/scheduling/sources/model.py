@@ -11,7 +11,7 @@ from gitops_ctl.core.json_fields import (
     get_strings,
     get_time,
 )
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
 from gitops_ctl.core.label_selector import matches_selector
 
 SourceKind = Literal["NodeLabels", "ConfigMap", "Webhook"]
@@ -20,6 +20,7 @@ _KINDS: Final[tuple[tuple[str, SourceKind], ...]] = (
     ("configMap", "ConfigMap"),
     ("webhook", "Webhook"),
 )
+AWAITING_LABELS: Final = "AwaitingLabels"
 _SECOND: Final = 10**9
 _NEVER_EXPIRES: Final = datetime.max.replace(tzinfo=UTC)
 
@@ -47,6 +48,7 @@ class TopologySource:
     max_staleness_s: float | None = None
     poll_interval_s: float | None = None
     usable_until: datetime | None = None
+    detects_hardware: bool = False
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
@@ -68,6 +70,7 @@ class TopologySource:
             max_staleness_s=staleness_s,
             poll_interval_s=_get_seconds(config, "pollInterval"),
             usable_until=_expiry_time(obj, staleness_s) if has_invalid_spec and has_valid_selection(spec) else None,
+            detects_hardware=get_bool(spec, "detectHardware"),
         )
 
     def as_of(self, now: datetime) -> Self:
@@ -79,6 +82,11 @@ class TopologySource:
     def writes(self) -> bool:
         """True for a ConfigMap or webhook source, whose snapshots are published as NodeFeatures."""
         return self.kind in ("ConfigMap", "Webhook")
+
+    @property
+    def is_applied(self) -> bool:
+        """True if it is Ready, or only waits for Node Feature Discovery to set its labels."""
+        return self.ready[0] == "True" or self.ready[1] == AWAITING_LABELS
 
     def selects(self, labels: Labels) -> bool:
         """Return True if its selector matches a Node with these labels."""

@@ -11,6 +11,7 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import check_hierarchy, order_note
+from gitops_ctl.clusters.scheduling.queues.pending import needs_levels
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource, last_success
 from gitops_ctl.clusters.scheduling.sources.node_features import (
@@ -41,6 +42,7 @@ from gitops_ctl.clusters.scheduling.sources.status import (
     SourceObservation,
     SourceOutcome,
     decide_source,
+    keep_labels,
     to_failure,
 )
 from gitops_ctl.core.conditions import format_list
@@ -59,11 +61,13 @@ class SourceInputs:
         nodes: the labels of all Nodes, by name.
         sources: all TopologySources.
         features: all NodeFeatures of the worker namespace.
+        pinned_flavors: the flavors in which Workloads run; None if that is unknown.
     """
 
     nodes: Mapping[str, Labels]
     sources: tuple[TopologySource, ...]
     features: tuple[JsonObject, ...]
+    pinned_flavors: frozenset[str] | None = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,11 +76,13 @@ class SourcePlan:
 
     Attributes:
         decision: None for a terminating source, for which only the NodeFeatures remain to be deleted.
+        unlabelled: the sorted Nodes that do not have their published labels yet.
     """
 
     features: FeaturePlan
     observation: SourceObservation
     decision: SourceDecision | None
+    unlabelled: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,8 +118,23 @@ def plan_source(
     decided = decide_source(evaluation.outcome, source=source, last_success_time=since, now=now, options=options)
     decision = replace(decided, was_current=was_current)
     desired = _NOTHING if decision.removes else evaluation.desired
+    if decision.removes and _is_in_use(source, cluster, options):
+        decision = keep_labels(decision)
+        desired = None
+
     plan = FeaturePlan() if desired is None else _plan_features(source, desired, cluster, options)
-    return SourcePlan(plan, replace(evaluation.observation, mutated=plan.mutations), decision)
+    unlabelled = (node for node, labels in (desired or {}).items() if not labels.items() <= cluster.nodes[node].items())
+    return SourcePlan(
+        plan, replace(evaluation.observation, mutated=plan.mutations), decision, tuple(sorted(unlabelled))
+    )
+
+
+def _is_in_use(source: TopologySource, cluster: SourceInputs, options: SchedulingOptions) -> bool:
+    """Return True if a pinned flavor may need the source's labels. Kueue uses no Node that lacks a level."""
+    nodes = [get_node_name(feature) for feature in cluster.features if is_owned(feature, source.uid)]
+    if cluster.pinned_flavors is None:
+        return bool(nodes) and options.require_drain_approval
+    return any(needs_levels(cluster.nodes.get(node, {}), cluster.pinned_flavors, options=options) for node in nodes)
 
 
 def _was_current(obj: JsonObject, source: TopologySource, outcome: SourceOutcome) -> bool:
@@ -126,7 +147,7 @@ def _was_current(obj: JsonObject, source: TopologySource, outcome: SourceOutcome
     fails = isinstance(outcome, InvalidSpec) or (
         isinstance(outcome, SnapshotFailure) and outcome.reason != "ConfigMapReadFailed"
     )
-    return fails and source.ready[0] == "True" and get_str(obj, "status", "sourceKind") == "ConfigMap"
+    return fails and source.is_applied and get_str(obj, "status", "sourceKind") == "ConfigMap"
 
 
 def _plan_features(
@@ -172,6 +193,17 @@ def _evaluate_snapshot(
     options: SchedulingOptions,
 ) -> _Evaluation:
     source = TopologySource.from_json(obj)
+    desired = publishable_labels(snapshot, scope)
+    owned = [get_node_name(feature) for feature in cluster.features if is_owned(feature, source.uid)]
+    drop = compute_drop(owned, desired=desired, existing=cluster.nodes)
+
+    cause = "tolerate-unknown-nodes"
+    is_known = snapshot.revision == get_str(obj, "status", "lastSuccessfulRevision") and not drop.removed
+    if is_known and options.require_drain_approval and not options.tolerate_unknown_nodes:
+        # The Nodes existed when this revision was applied, and one that left since says nothing about the others.
+        options = replace(options, tolerate_unknown_nodes=True)
+        cause = "remove them in the next revision"
+
     content = content_problems(snapshot, scope, options=options)
     if content:
         return _Evaluation(to_failure(content, source), None)
@@ -184,14 +216,11 @@ def _evaluate_snapshot(
     published = publish_problems(snapshot, scope)
     if published:
         return _Evaluation(to_failure(published, source), None)
-    desired = publishable_labels(snapshot, scope)
-    owned = [get_node_name(feature) for feature in cluster.features if is_owned(feature, source.uid)]
-    drop = compute_drop(owned, desired=desired, existing=cluster.nodes)
     rejection = check_drop(drop, consent=get_str(obj, "metadata", "annotations", ALLOW_NODE_DROP), options=options)
     if rejection is not None:
         return _Evaluation(to_failure([rejection], source), None, SourceObservation(blocked_drop=drop.digest))
     skipped = tolerated_nodes(snapshot, scope, options=options)
-    note = [f"skipped Nodes that do not exist (tolerate-unknown-nodes): {format_list(skipped)}"] if skipped else []
+    note = [f"skipped Nodes that do not exist ({cause}): {format_list(skipped)}"] if skipped else []
     return _Evaluation(
         SnapshotApplied(note="; ".join([*notes, *note])), desired, SourceObservation(snapshot.revision, selected)
     )

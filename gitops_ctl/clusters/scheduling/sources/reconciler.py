@@ -17,11 +17,16 @@ from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
 from gitops_ctl.clusters.scheduling.sources.dependencies import TopologySourceDependencies
 from gitops_ctl.clusters.scheduling.sources.fetch import read_snapshot
-from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.sources.model import AWAITING_LABELS, TopologySource
 from gitops_ctl.clusters.scheduling.sources.node_feature_writer import write_features
 from gitops_ctl.clusters.scheduling.sources.plan import SourceInputs, SourcePlan, plan_source
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
-from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure, SourceDecision, build_source_status
+from gitops_ctl.clusters.scheduling.sources.status import (
+    SnapshotFailure,
+    SourceDecision,
+    await_labels,
+    build_source_status,
+)
 from gitops_ctl.clusters.scheduling.sources.triggers import LifecycleStep, lifecycle_step
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
@@ -126,7 +131,9 @@ class TopologySourceReconciler:
             )
             self._deps.emit(obj, "Warning", ErrorCode.KIND_NOT_SERVED.reason, message)
             return None
-        return SourceInputs(nodes, tuple(map(TopologySource.from_json, sources)), features or ())
+        return SourceInputs(
+            nodes, tuple(map(TopologySource.from_json, sources)), features or (), self._deps.pinned_flavors()
+        )
 
     async def _list_features(self) -> tuple[JsonObject, ...]:
         """List the worker namespace's NodeFeatures from the API server; empty if the kind is not installed."""
@@ -176,6 +183,8 @@ class TopologySourceReconciler:
     async def _write_status(self, obj: JsonObject, plan: SourcePlan, now: datetime) -> None:
         assert plan.decision is not None
         decision = _note_write_rate(plan.decision, plan, self._deps.options)
+        if plan.unlabelled and self._deps.options.await_labels:
+            decision = await_labels(decision, plan.unlabelled)
         observation = replace(plan.observation, revision=truncate(plan.observation.revision, limit=REVISION_LIMIT))
         generation = get_int(obj, "metadata", "generation")
         status = build_source_status(obj, decision, observation, generation=generation, now=now)
@@ -209,7 +218,8 @@ class TopologySourceReconciler:
         note = "; ".join(messages) or (
             f"revision {revision} is applied" if is_ready and revision else "the levels form a hierarchy"
         )
-        self._deps.emit(obj, "Normal" if is_ready else "Warning", get_str(after, "reason"), note)
+        is_normal = is_ready or get_str(after, "reason") == AWAITING_LABELS
+        self._deps.emit(obj, "Normal" if is_normal else "Warning", get_str(after, "reason"), note)
 
     async def _set_finalizer(self, obj: JsonObject, *, is_present: bool) -> JsonObject:
         """Add or remove our finalizer and return the updated source, or the given one if it was deleted."""

@@ -4,21 +4,22 @@ Users and alerts depend on the condition reasons. Options may add to a message b
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final, Literal
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import PROFILES_KEPT
-from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.sources.model import AWAITING_LABELS, TopologySource
 from gitops_ctl.clusters.scheduling.sources.node_features import SourceOverlap
 from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotProblem, SnapshotRule
 from gitops_ctl.clusters.scheduling.sources.spec_rules import SpecProblem
-from gitops_ctl.core.conditions import Condition, merge_conditions
+from gitops_ctl.core.conditions import Condition, format_list, merge_conditions
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 
 CONFLICT_S: Final = 60.0
+IN_USE_S: Final = 60.0
 _DECODE: Final = frozenset(
     {
         SnapshotRule.SYNTAX,
@@ -129,6 +130,25 @@ def decide_source(
             return _decide_conflict(outcome, source)
         case SnapshotFailure():
             return _decide_failure(outcome, source, last_success_time, now, options)
+
+
+def await_labels(decision: SourceDecision, nodes: Sequence[str]) -> SourceDecision:
+    """Return a successful decision as not Ready, because these Nodes lack the labels that the source published."""
+    message = (
+        f"Node Feature Discovery has not set the labels of {format_list(nodes)} yet; if this lasts, check that nfd-master "
+        "runs, reads the NodeFeatures of the worker namespace, and does not deny the labels"
+    )
+    return replace(
+        decision, conditions=(Condition("Ready", "False", AWAITING_LABELS, message), *decision.conditions[1:])
+    )
+
+
+def keep_labels(decision: SourceDecision) -> SourceDecision:
+    """Return a decision that would remove the NodeFeatures as one that keeps them, and checks again later."""
+    ready, *others = decision.conditions
+    ready = replace(ready, message=f"{ready.message}; the labels stay while Workloads use their flavors")
+    requeue_s = min(IN_USE_S, decision.requeue_s or IN_USE_S)
+    return replace(decision, conditions=(ready, *others), removes=False, requeue_s=requeue_s)
 
 
 def _decide_applied(outcome: SnapshotApplied, source: TopologySource) -> SourceDecision:

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
 from gitops_ctl.clusters.scheduling.names import SOURCE_FINALIZER, SOURCE_KIND, WORKER_GROUP
-from gitops_ctl.clusters.scheduling.selectors import get_labels
+from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import ALLOW_NODE_DROP
 from gitops_ctl.core.ids import GroupVersionKind, is_terminating
@@ -58,6 +58,18 @@ def sources_for_node(sources: Iterable[JsonObject], old: JsonObject | None, new:
     if get_labels(old) == get_labels(new):
         return ()
     return _names(source for source in sources if TopologySource.from_json(source).kind == "NodeLabels")
+
+
+def list_delivering_sources(sources: Iterable[TopologySource], old: Labels, new: Labels) -> tuple[str, ...]:
+    """Return the label-writing sources whose readiness may change because a level of this Node changed."""
+    return tuple(
+        source.name
+        for source in sources
+        if source.writes
+        and source.is_applied
+        and any(old.get(key) != new.get(key) for key in source.levels)
+        and source.selects(new)
+    )
 
 
 def sources_for_feature(sources: Iterable[JsonObject], feature: JsonObject) -> tuple[str, ...]:

@@ -22,8 +22,8 @@ from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _GROUP: Final = "kueue.x-k8s.io"
-_CONTROLLER_FIELDS: Final = ("resourceGroups", "admissionChecksStrategy", "cohortName", "admissionChecks", "cohort")
-"""The last two are the v1beta1 field names."""
+_CONTROLLER_FIELDS: Final = ("resourceGroups", "admissionChecksStrategy", "admissionChecks")
+"""The last is a field name of v1beta1."""
 _ADOPTED_FIELDS: Final = ("stopPolicy", "resourceGroups", "admissionChecksStrategy", "admissionChecks")
 
 

@@ -11,6 +11,7 @@ from functools import partial
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP, ANNOTATION_DRAIN_WINDOW
+from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS, parse_tolerations
 from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, ACCELERATOR, GENERAL, RESOURCE_TYPE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import check_hierarchy
@@ -129,6 +130,13 @@ def check_queue_document(document: Document) -> Iterator[ObjectDiagnostic]:
             f"remove {RESOURCE_TYPE} if you write the quotas yourself"
         )
         yield ObjectDiagnostic(ErrorCode.WITHOUT_EFFECT, message, "/metadata/labels", hint=hint, severity="warning")
+    elif TOLERATE_TAINTS in get_object(document.tree, "metadata", "annotations") and not is_managed_queue(
+        document.tree
+    ):
+        message = f"{TOLERATE_TAINTS} has no effect, because the ClusterQueue {document.id.name} is not managed"
+        hint = "remove it, and set spec.tolerations of your ResourceFlavors"
+        pointer = format_pointer(("metadata", "annotations", TOLERATE_TAINTS))
+        yield ObjectDiagnostic(ErrorCode.WITHOUT_EFFECT, message, pointer, hint=hint, severity="warning")
 
 
 def check_config_map(document: Document) -> Iterator[ObjectDiagnostic]:
@@ -168,7 +176,16 @@ def _check_window(value: str, _: ObjectId) -> str:
     return "" if window[0] < window[1] else "ends before it begins"
 
 
+def _check_tolerations(value: str, _: ObjectId) -> str:
+    try:
+        parse_tolerations(value)
+    except ValueError as error:
+        return str(error)
+    return ""
+
+
 ANNOTATION_CHECKS: Final = {
+    TOLERATE_TAINTS: _restrict_to_kind(CLUSTER_QUEUE, _check_tolerations),
     ANNOTATION_ALLOW_NODE_DROP: _restrict_to_kind(SOURCE, _check_digest),
     ANNOTATION_ALLOW_DRAIN: _restrict_to_kind(CLUSTER_QUEUE, _check_digest),
     ANNOTATION_DRAIN_WINDOW: _restrict_to_kind(CLUSTER_QUEUE, _check_window),

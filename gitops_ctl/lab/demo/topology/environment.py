@@ -47,7 +47,7 @@ _POLL_S: Final = 0.1
 _RUNNER_POLL_S: Final = 0.5
 _SERVED_S: Final = 60.0
 _CPU: Final = {"vendor_id": "AMD", "family": "23", "id": "49"}
-_CAPACITY: Final = {"cpu": "96", "memory": "512Gi", "pods": "110"}
+_CAPACITY: Final = {"cpu": "96", "memory": "512Gi", "nvidia.com/gpu": "8", "pods": "110"}
 
 
 class TopologyDriver(DemoDriver):

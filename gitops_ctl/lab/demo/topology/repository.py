@@ -7,6 +7,7 @@ from gitops_ctl.lab.demo.repository import DemoRepository, Team, build_apply_rul
 DIRECTORY: Final = "clusters/hall"
 SOURCE_FILE: Final = f"{DIRECTORY}/inventory/source.yaml"
 SNAPSHOT_FILE: Final = f"{DIRECTORY}/inventory/hall-7.yaml"
+QUEUE_FILE: Final = f"{DIRECTORY}/scheduling/queue.yaml"
 TEAM: Final = Team(
     "team-scheduling",
     "hall",

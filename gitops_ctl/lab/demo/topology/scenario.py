@@ -4,21 +4,24 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from gitops_ctl.clusters.scheduling.explain.live_cluster import kueue_path
-from gitops_ctl.clusters.scheduling.queues.migration import CONDITION
+from gitops_ctl.clusters.scheduling.explain.forecast import ProposedDocuments, forecast
+from gitops_ctl.clusters.scheduling.explain.live_cluster import kueue_path, read_live_cluster
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.queues.migration import AWAITING_APPROVAL, CONDITION
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, flavor_quotas
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.lab.demo.driver import require
-from gitops_ctl.lab.demo.repository import PLATFORM
+from gitops_ctl.lab.demo.repository import APPROVER, PLATFORM
 from gitops_ctl.lab.demo.runner import Step
 from gitops_ctl.lab.demo.topology.environment import QUEUE, TRAINING, TopologyDriver
 from gitops_ctl.lab.demo.topology.model_deployment import admit_model, commit_model
-from gitops_ctl.lab.demo.topology.repository import NODES, SNAPSHOT_FILE, SOURCE_FILE, add_racks
+from gitops_ctl.lab.demo.topology.repository import NODES, QUEUE_FILE, SNAPSHOT_FILE, SOURCE_FILE, add_racks
 
 ZONE: Final = "topology.gpustack.ai/zone"
 RACK: Final = "topology.gpustack.ai/rack"
+_REQUESTS: Final = {"cpu": "60", "memory": "256Gi", "nvidia.com/gpu": "8"}
 _ZONED: Final = "fnv64-29c7d645fad688b1"
 _RACKED: Final = "fnv64-dde125aa4572179a"
 _LABELS: Final = f"-Ltopology.gpustack.ai/region,{ZONE},topology.gpustack.ai/profile"
@@ -44,7 +47,8 @@ class TopologyScenario:
             self.submit_workloads,
         )
         yield "The platform author adds the racks and previews the commit", self.preview_racks
-        yield "The commit is signed and pushed: the queue is held, and its Workloads are evicted", self.commit_racks
+        yield "The commit is signed and pushed: the job keeps running, and the new plan waits", self.commit_racks
+        yield "The approver consents: the queue is held, and its Workloads are evicted", self.consent_to_drain
         yield "The Pods stop; the queue moves to the new plan and is released", self.finish_drain
         yield "The job runs again on the new topology, and unused objects are deleted", self.wait_for_readmission
         yield "A snapshot that puts one rack in two zones changes nothing", self.commit_invalid_snapshot
@@ -96,8 +100,20 @@ class TopologyScenario:
         demo = self._demo
         await demo.commit("Add the racks of hall 7", author=PLATFORM)
         await demo.wait_until_applied("the commit is applied")
+        await demo.wait_until(f"queue {QUEUE} waits for a consent", self._awaits_consent)
+        await demo.status(everywhere=True)
+        require(await self._is_admitted("pair"), "the pair was evicted without a consent")
+
+    async def consent_to_drain(self) -> None:
+        demo = self._demo
+        options = SchedulingOptions()
+        live = await read_live_cluster(demo.client, options=options)
+        (change,) = forecast(live, ProposedDocuments(), now=demo.client.clock.wall(), options=options).preview.drained
+        demo.run_cli("consent", "drain", change.digest, QUEUE_FILE, code=2, with_cluster=False)
+        await demo.commit("Consent to the drain for the racks", author=APPROVER)
         await demo.wait_until(f"queue {QUEUE} is draining", self._is_draining)
         await demo.wait_until("Kueue evicts the pair", self._is_pair_evicted)
+        await demo.wait_until(f"all Nodes have the profile {_RACKED}", partial(self._have_profile, _RACKED))
         demo.kubectl("get", "nodes", _LABELS_WITH_RACK)
         demo.run_cli("explain", "queue", QUEUE)
 
@@ -146,7 +162,7 @@ class TopologyScenario:
         container: JsonObject = {
             "name": "main",
             "image": "registry.example.net/training:1",
-            "resources": {"requests": {"cpu": "60"}},
+            "resources": {"requests": _REQUESTS, "limits": _REQUESTS},
         }
         obj: JsonObject = {
             "apiVersion": KUEUE_API_VERSION,
@@ -164,7 +180,7 @@ class TopologyScenario:
                 ],
             },
         }
-        demo.show(f"submitting a Workload of {pods} Pods with 60 CPUs each, all in one {ZONE}")
+        demo.show(f"submitting a Workload of {pods} Pods with 8 GPUs, 60 CPUs and 256 GiB each, all in one {ZONE}")
         await demo.client.create(kueue_path(f"namespaces/{TRAINING}/workloads"), obj)
 
     # Checks.
@@ -185,6 +201,10 @@ class TopologyScenario:
             and is_true(status, CONDITION)
             and is_true(status, "Active")
         )
+
+    async def _awaits_consent(self) -> bool:
+        condition = get_condition(get_object(await self._demo.get_queue(), "status"), CONDITION) or EMPTY
+        return get_str(condition, "reason") == AWAITING_APPROVAL
 
     async def _is_draining(self) -> bool:
         return ManagedQueue.from_json(await self._demo.get_queue()).managed.annotations.get(PHASE) == "draining"

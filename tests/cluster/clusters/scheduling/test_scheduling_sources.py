@@ -66,7 +66,7 @@ class Plane:
                 features=lambda: self.features,
                 clock=SystemClock(),
                 emit=lambda _tree, _kind, reason, _note: self.told.append(reason),
-                options=SchedulingOptions(worker_namespace=namespace, snapshot_drop_percent=100),
+                options=SchedulingOptions(worker_namespace=namespace, snapshot_drop_percent=100, await_labels=False),
             )
         )
 

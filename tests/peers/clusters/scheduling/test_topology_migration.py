@@ -13,7 +13,7 @@ from gitops_ctl.kube.client import KubeClient
 from tests.doubles.kueue_objects import assigned_hosts, condition
 from tests.peers.clusters.scheduling.test_simulated_nodes import kwok
 from tests.support.cluster.control_plane import AuditLog
-from tests.support.cluster.controllers import people
+from tests.support.cluster.controllers import ADMIN, people
 from tests.support.cluster.manager_process import LEASE, USER, Managed, managed
 from tests.support.clusters.scheduling.control_planes import WORKER_NAMESPACE, TopologyPlane, topology_plane
 from tests.support.clusters.scheduling.kueue import BASE, is_observed, reason, totals, workload
@@ -156,6 +156,7 @@ async def _check_the_rack_comes_with_a_drain(lab: Managed, plane: TopologyPlane)
     """The workload is evicted, and the queue is not switched until it has stopped, whichever process is killed."""
     admin = lab.admin
     await lab.push(POOL.files(levels=REGION_ZONE_RACK))
+    await lab.push(await POOL.build_consent(admin), by=ADMIN)
 
     async def drains() -> bool:
         obj: Any = await admin.get(f"{WORKLOADS}/two")
@@ -199,4 +200,5 @@ async def _check_the_end_of_the_source_leaves_foreign_labels(lab: Managed) -> No
         for node in POOL.nodes:
             labels = await _labels(admin, node)
             assert labels.items() >= POOL.labels.items()
+        await lab.push(await POOL.build_consent(admin), by=ADMIN)
         await _until_ready(admin, NOTHING)

@@ -12,7 +12,7 @@ import yaml
 
 from gitops_ctl.kube.client import KubeClient
 from tests.doubles.kueue_objects import condition
-from tests.support.cluster.controllers import people
+from tests.support.cluster.controllers import ADMIN, people
 from tests.support.cluster.manager_process import Managed, managed
 from tests.support.clusters.scheduling.kueue import BASE, cluster_queue, groups, is_observed, reason, totals
 from tests.support.clusters.scheduling.kueue_plane import KueuePlane, kueue_plane
@@ -81,7 +81,7 @@ def _flavor(name: str, resource: str) -> dict[str, Any]:
     return {"name": name, "resources": [{"name": resource, "nominalQuota": "1"}]}
 
 
-async def test_a_job_is_drained_and_comes_back_without_anybodys_help(lab: Managed) -> None:
+async def test_a_job_is_drained_with_a_consent_and_comes_back_by_itself(lab: Managed) -> None:
     admin = lab.admin
     await lab.push({**POOL.files(levels=2, source=False), "site/hall-source.yaml": _source(REGION, ZONE)})
     queue = await _until_ready(admin, lambda names: names == {POOL.flavor_of(PROFILE)})
@@ -89,6 +89,7 @@ async def test_a_job_is_drained_and_comes_back_without_anybodys_help(lab: Manage
     await _until_runs(admin)
 
     await lab.push({"site/hall-source.yaml": _source(REGION, ZONE, RACK)})
+    await lab.push(await POOL.build_consent(admin), by=ADMIN)
     changed = await _until_ready(admin, lambda names: len(names) == 1 and names != {POOL.flavor_of(PROFILE)})
     assert changed["metadata"]["uid"] == queue["metadata"]["uid"]
     await _until_runs(admin)
@@ -106,7 +107,11 @@ def _source(*levels: str) -> str:
 
 def _job() -> dict[str, Any]:
     """Two pods with a whole Node each, in one zone."""
-    container = {"name": "main", "image": "example.net/main:1", "resources": {"requests": {"cpu": str(CPUS)}}}
+    container = {
+        "name": "main",
+        "image": "example.net/main:1",
+        "resources": {"requests": {"cpu": str(CPUS), "memory": "1Gi"}},
+    }
     annotations = {"kueue.x-k8s.io/podset-required-topology": ZONE}
     pods = {"metadata": {"annotations": annotations}, "spec": {"restartPolicy": "Never", "containers": [container]}}
     return {

@@ -131,7 +131,8 @@ class SchedulingHarness:
     # -- the controller -------------------------------------------------------------------------------------------
 
     async def start(self, options: SchedulingOptions | None = None, **more: Any) -> SchedulingController:
-        """A manager leads."""
+        """A manager leads. Without `options` it needs no consent, so that a label change starts a drain."""
+        options = options or SchedulingOptions(require_drain_approval=False)
         self._client = direct_client(self.api, component="manager", clock=_ManagersClock(self), point=self._point)
         await self._client.__aenter__()
         self.controller = SchedulingController(

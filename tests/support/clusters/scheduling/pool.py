@@ -1,6 +1,7 @@
 """A pool of Nodes and the manifests of its topology, for tests with the real components."""
 
 import asyncio
+import re
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
@@ -13,6 +14,7 @@ from gitops_ctl.kube.client import KubeClient
 from tests.support.clusters.scheduling.control_planes import WORKER_NAMESPACE
 from tests.support.clusters.scheduling.kueue import BASE, eviction_finished, local_queue
 from tests.support.runner.processes import pauses_s
+from tests.support.sync.harness import until
 
 LEVELS = tuple(f"topology.gpustack.ai/{name}" for name in ("region", "zone", "rack"))
 SOURCES = "/apis/worker.gpustack.ai/v1alpha1/topologysources"
@@ -75,6 +77,18 @@ class Pool:
             "metadata": metadata,
             "spec": {"namespaceSelector": {}},
         }
+
+    async def build_consent(self, admin: KubeClient) -> dict[str, str]:
+        """Wait until the queue asks for a consent to its drain, and return its file with that consent."""
+
+        async def find_digests() -> list[str]:
+            live = await admin.get(f"{BASE}/clusterqueues/{self.name}")
+            return re.findall(r"consent drain (\S+)", str(live["status"]))
+
+        (digest,) = await until(find_digests, what="the queue asks for a consent", timeout_s=90)
+        queue = self.queue()
+        queue["metadata"]["annotations"] = {"gitops-ctl.dev/allow-drain": digest}
+        return {f"site/{self.name}-queue.yaml": _text(queue, self._local_queue())}
 
     def _local_queue(self) -> dict[str, Any]:
         obj = local_queue(self.name, self.name)

@@ -16,7 +16,8 @@ WANTED, APPLIED = f"{TOPOLOGY}/wanted-stop-policy", f"{TOPOLOGY}/applied-stop-po
 RELEASE = f"{TOPOLOGY}/hold-release"
 ALLOW, WINDOW = "gitops-ctl.dev/allow-drain", "gitops-ctl.dev/drain-window"
 NOW = datetime(2031, 4, 2, 6, tzinfo=UTC)
-OURS = SchedulingOptions()
+OURS = SchedulingOptions(require_drain_approval=False)
+"""The steps of a drain are tested apart from its consent."""
 
 
 def groups(**quotas):

@@ -74,7 +74,7 @@ class SourceHarness:
             clock=clock,
             emit=lambda _tree, kind, reason, note: self.told.append((kind, reason, note)),
             require_leader=self._require,
-            options=options,
+            options=replace(options, await_labels=False),  # nothing labels the Nodes here
         )
         self.controller = TopologySourceReconciler(self.ports)
 
@@ -86,7 +86,8 @@ class SourceHarness:
 
     def restart(self, **changes: Any) -> None:
         """Another process with other ports or options takes over."""
-        self.ports = replace(self.ports, **changes)
+        options = replace(changes.pop("options", self.ports.options), await_labels=False)
+        self.ports = replace(self.ports, options=options, **changes)
         self.controller = TopologySourceReconciler(self.ports)
 
     # -- what others do ------------------------------------------------------------------------------------------------

@@ -39,7 +39,7 @@ def test_a_source_shows_its_revision_and_what_is_wrong_with_the_newest_one():
         {"type": "Valid", "status": "False", "reason": "SnapshotInvalid", "message": "line 4"},
     ]
     stale = source_summary(source(REGION, ZONE, conditions=conditions))
-    assert (stale["reason"], stale["message"]) == ("Stale", "line 4")
+    assert (stale["reason"], stale["message"]) == ("Stale", "line 4; the last revision is in use")
     assert not is_acceptable(stale)
 
 

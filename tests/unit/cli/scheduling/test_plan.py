@@ -152,7 +152,7 @@ def test_a_source_that_would_be_stale_says_what_follows(tmp_path, capsys):
     rewritten(" a:", " ghost:")
     assert run(["plan", "topology", *given(tmp_path, sources=(source(REGION, ZONE, sourceKind="ConfigMap"),))]) == 2
     told = capsys.readouterr().out
-    assert "would be Stale, and lose its labels when maxStaleness is over; line " in told
+    assert "would be Stale, and lose its labels when maxStaleness is over and its flavors are idle; line " in told
     assert "node ghost does not exist" in told
     assert "1 source would not be Ready" in told
 

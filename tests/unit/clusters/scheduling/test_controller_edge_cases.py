@@ -87,7 +87,7 @@ def test_the_setting_of_mixing_makes_flavors_again_once_their_queue_has_dropped_
         cpu_only = {"metadata": {"labels": {"feature.gpustack.ai/cpu-only": "true"}}}
         for number in (1, 2, 3, 4):
             await harness.admin.patch_merge(f"{NODES}/n{number}", cpu_only)
-        await harness.start(SchedulingOptions(mixed_on_node=False))
+        await harness.start(SchedulingOptions(mixed_on_node=False, require_drain_approval=False))
 
         async def is_anew() -> bool:
             obj = await harness.get(f"{FLAVORS}/{OLD}")

@@ -188,7 +188,7 @@ def test_an_unknown_phase_is_reported_and_the_spec_stays_until_a_user_corrects_i
 
 def test_a_drain_that_gets_old_is_reported_once_and_its_age_is_known() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        await busy(harness, SchedulingOptions(drain_warn_after_s=60))
+        await busy(harness, SchedulingOptions(drain_warn_after_s=60, require_drain_approval=False))
         harness.clings = True
         await racks(harness)
         await phase(harness, "draining")

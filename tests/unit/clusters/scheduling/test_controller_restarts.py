@@ -5,7 +5,6 @@ from functools import cache
 
 import pytest
 
-from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.kube.request import ApiRequest
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.apiserver.direct import Side
@@ -198,7 +197,7 @@ def test_a_change_of_mind_in_the_middle_switches_to_the_newest_plan() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         laws = QueueInvariants(harness.api)
         harness.clings = True
-        await harness.start(SchedulingOptions())
+        await harness.start()
         await racks(harness)
 
         async def is_draining() -> bool:

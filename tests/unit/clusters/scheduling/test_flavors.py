@@ -144,7 +144,6 @@ def test_a_cpu_flavor_is_whole():
                 f"{GENERAL}amd-epyc-7r32.count": "96",
                 PROFILE: HOST,
             },
-            "tolerations": [{"operator": "Exists"}],
             "topologyName": f"gpustack-{HOST}",
         },
     }
@@ -204,7 +203,6 @@ def test_labels_and_notes_are_updated_in_place_and_those_of_others_stay():
         lambda spec: spec.update(topologyName="gpustack-other"),
         lambda spec: spec["nodeLabels"].update(more="x"),
         lambda spec: spec["nodeLabels"].pop("kubernetes.io/os"),
-        lambda spec: spec.update(tolerations=[]),
         lambda spec: spec.update(nodeTaints=[{"key": "a", "effect": "NoSchedule"}]),
         lambda spec: spec["nodeLabels"].update({"feature.gpustack.ai/acceleratable": "true"}),
     ],

@@ -70,7 +70,7 @@ class Simulation:
     hands: SchedulingHarness
     plan: FaultPlan
     rules: SchedulingInvariants
-    options: SchedulingOptions = field(default_factory=SchedulingOptions)
+    options: SchedulingOptions = field(default_factory=lambda: SchedulingOptions(require_drain_approval=False))
     leased: bool = False
     jumped_s: float = 0.0
     inventory: Inventory = field(default_factory=Inventory)

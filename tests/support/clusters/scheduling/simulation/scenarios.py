@@ -46,7 +46,7 @@ class Scenario:
 
     name: str
     play: Play
-    options: SchedulingOptions = field(default_factory=SchedulingOptions)
+    options: SchedulingOptions = field(default_factory=lambda: SchedulingOptions(require_drain_approval=False))
     variant: Variant = Variant.V0_17
     leased: bool = False
     rests: bool = True

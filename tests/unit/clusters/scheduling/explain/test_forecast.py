@@ -218,7 +218,7 @@ def test_a_source_that_reads_labels_is_validated_by_those_that_there_will_be():
     for obj in standing.values():
         del obj["metadata"]["annotations"]
     result = told(LiveCluster(nodes=standing), ProposedDocuments(sources=(reading,)))
-    assert [after for _, _, after in result.preview.profiles] == ["fnv64-87bf574bea2a4f23"] * 2
+    assert [(item.reason, item.fails) for item in result.sources] == [("InvalidHierarchy", True)]
     standing["b"]["metadata"]["labels"][ZONE] = "hall7"
     result = told(LiveCluster(nodes=standing), ProposedDocuments(sources=(reading,)))
     (levels,) = result.preview.levels.values()

@@ -113,7 +113,10 @@ def test_a_queue_whose_pool_loses_every_flavor_is_drained_also_when_it_is_idle()
 
 def test_without_drain_when_no_flavors_a_lost_pool_keeps_its_last_plan_while_anything_is_reserved():
     """The preview matches the controller, and a drain that has started continues."""
-    harness, options = world_of({"a": HALL}, ZONED), SchedulingOptions(drain_when_no_flavors=False)
+    harness, options = (
+        world_of({"a": HALL}, ZONED),
+        SchedulingOptions(drain_when_no_flavors=False, require_drain_approval=False),
+    )
     unmanaged = ProposedInventory({"a": dict(HALL)}, (source(REGION, ZONE),))
 
     def change_of(queue):

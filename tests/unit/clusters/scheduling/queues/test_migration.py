@@ -131,7 +131,7 @@ def test_a_pool_that_lost_all_flavors_is_held_first_even_when_idle():
 
 
 def test_without_the_option_a_lost_pool_waits_while_anything_is_reserved():
-    options = SchedulingOptions(drain_when_no_flavors=False)
+    options = SchedulingOptions(drain_when_no_flavors=False, require_drain_approval=False)
     busy = step(queue(marks=OURS, reserved={"a": 1}, a=4), plan(), options=options)
     assert (busy.write, row(busy)) == (None, ("True/Ready", 60.0))
     assert "drain-when-no-flavors" in busy.condition.message
@@ -277,7 +277,7 @@ def test_a_queue_is_told_to_drain_once_after_its_deletion():
     assert written("2031-01-01T00:00:01Z", subresource="status").policy == "HoldAndDrain"
 
 
-HELD = SchedulingOptions(hold_before_drop=True)
+HELD = SchedulingOptions(hold_before_drop=True, require_drain_approval=False)
 
 
 @pytest.mark.parametrize(("policy", "saved"), [("None", "None"), ("", "unset")])
@@ -338,7 +338,7 @@ def test_a_drain_that_evicts_waits_for_an_approval():
     assert row(result) == ("False/AwaitingDrainApproval", 60.0)
     digest = hashlib.sha256(b"from/a/4\nqueue/uid\nto/b/4\n").hexdigest()
     assert plan_digest(busy(), groups(b=4)) == f"sha256:{digest}"
-    for text in (f"{ALLOW}: sha256:{digest}", "remove a;", "2 Workloads reserve"):
+    for text in (f"{ALLOW}: sha256:{digest}", "change of a ", "2 Workloads reserve"):
         assert text in result.condition.message
 
 
@@ -348,7 +348,7 @@ def test_the_digest_of_a_consent_is_whole_in_the_condition_however_many_flavors_
     result = step(live, plan(b=4), options=APPROVED)
     (shown,) = merge_conditions({}, desired=[result.condition], generation=3, now=NOW)
     assert f"{ALLOW}: {plan_digest(live, groups(b=4))}," in shown["message"]
-    assert f"remove {', '.join(names[:10])} and 54 more;" in shown["message"]
+    assert f"{', '.join(names[:3])} and 61 more" in shown["message"]
     assert shown["message"].endswith("2 Workloads reserve quota, 2 are admitted")
 
 
@@ -376,7 +376,11 @@ def test_a_window_includes_its_start_and_not_its_end(window, opens):
 
 
 def test_a_drain_that_evicts_nothing_and_one_that_has_begun_need_no_approval():
-    assert step(queue(marks=OURS, a=4), plan(), options=APPROVED).write.policy == "HoldAndDrain"
+    # Kueue's counters lag, so it must first confirm under a Hold that the queue is idle.
+    assert step(queue(marks=OURS, a=4), plan(), options=APPROVED).write.policy == "Hold"
+    held = {**OURS, SAVED: "None"}
+    assert step(queue("Hold", held, active=STOPPED, a=4), plan(), options=APPROVED).write.policy == "HoldAndDrain"
+    assert step(queue("Hold", held, active=STOPPED, workloads=1, a=4), plan(), options=APPROVED).write.policy == "None"
     assert step(queue(marks=OURS, reserved={}, a=4), plan(), options=APPROVED).write is None
     assert row(step(queue(marks=OURS, generation=9, a=4), plan(), options=APPROVED))[0] == "Unknown/AwaitingQueueStatus"
     assert step(drained(moving(), a=4), plan(b=4), options=APPROVED).write.groups == groups(b=4)

@@ -265,11 +265,14 @@ def test_a_body_that_is_no_snapshot_is_a_failed_read_of_a_webhook_and_quotes_not
         assert "hidden-word" not in bench.message()
 
 
-def test_a_node_that_leaves_the_cluster_makes_the_source_stale(options):
+def test_a_node_that_leaves_the_cluster_makes_only_the_next_revision_stale(options):
     bench = Bench(options)
     bench.look(text({"node-a": HALL, "node-b": HALL}))
     del bench.nodes["node-b"]
     bench.look(text({"node-a": HALL, "node-b": HALL}))
+    assert bench.reason() == ("Observed" if options.require_drain_approval else "Stale")
+    assert "node-b" in bench.message()
+    bench.look(text({"node-a": HALL, "node-b": HALL}).replace("r1", "r2"))
     assert (bench.reason(), bench.reason("Valid")) == ("Stale", "SnapshotInvalid")
 
 

@@ -252,9 +252,10 @@ async def test_a_status_is_only_put_in_place_of_the_one_that_was_read(bench):
     assert set(bench.labels) == {"node-a", "node-b"}
 
 
-async def test_a_node_that_leaves_the_cluster_makes_its_source_stale(bench):
+async def test_a_new_revision_with_a_node_that_left_makes_its_source_stale(bench):
     await published(bench, {"node-a": HALL, "node-b": HALL})
     await bench.client.delete("/api/v1/nodes/node-b")
+    await bench.config_map(snapshot({"node-a": HALL, "node-b": HALL}, "next"))
     await bench.look(after=10)
     assert bench.words() == {
         "Ready": "False Stale",
@@ -267,12 +268,12 @@ async def test_a_node_that_leaves_the_cluster_makes_its_source_stale(bench):
 @pytest.mark.parametrize(
     "mishap",
     [
-        lambda bench: bench.client.delete("/api/v1/nodes/n0"),
+        lambda bench: bench.config_map(snapshot({**MANY, "unknown": HALL}, "next")),
         lambda bench: bench.config_map(snapshot({"n0": HALL})),
         lambda bench: bench.config_map(snapshot({name: {**HALL, RACK: "r1"} for name in MANY})),
         lambda bench: bench.config_map(snapshot(MANY), key="renamed.yaml"),
     ],
-    ids=["a Node leaves", "most Nodes are dropped", "a level comes before its source", "the key is renamed"],
+    ids=["a Node is unknown", "most Nodes are dropped", "a level comes before its source", "the key is renamed"],
 )
 async def test_a_config_map_that_was_sound_for_a_month_gets_its_whole_staleness_once(mishap, bench):
     await large(bench, SchedulingOptions())

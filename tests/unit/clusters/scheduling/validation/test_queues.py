@@ -39,7 +39,6 @@ def test_a_managed_queue_says_who_it_is_and_nothing_that_is_written_for_it():
     assert pointers(bad) == [
         "/spec/resourceGroups",
         "/spec/admissionChecksStrategy",
-        "/spec/cohortName",
         "/metadata/annotations/topology.gpustack.ai~1wanted-stop-policy",
         "/spec/stopPolicy",
     ]
@@ -50,10 +49,10 @@ def test_a_policy_that_is_no_text_is_a_finding(policy):
     assert pointers(document({"stopPolicy": policy})) == ["/spec/stopPolicy"]
 
 
-def test_no_version_lends_quota_to_a_managed_queue_or_gives_it_checks():
+def test_the_older_version_may_join_a_cohort_too_but_set_no_checks():
     """v1beta1 has different names for the two fields."""
     obj = {**document({"cohort": "c", "admissionChecks": ["a"]}), "apiVersion": "kueue.x-k8s.io/v1beta1"}
-    assert pointers(obj) == ["/spec/admissionChecks", "/spec/cohort"]
+    assert pointers(obj) == ["/spec/admissionChecks"]
 
 
 @pytest.mark.parametrize("labels", [{}, {MARK: "instancetypes", "kubernetes.io/os": "linux"}])

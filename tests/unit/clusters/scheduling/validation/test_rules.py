@@ -209,11 +209,11 @@ metadata:
   labels: {resource.gpustack.ai/type: instancetypes, feature.gpustack.ai/acceleratable: "false"}
 spec:
   namespaceSelector: {}
-  cohortName: all
+  resourceGroups: []
 """
     (document,) = documents(text)
     assert [(problem.line, problem.message) for problem in check_rules(document)] == [
-        (8, "spec.cohortName of a managed queue is written by the controller")
+        (8, "spec.resourceGroups of a managed queue is written by the controller")
     ]
 
 

@@ -1,0 +1,73 @@
+"""Describe what a queue with a valid plan leaves out or needs, for the message of its condition."""
+
+from collections.abc import Iterator, Mapping
+
+from gitops_ctl.clusters.scheduling.flavors.tolerations import (
+    EVERY_TAINT,
+    TOLERATE_TAINTS,
+    get_tolerations,
+    is_tolerated,
+    parse_tolerations,
+)
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
+from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, QueuePlan, pool_nodes
+from gitops_ctl.clusters.scheduling.queues.quotas import CREDITS, CREDITS_PER_DEVICE, MAX_RESOURCES, is_requestable
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import get_str
+
+
+def list_notes(
+    queue: ManagedQueue, plan: QueuePlan | PlanRejection, inputs: QueueInputs, *, options: SchedulingOptions
+) -> tuple[str, ...]:
+    """Return one sentence for each thing that may keep a job out of the queue, or let it onto a broken Node."""
+    if isinstance(plan, PlanRejection) or not plan.members:
+        return ()
+    notes = []
+    if left_out := sorted(pool_nodes(queue, inputs.nodes, options=options).keys() - plan.members.keys()):
+        notes.append(
+            f"left out, because they are in no flavor: {format_list(left_out)}; see `gitops-ctl explain node {left_out[0]}`"
+        )
+    try:
+        parse_tolerations(queue.annotations.get(TOLERATE_TAINTS, ""))
+    except ValueError as error:
+        notes.append(f"{TOLERATE_TAINTS} is ignored: it {error}")
+    notes += _describe_taints(plan.members, inputs, options)
+    notes += _describe_resources(plan.groups[0].resources, plan.members, inputs)
+    return tuple(notes)
+
+
+def _describe_taints(members: Mapping[str, str], inputs: QueueInputs, options: SchedulingOptions) -> Iterator[str]:
+    tolerations = {get_str(obj, "metadata", "name"): get_tolerations(obj) for obj in inputs.flavors}
+    # Kubernetes sets its own taints on Nodes that are cordoned or not ready, and nobody should tolerate those.
+    tainted = [
+        (node, taint)
+        for node in members
+        for taint in inputs.get_resources(node).taints
+        if not taint.key.startswith("node.kubernetes.io/")
+    ]
+    if not options.tolerate_every_taint and any(tolerations[flavor] == EVERY_TAINT for flavor in members.values()):
+        present = format_list(sorted({str(taint) for _, taint in tainted}))
+        yield (
+            "flavors from an earlier release tolerate every taint, so a broken Node can get jobs; list the taints that "
+            f'jobs need on each queue of these Nodes, for example {TOLERATE_TAINTS}: "{present}"'
+        )
+    if blocking := [(node, taint) for node, taint in tainted if not is_tolerated(taint, tolerations[members[node]])]:
+        nodes = format_list(sorted({node for node, _ in blocking}))
+        taints = format_list(sorted({str(taint) for _, taint in blocking}))
+        yield f"only jobs that tolerate {taints} can use {nodes}; to tolerate a taint for all jobs, add it to the queue's annotation {TOLERATE_TAINTS}"
+
+
+def _describe_resources(covered: tuple[str, ...], members: Mapping[str, str], inputs: QueueInputs) -> Iterator[str]:
+    offered = {resource for node in members for resource in inputs.get_resources(node).allocatable}
+    if missing := format_list(sorted(filter(is_requestable, offered.difference(covered)))):
+        if len(covered) == MAX_RESOURCES:
+            yield f"Kueue allows {MAX_RESOURCES} resources, so {missing} need its setting resources.excludeResourcePrefixes"
+        else:
+            yield f'jobs that ask for {missing} need a queue with the label {ACCELERATABLE}: "true"'
+    if covered[0].startswith(CREDITS):
+        yield (
+            f"jobs use {covered[0]} only if Kueue's setting resources.transformations turns each device into "
+            f"{CREDITS_PER_DEVICE} of them"
+        )
