@@ -324,10 +324,13 @@ spec:
                     maxItems: 64
                     type: array
                   ignoredFeatures:
-                    description: 'Cilium features that need kube-proxy replacement but must not block a migration to `enabled`.
+                    description: 'Features that a migration may break, and that must not block it.
 
 
-                      Each is named by its Helm value, such as `bpf.masquerade`.'
+                      To `enabled`, each is named by its Helm value, such as `bpf.masquerade`. To `replaced`, the message
+                      of the pause
+
+                      gives the name, such as `istio`.'
                     items:
                       maxLength: 128
                       minLength: 1

@@ -581,7 +581,8 @@ spec:
                         maxLength: 35
                         pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
-                        description: Time of the last write to cilium-config by a field manager that owns the key.
+                        description: Time of the last write to cilium-config by a field manager that owns the key, or a setting
+                          that is checked.
                       oldestAgentStart:
                         format: date-time
                         maxLength: 35
@@ -643,6 +644,67 @@ spec:
                           type: string
                         maxItems: 20
                         type: array
+                      namespace:
+                        maxLength: 256
+                        type: string
+                        description: Namespace of Cilium's objects.
+                      searchProblem:
+                        maxLength: 2000
+                        type: string
+                        description: Why Cilium could not be found or read outside kube-system.
+                      apiClients:
+                        items:
+                          description: How a container of Cilium reaches the API server, in a running Pod or in a Pod template.
+                          properties:
+                            container:
+                              description: Name of the container.
+                              maxLength: 256
+                              type: string
+                            host:
+                              description: Host of the API server. Empty if it is not set or cannot be read.
+                              maxLength: 256
+                              type: string
+                            port:
+                              description: Port of the API server.
+                              maxLength: 256
+                              type: string
+                            route:
+                              description: What the address depends on. `Loopback` is KubePrism, and `PodLoopback` lacks the
+                                host network for it.
+                              enum:
+                              - Direct
+                              - Loopback
+                              - PodLoopback
+                              - Service
+                              - ClusterDNS
+                              - Unset
+                              - Invalid
+                              - Unknown
+                              type: string
+                          required:
+                          - container
+                          - route
+                          type: object
+                        maxItems: 20
+                        type: array
+                        description: The distinct ways in which the agents and the operator reach the API server.
+                      possibleConflicts:
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        maxItems: 20
+                        type: array
+                        description: What the agents' settings let the kube-proxy replacement break, if the cluster has it.
+                      agentValues:
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        maxItems: 20
+                        type: array
+                        description: Values of kube-proxy-replacement in the agents' arguments or environment, which override
+                          cilium-config.
                       helmJobs:
                         items:
                           description: A Helm Job in kube-system of the target cluster.
@@ -1017,6 +1079,42 @@ spec:
                     required:
                     - result
                     - at
+                    type: object
+                  survey:
+                    description: What the cluster has, whether or not Git declares it.
+                    properties:
+                      controlPlanesKnown:
+                        description: False if the worker could read neither the Nodes nor the static Pods of the control planes.
+                        type: boolean
+                      undeclaredControlPlanes:
+                        description: The first control plane Nodes that have no TalosMachine.
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        maxItems: 20
+                        type: array
+                      signs:
+                        description: What the kube-proxy replacement can break here.
+                        items:
+                          description: Something in the cluster that Cilium's kube-proxy replacement can break.
+                          properties:
+                            name:
+                              description: Its name in `spec.cni.ignoredFeatures`.
+                              maxLength: 256
+                              type: string
+                            evidence:
+                              description: Where it was seen.
+                              maxLength: 2000
+                              type: string
+                          required:
+                          - name
+                          - evidence
+                          type: object
+                        maxItems: 20
+                        type: array
+                    required:
+                    - controlPlanesKnown
                     type: object
                   kubernetesVersion:
                     description: Version of the API server.

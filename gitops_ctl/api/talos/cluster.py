@@ -120,9 +120,10 @@ class ClusterCni(Model):
     ignored_features: Annotated[
         tuple[Annotated[str, Field(min_length=1, max_length=128)], ...], Field(max_length=32)
     ] = ()
-    """Cilium features that need kube-proxy replacement but must not block a migration to `enabled`.
+    """Features that a migration may break, and that must not block it.
 
-    Each is named by its Helm value, such as `bpf.masquerade`.
+    To `enabled`, each is named by its Helm value, such as `bpf.masquerade`. To `replaced`, the message of the pause
+    gives the name, such as `istio`.
     """
     max_parallel_workers: Annotated[int, Field(ge=1, le=1000)] = 1
     """Number of worker machines to change concurrently. Control planes are changed one at a time."""

@@ -26,6 +26,7 @@ from gitops_ctl.api.talos.helm import HelmJobObservation
 
 Names = Annotated[tuple[Annotated[str, Field(min_length=1, max_length=253)], ...], Field(max_length=20)]
 Port = Annotated[int, Field(ge=1, le=65535)]
+ApiRoute = Literal["Direct", "Loopback", "PodLoopback", "Service", "ClusterDNS", "Unset", "Invalid", "Unknown"]
 
 
 class WorkloadCounts(Model):
@@ -58,6 +59,39 @@ class NodeOverride(Model):
     """The first Nodes that it selects."""
 
 
+class ApiClient(Model):
+    """How a container of Cilium reaches the API server, in a running Pod or in a Pod template."""
+
+    container: ShortText
+    """Name of the container."""
+    host: ShortText = ""
+    """Host of the API server. Empty if it is not set or cannot be read."""
+    port: ShortText = ""
+    """Port of the API server."""
+    route: ApiRoute
+    """What the address depends on. `Loopback` is KubePrism, and `PodLoopback` lacks the host network for it."""
+
+
+class ConflictSign(Model):
+    """Something in the cluster that Cilium's kube-proxy replacement can break."""
+
+    name: ShortText
+    """Its name in `spec.cni.ignoredFeatures`."""
+    evidence: Message
+    """Where it was seen."""
+
+
+class SurveyObservation(Model):
+    """What the cluster has, whether or not Git declares it."""
+
+    control_planes_known: bool
+    """False if the worker could read neither the Nodes nor the static Pods of the control planes."""
+    undeclared_control_planes: Names = ()
+    """The first control plane Nodes that have no TalosMachine."""
+    signs: Annotated[tuple[ConflictSign, ...], Field(max_length=20)] = ()
+    """What the kube-proxy replacement can break here."""
+
+
 class CiliumObservation(Model):
     """Observed state of Cilium."""
 
@@ -78,7 +112,7 @@ class CiliumObservation(Model):
     template_written_at: Timestamp | None = None
     """Time of the last write to the agents' Pod template."""
     config_written_at: Timestamp | None = None
-    """Time of the last write to cilium-config by a field manager that owns the key."""
+    """Time of the last write to cilium-config by a field manager that owns the key, or a setting that is checked."""
     oldest_agent_start: Timestamp | None = None
     """Start time of the longest-running agent container. Omitted if any agent is not running."""
     lagging: Names = ()
@@ -93,6 +127,16 @@ class CiliumObservation(Model):
     """KUBERNETES_SERVICE_PORT of the agents. Omitted if it is not set."""
     dependent_features: Names = ()
     """Helm values of the enabled features that require kube-proxy replacement."""
+    namespace: ShortText | None = None
+    """Namespace of Cilium's objects."""
+    search_problem: Message | None = None
+    """Why Cilium could not be found or read outside kube-system."""
+    api_clients: Annotated[tuple[ApiClient, ...], Field(max_length=20)] | None = None
+    """The distinct ways in which the agents and the operator reach the API server."""
+    possible_conflicts: Names | None = None
+    """What the agents' settings let the kube-proxy replacement break, if the cluster has it."""
+    agent_values: Names | None = None
+    """Values of kube-proxy-replacement in the agents' arguments or environment, which override cilium-config."""
     helm_jobs: Annotated[tuple[HelmJobObservation, ...], Field(max_length=20)] | None = None
     """The Helm Jobs that deploy Cilium, running ones first. Omitted if there are none."""
 
@@ -201,6 +245,7 @@ class Observed(Model):
     machines: Annotated[tuple[OperationMachine, ...], Field(max_length=500), KeyedList("name")] = ()
     """Observed state of each machine."""
     service: ServiceObservation | None = None
+    survey: SurveyObservation | None = None
     kubernetes_version: Version = ""
     """Version of the API server."""
     lowest_version: Version | None = None

@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.clusters.kube_proxy.conflicts import CONFLICTS
 from gitops_ctl.core.json_value import JsonValue
 
 _NODE_PORT_REMOVED: Final = (1, 19)
@@ -59,7 +60,8 @@ FEATURES: Final = (
     # netkit needs BPF host routing (cilium/cilium#44713), which the same file turns off without the replacement.
     CiliumFeature("bpf.datapathMode", ("datapath-mode",), modes=("netkit", "netkit-l2")),
 )
-FEATURE_NAMES: Final = tuple(feature.name for feature in FEATURES)
+FEATURE_NAMES: Final = (*(feature.name for feature in FEATURES), *(conflict.name for conflict in CONFLICTS))
+"""What a user may ignore when the values are edited, in either direction."""
 
 
 def find_in_config(data: Mapping[str, JsonValue], *, version: tuple[int, ...] | None) -> tuple[str, ...]:

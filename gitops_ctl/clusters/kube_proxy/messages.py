@@ -73,7 +73,7 @@ def describe_values(observed: ClusterObservation, *, target: Mode) -> str:
     cilium = observed.cilium
     if target is Mode.ENABLED:
         text = "kubeProxyReplacement: false"
-    elif cilium is not None and cilium.service_host:
+    elif cilium is not None and cilium.api_host:
         text = "kubeProxyReplacement: true"
     else:
         text = f"kubeProxyReplacement: true, with k8sServiceHost: localhost and k8sServicePort: {prism_port(observed)}"
@@ -244,4 +244,5 @@ def describe_success(target: Mode, *, note: str = "") -> str:
         if target is Mode.REPLACED
         else "kube-proxy serves Services"
     )
+    text += "; give a tool that generates the machine configuration the same kube-proxy setting"
     return f"{text}; {note}" if note else text

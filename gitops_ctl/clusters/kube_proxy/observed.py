@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from datetime import datetime
-from typing import Annotated, TypeVar
+from typing import Annotated, Final, TypeVar
 
 from msgspec import field
 
@@ -13,6 +13,9 @@ from gitops_ctl.core.json_fields import (
     get_time,
 )
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+
+DEFAULT_NAMESPACE: Final = "kube-system"
+"""Where Cilium is looked for first."""
 
 _R = TypeVar("_R", bound=Record)
 
@@ -73,6 +76,27 @@ class HelmJob(Record, frozen=True):
     message: str = ""
 
 
+class ObservedApiClient(Record, frozen=True):
+    """How a container of Cilium reaches the API server."""
+
+    container: str
+    route: str
+    host: str = ""
+    port: str = ""
+
+
+def _read_evidence(obj: JsonObject, name: str) -> Mapping[str, str]:
+    return {get_str(sign, "name"): get_str(sign, "evidence") for sign in get_objects(obj, name)}
+
+
+class ObservedSurvey(Record, frozen=True):
+    """What a cluster has, whether or not Git declares it. `evidence` has the signs of conflicts, by their name."""
+
+    control_planes_known: bool
+    undeclared_control_planes: tuple[str, ...] = ()
+    evidence: Annotated[Mapping[str, str], _read_evidence] = field(default_factory=dict, name="signs")
+
+
 class ObservedCilium(Record, frozen=True):
     """The state of Cilium as observed by the cluster worker.
 
@@ -100,6 +124,18 @@ class ObservedCilium(Record, frozen=True):
     service_port: str = ""
     dependent_features: tuple[str, ...] = ()
     helm_jobs: tuple[HelmJob, ...] = ()
+    namespace: Annotated[str, lambda obj, name: get_str(obj, name) or DEFAULT_NAMESPACE] = DEFAULT_NAMESPACE
+    search_problem: str = ""
+    api_clients: tuple[ObservedApiClient, ...] = ()
+    possible_conflicts: tuple[str, ...] = ()
+    agent_values: tuple[str, ...] = ()
+
+    @property
+    def api_host(self) -> str:
+        """The agents' host of the API server, which may come from `k8s.apiServerURLs`; empty if they need one."""
+        if not self.service_host and {client.route for client in self.api_clients} == {"Direct"}:
+            return self.api_clients[0].host
+        return self.service_host
 
     @property
     def running_job(self) -> str:
@@ -189,3 +225,4 @@ class ClusterObservation(Record, frozen=True):
     kubernetes_version: str = ""
     lowest_version: str = ""
     problems: tuple[ClusterProblem, ...] = ()
+    survey: Annotated[ObservedSurvey | None, _if_present(ObservedSurvey)] = None

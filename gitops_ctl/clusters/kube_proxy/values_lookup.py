@@ -149,8 +149,10 @@ class ValuesLookup:
             kube_prism_port=prism_port(observed),
             roll_out_pods=needs_roll_out(observed.cilium),
             chart_version=(observed.cilium.version or None) if observed.cilium is not None else None,
-            live_host=observed.cilium.service_host if observed.cilium is not None else None,
+            live_host=observed.cilium.api_host if observed.cilium is not None else None,
             ignored_features=cluster.ignored_features,
+            live_signs=observed.survey.evidence if observed.survey is not None else None,
+            live_conflicts=observed.cilium.possible_conflicts if observed.cilium is not None else (),
         )
         commit, open_snapshot = self._resolve_revision(cluster.key.namespace, source)
         cache_key = (commit, locator, desired, _origin(source))
@@ -178,7 +180,7 @@ class ValuesLookup:
                 self._read_files(open_snapshot, commit), locator=locator, desired=desired, origin=_origin(source)
             )
         except ValuesRefused as error:
-            text = f"{error.reason}: {error.message}; {error.manual_steps}"
+            text = "; ".join((f"{error.reason}: {error.message}", error.manual_steps, *error.findings))
             more = "; ".join(error.candidates)
             return _SearchResult(
                 ValuesStatus(_UNKNOWN_LOCATION, f"{text}; found: {more}" if more else text), source=name

@@ -68,6 +68,7 @@ spec:
   template:
     metadata: {labels: {io.cilium/app: operator, name: cilium-operator}}
     spec:
+      hostNetwork: true
       containers:
         - name: cilium-operator
           image: quay.io/cilium/operator-generic:v{{ .Chart.Version }}

@@ -110,13 +110,14 @@ def _build_agents(values: CiliumValues, annotations: JsonObject) -> JsonObject:
 def _build_operator(values: CiliumValues) -> JsonObject:
     labels: JsonObject = {"io.cilium/app": "operator", "name": "cilium-operator"}
     spec: JsonObject = {
+        "hostNetwork": True,
         "containers": [
             {
                 "name": "cilium-operator",
                 "image": f"quay.io/cilium/operator-generic:v{values.version}",
                 "env": _build_environment(values),
             }
-        ]
+        ],
     }
     return {
         "apiVersion": "apps/v1",
@@ -152,7 +153,9 @@ def build_worker_rbac(user: str, *, helm_account: str = "") -> tuple[JsonObject,
     With `helm_account`, it may also manage Helm Jobs and read that ServiceAccount.
     """
     everywhere = (
-        _build_rule("", ["nodes"], "get"),
+        _build_rule("", ["nodes"], "get", "list"),
+        _build_rule("", ["services"], "list"),
+        _build_rule("apps", ["daemonsets", "deployments"], "list"),
         _build_rule("", ["namespaces"], "get", names=[_SYSTEM]),
         _build_rule("cilium.io", ["ciliumnodeconfigs"], "list"),
         _build_rule(

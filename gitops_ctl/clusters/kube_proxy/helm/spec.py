@@ -7,6 +7,7 @@ from typing import Final
 
 from gitops_ctl.api.names import CILIUM_DEFAULT_RELEASE, CILIUM_DEFAULT_REPOSITORY
 from gitops_ctl.clusters.kube_proxy.cilium_features import find_in_values
+from gitops_ctl.clusters.kube_proxy.conflicts import list_possible_in_values
 from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
@@ -46,6 +47,11 @@ class HelmSpec:
         """The features that the values turn on and that need the kube-proxy replacement."""
         return find_in_values(lambda name: _get_value(self.values, name), version=parse_version(self.version))
 
+    @property
+    def possible_conflicts(self) -> tuple[str, ...]:
+        """What the values let the kube-proxy replacement break, if the cluster has it."""
+        return list_possible_in_values(lambda name: _get_value(self.values, name))
+
 
 def parse_helm_spec(cluster: JsonObject) -> HelmSpec | None:
     """Parse `spec.cni.helm` of a TalosCluster. Return None if it is absent or `handover` is not `helmJob`."""
@@ -79,7 +85,7 @@ def find_refusals(spec: HelmSpec) -> Iterator[tuple[Location, str]]:
     for name, required, cause in (
         ("rollOutCiliumPods", True, "must be true, so that the agents restart when their configuration changes"),
         ("name", "cilium", "must be cilium, the DaemonSet that is observed"),
-        ("namespaceOverride", "kube-system", "must be kube-system, where Cilium is observed"),
+        ("namespaceOverride", "kube-system", "must be kube-system, where the Job installs Cilium"),
     ):
         if spec.values.get(name) not in (None, "", required):
             yield ("values", name), cause

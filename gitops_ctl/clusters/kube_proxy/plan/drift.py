@@ -1,4 +1,4 @@
-"""Detect drift after a migration: kube-proxy came back or disappeared, or Cilium stopped replacing it.
+"""Detect drift after a migration: kube-proxy came back or disappeared, or Cilium cannot replace it any more.
 
 Drift is reported, never repaired.
 """
@@ -10,6 +10,7 @@ from typing import Final
 from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterOperation, Machine, Mode, ModeDrift
 from gitops_ctl.clusters.kube_proxy.observed import ObservedCilium
 from gitops_ctl.clusters.kube_proxy.plan.mode import format_live_value, is_configured_for
+from gitops_ctl.clusters.kube_proxy.plan.preconditions import check_api_address
 from gitops_ctl.clusters.kube_proxy.plan.start import is_mode_reached, newest_operation
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -45,8 +46,10 @@ def _describe_drift(
         return "" if has_proxy else "the DaemonSet kube-proxy is missing although it should serve Services"
     if has_proxy:
         return f"the DaemonSet kube-proxy is back although Cilium serves Services; {_describe_renderers(machines)}"
-    if cilium is None or is_configured_for(cilium, Mode.REPLACED):
+    if cilium is None:
         return ""
+    if is_configured_for(cilium, Mode.REPLACED):
+        return "; ".join(problem.message for problem in check_api_address(cilium, tolerated=("Unknown",)))
     return (
         f"live kube-proxy-replacement is {format_live_value(cilium)} although kube-proxy is gone; set it to true again"
     )

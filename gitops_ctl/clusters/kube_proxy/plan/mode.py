@@ -8,12 +8,9 @@ import enum
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
-from typing import Final
 
 from gitops_ctl.clusters.kube_proxy.model import AgentBaseline, Cluster, Mode
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedCilium, ObservedKubeProxy
-
-RESTART: Final = "kubectl -n kube-system rollout restart daemonset/cilium"
 
 _TRUE = frozenset({"true", "strict"})
 _FALSE = frozenset({"false", "disabled", ""})
@@ -73,18 +70,26 @@ def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: AgentB
     if cilium.running_job:
         yield f"the Helm Job {cilium.running_job} is running"
     if cilium.agents is None:
-        yield "there is no DaemonSet kube-system/cilium"
+        yield f"there is no DaemonSet {cilium.namespace}/cilium"
     elif not cilium.agents.is_complete:
         yield "the Cilium agents are rolling out"
     if not find_restart_proof(cilium, baseline):
+        restart = f"kubectl -n {cilium.namespace} rollout restart daemonset/cilium"
         yield (
-            f"the agents do not appear to have restarted since cilium-config changed: run `{RESTART}`, or set "
+            f"the agents do not appear to have restarted since cilium-config changed: run `{restart}`, or set "
             "rollOutCiliumPods: true"
         )
     if cilium.operator is None:
-        yield "there is no Deployment kube-system/cilium-operator"
+        yield f"there is no Deployment {cilium.namespace}/cilium-operator"
     elif not cilium.operator.is_complete:
         yield "the Cilium operator is rolling out"
+    yield from _find_other_modes(cilium)
+
+
+def _find_other_modes(cilium: ObservedCilium) -> Iterator[str]:
+    for value in cilium.agent_values:
+        if parse_replacement(value) is not parse_replacement(cilium.value):
+            yield f"the agents override kube-proxy-replacement with {value}; remove it from extraArgs or extraEnv"
     for override in cilium.overrides:
         if parse_replacement(override.value) is not parse_replacement(cilium.value):
             yield f"CiliumNodeConfig {override.object} sets {override.value} for {', '.join(override.nodes) or 'nodes'}"

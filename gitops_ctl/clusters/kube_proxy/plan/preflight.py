@@ -6,10 +6,17 @@ A check that cannot be made counts as failed.
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from gitops_ctl.clusters.kube_proxy.api_address import is_loopback
 from gitops_ctl.clusters.kube_proxy.cilium_features import describe_blocking
 from gitops_ctl.clusters.kube_proxy.messages import prism_port
 from gitops_ctl.clusters.kube_proxy.model import Cluster, Machine, Mode
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem, ObservedMachine
+from gitops_ctl.clusters.kube_proxy.observed import (
+    DEFAULT_NAMESPACE,
+    ClusterObservation,
+    ClusterProblem,
+    ObservedCilium,
+    ObservedMachine,
+)
 from gitops_ctl.clusters.kube_proxy.plan.mode import (
     ReplacementValue,
     check_cilium,
@@ -19,12 +26,10 @@ from gitops_ctl.clusters.kube_proxy.plan.mode import (
     is_proxy_gone,
     parse_replacement,
 )
+from gitops_ctl.clusters.kube_proxy.plan.preconditions import check_before_change, check_kube_prism, check_survey
 from gitops_ctl.clusters.kube_proxy.plan.versions import is_in_range, parse_version
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-
-_LOOPBACK: Final = frozenset({"", "localhost", "127.0.0.1", "::1", "[::1]"})
-"""Hosts that make Cilium reach the API server through KubePrism. An empty host becomes `localhost`."""
 
 _SAFE_CLASSES: Final = frozenset({"safe", "kube-proxy"})
 _DOCUMENTS_SINCE: Final = (1, 14, 0)
@@ -42,14 +47,23 @@ def run_preflight_checks(
             )
         )
     problems += _check_machines(machines, observed, target=target)
-    problems += _check_cilium(observed)
+    problems += _check_cilium(cluster, observed)
     if target is Mode.REPLACED:
         problems += _check_kube_prism(machines, observed)
-    elif (blocked := check_features(cluster, observed)) is not None:
-        problems.append(blocked)
+        problems += check_before_change(cluster, observed)
+    else:
+        problems += _check_way_back(cluster, observed)
     problems += _check_contract(cluster, machines, observed)
     problems += check_denied_versions(cluster, observed)
     return list(dict.fromkeys(problems))
+
+
+def _check_way_back(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
+    if (blocked := check_features(cluster, observed)) is not None:
+        yield blocked
+    # kube-proxy may be urgently needed, so an old worker or a missing permission does not block.
+    if observed.survey is not None and observed.survey.control_planes_known:
+        yield from check_survey(observed)
 
 
 def check_features(cluster: Cluster, observed: ClusterObservation) -> ClusterProblem | None:
@@ -164,12 +178,35 @@ def unobserved_problem(machine: Machine, actual: ObservedMachine | None) -> Clus
     )
 
 
-def _check_cilium(observed: ClusterObservation) -> Iterator[ClusterProblem]:
+def check_installation(cluster: Cluster, cilium: ObservedCilium) -> Iterator[ClusterProblem]:
+    """Yield a problem if a migration could never see Cilium change, because its objects were not found."""
+    if cluster.helm is not None:  # the Job creates what is missing
+        if cilium.namespace != DEFAULT_NAMESPACE:
+            yield ClusterProblem("CiliumInOtherNamespace", describe_foreign_namespace(cilium.namespace))
+        return
+
+    found = {
+        "ConfigMap cilium-config": cilium.present,
+        "DaemonSet cilium": cilium.agents is not None,
+        "Deployment cilium-operator": cilium.operator is not None,
+    }
+    if missing := [name for name, exists in found.items() if not exists]:
+        remedy = cilium.search_problem or "install Cilium as the cluster's CNI first"
+        yield ClusterProblem("CiliumNotFound", f"not found in {cilium.namespace}: {', '.join(missing)}; {remedy}")
+
+
+def describe_foreign_namespace(namespace: str) -> str:
+    """Say why a Helm Job cannot manage a Cilium outside kube-system."""
+    return f"Cilium runs in {namespace}, and a Helm Job would install another in {DEFAULT_NAMESPACE}; use handover: git"
+
+
+def _check_cilium(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
     cilium = observed.cilium
     if cilium is None or observed.proxy is None:
         if not observed.problems:
             yield ClusterProblem("ClusterNotReadable", "the CNI and the kube-proxy objects were not read")
         return
+    yield from check_installation(cluster, cilium)
     if cilium.present and parse_replacement(cilium.value) is ReplacementValue.MIXED:
         yield ClusterProblem(
             "CiliumModeMixed",
@@ -195,24 +232,16 @@ def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation)
 
     Nothing is checked if Cilium reaches the API server through a host other than the loopback address.
     """
-    host = observed.cilium.service_host if observed.cilium is not None else ""
-    if host.lower() not in _LOOPBACK:
+    host = observed.cilium.api_host if observed.cilium is not None else ""
+    if host and not is_loopback(host):
         return  # a working address is kept, so KubePrism does not matter
     port = _desired_port(observed)
     for machine in machines:
         actual = observed.machines.get(machine.name)
         if actual is None or not actual.reachable or actual.problem is not None:
             yield unobserved_problem(machine, actual)
-        elif not actual.prism_healthy:
-            yield _kube_prism_problem(machine, "does not respond")
-        elif actual.prism_port != port:
-            yield _kube_prism_problem(machine, f"listens on port {actual.prism_port or 'unknown'}, not on {port}")
-
-
-def _kube_prism_problem(machine: Machine, description: str) -> ClusterProblem:
-    return ClusterProblem(
-        "KubePrismNotHealthy", f"{machine.name}: KubePrism {description}, and Cilium would depend on it"
-    )
+        else:
+            yield from check_kube_prism(actual, port=port)
 
 
 def _desired_port(observed: ClusterObservation) -> int:

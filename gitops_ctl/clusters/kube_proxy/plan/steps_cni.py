@@ -4,9 +4,20 @@ from gitops_ctl.clusters.kube_proxy import messages
 from gitops_ctl.clusters.kube_proxy.helm.job import DEADLINE_S
 from gitops_ctl.clusters.kube_proxy.helm.reasons import NOT_AUTHORIZED, RUNNING
 from gitops_ctl.clusters.kube_proxy.model import Mode, StatusMessage
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium, check_kube_proxy, is_configured_for
-from gitops_ctl.clusters.kube_proxy.plan.preflight import check_features, is_done_already, run_preflight_checks
+from gitops_ctl.clusters.kube_proxy.plan.preconditions import (
+    PRISM_NOT_HEALTHY,
+    UNKNOWN,
+    check_preconditions,
+    find_live_conflicts,
+)
+from gitops_ctl.clusters.kube_proxy.plan.preflight import (
+    check_features,
+    check_installation,
+    is_done_already,
+    run_preflight_checks,
+)
 from gitops_ctl.clusters.kube_proxy.plan.start import check_helm_authorized
 from gitops_ctl.clusters.kube_proxy.plan.step import (
     AWAIT_S,
@@ -27,6 +38,9 @@ TRANSIENT_REASONS = frozenset({"MachineUnreachable", "RateLimited", "ReplyLost",
 """Reasons for a failed observation that may succeed on a retry."""
 
 REACHABLE_S = 120.0
+
+SETTLE_S = 60.0
+"""How long a precondition may be unmet after a rollout. A tool applies Cilium's objects one by one."""
 
 HELM_S = DEADLINE_S + 300.0
 """How long a Helm Job may be observed as running. Kubernetes fails it earlier."""
@@ -62,7 +76,12 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         return pass_step()
     if inputs.target is Mode.ENABLED and (blocked := check_features(inputs.cluster, observed)) is not None:
         return pause_step(blocked.reason, blocked.message)  # turned on since the preflight
+    if observed.cilium is not None and (lost := next(check_installation(inputs.cluster, observed.cilium), None)):
+        return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
+
     message = messages.describe_awaiting(observed, target=inputs.target, location=inputs.location)
+    if inputs.target is Mode.REPLACED:
+        message = "; ".join((message, *(found.describe() for found in find_live_conflicts(inputs.cluster, observed))))
     impact = "no node was changed" if inputs.target is Mode.REPLACED else "kube-proxy and Cilium both serve Services"
     if inputs.target is Mode.ENABLED and (missing := check_kube_proxy(observed.proxy)):
         # kube-proxy was verified before this step, but the step may last a day.
@@ -105,12 +124,24 @@ def wait_if_unreadable(observed: ClusterObservation) -> StepOutcome | None:
 
 
 def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Return a waiting outcome until Cilium is ready and all its agents run the target mode; then None."""
+    """Return a waiting outcome until all agents run the target mode and its preconditions hold; then None."""
     missing = check_cilium(observed, inputs.target, inputs.state.baseline)
+    problems = check_preconditions(inputs.cluster, observed) if inputs.target is Mode.REPLACED else []
     if not missing:
-        return None
+        return _wait_for_preconditions(problems) if problems else None
+
+    # An unmet precondition may be why the rollout does not finish.
+    missing = (*missing, *(problem.message for problem in problems))
     return wait_step(
         "; ".join(missing),
         Timeout("verify-cni", VERIFY_S, NOT_READY, messages.describe_not_ready(observed, missing)),
         reason=NOT_READY,
     )
+
+
+def _wait_for_preconditions(problems: list[ClusterProblem]) -> StepOutcome:
+    reason = problems[0].reason
+    message = messages.describe_problems(problems)
+    # KubePrism recovers after an API server has restarted, and a worker is upgraded soon after the manager.
+    seconds = WORKER_S if reason in (PRISM_NOT_HEALTHY, UNKNOWN) else SETTLE_S
+    return wait_step(message, Timeout("preconditions", seconds, reason, message), reason=reason)

@@ -7,6 +7,7 @@ from gitops_ctl.clusters.kube_proxy.helm.reasons import FAILED
 from gitops_ctl.clusters.kube_proxy.model import Action, Mode, Receipt, RequestResult
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedCilium
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_kube_proxy, format_live_value, is_configured_for
+from gitops_ctl.clusters.kube_proxy.plan.preconditions import check_before_change
 from gitops_ctl.clusters.kube_proxy.plan.preflight import check_denied_versions, check_features
 from gitops_ctl.clusters.kube_proxy.plan.step import StepInputs, StepOutcome, StepVerdict, pass_step, pause_step
 from gitops_ctl.clusters.kube_proxy.plan.steps_cni import await_cni, wait_for_helm, wait_if_unreadable
@@ -56,7 +57,7 @@ def _check_result(inputs: StepInputs, receipt: Receipt, cilium: ObservedCilium |
 def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
     """Repeat the checks that may have changed since the preflight. Return None if the Helm Job may start.
 
-    A denied version pauses. On the way back to kube-proxy, so does a feature that needs the replacement, and a
+    A denied version pauses, and so does whatever the new mode would break. On the way back to kube-proxy, a
     kube-proxy that is not ready sends the operation one step back.
     """
     problem = next(check_denied_versions(inputs.cluster, observed), None)
@@ -64,4 +65,6 @@ def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcom
         if check_kube_proxy(observed.proxy):
             return StepOutcome(StepVerdict.BACK)
         problem = problem or check_features(inputs.cluster, observed)
+    else:
+        problem = problem or next(check_before_change(inputs.cluster, observed), None)
     return pause_step(problem.reason, problem.message) if problem is not None else None

@@ -2,12 +2,13 @@
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final, Literal
 
+from gitops_ctl.clusters.kube_proxy.conflicts import format_value
 from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles
 from gitops_ctl.clusters.kube_proxy.values.model import CiliumDeployment, ValuesLayer
-from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_object, get_str
 from gitops_ctl.documents.edit.editor import (
     ABSENT,
     Absent,
@@ -39,7 +40,10 @@ class DesiredValues:
         roll_out_pods: true if the agents would not restart automatically, because their template has no checksum.
         chart_version: the live version, used if Git specifies none.
         live_host: the API server host that the agents use; empty if they have none, None if not observed.
-        ignored_features: features that need the replacement but do not block the way back to kube-proxy.
+        ignored_features: features that may break, and therefore neither block nor get a value.
+        live_signs: the evidence for conflicts in the cluster, by their name; None if not observed.
+        live_conflicts: the conflicts that Cilium's live settings allow.
+        further: the values that prevent conflicts, by dotted name. The planner fills them in.
     """
 
     target: Literal["enabled", "replaced"]
@@ -48,6 +52,9 @@ class DesiredValues:
     chart_version: str | None = None
     live_host: str | None = None
     ignored_features: tuple[str, ...] = ()
+    live_signs: Mapping[str, str] | None = None
+    live_conflicts: tuple[str, ...] = ()
+    further: Mapping[str, JsonScalar] = field(default_factory=dict)
 
     @property
     def sets_host(self) -> bool:
@@ -65,7 +72,7 @@ class DesiredValues:
             values |= {HOST: "localhost", PORT: self.kube_prism_port}
         if self.roll_out_pods:
             values[ROLL_OUT] = True
-        return values
+        return {**values, **self.further}
 
     def describe(self, *, old_chart: bool = False, has_host: bool = False) -> str:
         """Return an instruction that names the Helm values to set, as a sentence without a period.
@@ -78,6 +85,7 @@ class DesiredValues:
         text = f"set {KEY}: {value}"
         if self.sets_host and not has_host:
             text += f", with {HOST}: localhost and {PORT}: {self.kube_prism_port}"
+        text = ", ".join((text, *(format_value(name, value) for name, value in self.further.items())))
         return f"{text}, and {ROLL_OUT}: true so that the agents restart" if self.roll_out_pods else text
 
 
@@ -117,16 +125,14 @@ class LayerStack:
         self._layers = deployment.layers
         self.title = deployment.title
         self.unreadable: dict[int, tuple[str, str]] = {}
-        self._set: dict[str, list[tuple[int, MaybeValue]]] = {}
         for index, layer in enumerate(self._layers):
-            self._index_layer(index, layer)
+            self._check_layer(index, layer)
 
     def setters(self, key: str) -> list[LayerSetting]:
-        """Return the readable layers that set `key`, with their values, highest precedence first.
-
-        Only the four Helm values that a migration changes are indexed; any other key gives an empty list.
-        """
-        return [LayerSetting(self._layers[index], value) for index, value in self._set.get(key, ())]
+        """Return the readable layers that set the dotted name `key`, with their values, highest precedence first."""
+        readable = (layer for index, layer in enumerate(self._layers) if index not in self.unreadable)
+        settings = (LayerSetting(layer, self._value(layer, key)) for layer in readable)
+        return [setting for setting in settings if not isinstance(setting.value, Absent)]
 
     def lookup(self, name: str) -> JsonValue:
         """Return the effective value of a dotted name in the layers that can be read, or None if none sets it."""
@@ -170,12 +176,21 @@ class LayerStack:
             return self._list_edits(layer, values)
         missing = {key: value for key, value in values.items() if isinstance(self._value(layer, key), Absent)}
         present = [key for key in values if key not in missing]
-        edits = [self._edit(layer, (key,), "replace", self._value(layer, key), values[key]) for key in present]
-        if not isinstance(self._value(layer), Absent):
-            return edits + [self._edit(layer, (key,), "add", ABSENT, value) for key, value in missing.items()]
-        return [self._add_parents(layer, missing)]
+        edits = [
+            self._edit(layer, tuple(key.split(".")), "replace", self._value(layer, key), values[key]) for key in present
+        ]
+        if isinstance(self._value(layer), Absent):
+            return [self._add_parents(layer, _nest(missing))]
 
-    def _index_layer(self, index: int, layer: ValuesLayer) -> None:
+        for key, value in _nest(missing).items():
+            before = self._value(layer, key)
+            if isinstance(before, Absent) or not isinstance(value, Mapping):
+                edits.append(self._edit(layer, (key,), "add", ABSENT, value))
+            else:
+                edits += [self._edit(layer, (key, name), "add", ABSENT, item) for name, item in value.items()]
+        return edits
+
+    def _check_layer(self, index: int, layer: ValuesLayer) -> None:
         if layer.blocked_reason and layer.blocked_reason != "PinnedSource":
             self.unreadable[index] = (layer.blocked_reason, layer.blocked_message)
             return
@@ -184,9 +199,7 @@ class LayerStack:
             return
         try:
             for key in (KEY, HOST, PORT, ROLL_OUT):
-                value = self._value(layer, key)
-                if not isinstance(value, Absent):
-                    self._set.setdefault(key, []).append((index, value))
+                self._value(layer, key)
         except SpliceRefused as error:
             self.unreadable[index] = (error.reason, f"{layer.file}, {error.message}")
 
@@ -225,7 +238,7 @@ class LayerStack:
                 edits.append(self._edit(layer, (str(anchor),), "add", ABSENT, item))
         return edits
 
-    def _add_parents(self, layer: ValuesLayer, values: Mapping[str, JsonScalar]) -> YamlEdit:
+    def _add_parents(self, layer: ValuesLayer, values: Mapping[str, JsonValue]) -> YamlEdit:
         """Return one edit that adds the values together with their missing parent mappings."""
         pointer, inner = _resolve_pointer(layer, ())
         steps = parse_pointer(inner[-1].pointer if inner else pointer)
@@ -269,7 +282,9 @@ def compute_changes(
     for key, value in desired.values.items():
         setters = layers.setters(key)
         current = setters[0].value if setters else ABSENT
-        if is_equivalent(current, value) or (key in (HOST, PORT) and _keeps_host(layers, key, kept)):
+        if is_equivalent(current, value):
+            continue
+        if key in (HOST, PORT) and key not in desired.further and _keeps_host(layers, key, kept):
             continue
         layer = setters[0].layer if setters and key != KEY else target
         changes.setdefault(layer, {})[key] = value
@@ -280,7 +295,7 @@ def _host_notes(
     layers: LayerStack, desired: DesiredValues, changes: Mapping[ValuesLayer, Mapping[str, JsonScalar]]
 ) -> list[str]:
     """Return notes for the reviewer about an API server host or port that the values files do not show."""
-    if desired.target != "replaced":
+    if desired.target != "replaced" or HOST in desired.further:
         return []
     if layers.has_host:
         has_port = layers.lookup(PORT) or layers.lookup(HOST) == "auto" or desired.live_host
@@ -312,6 +327,15 @@ def _keeps_host(layers: LayerStack, key: str, kept: list[str]) -> bool:
         note = f"{key} in {setters[0].layer.description} is kept"
         kept.append(f"{note}: it is substituted later" if is_substituted else note)
     return True
+
+
+def _nest(values: Mapping[str, JsonScalar]) -> dict[str, JsonValue]:
+    """Return values whose names have at most one dot as a tree."""
+    tree: dict[str, JsonValue] = {}
+    for name, value in values.items():
+        parent, dot, key = name.partition(".")
+        tree[parent] = {**get_object(tree, parent), key: value} if dot else value
+    return tree
 
 
 def _resolve_pointer(layer: ValuesLayer, steps: tuple[str, ...]) -> tuple[str, tuple[EmbeddedLocation, ...]]:

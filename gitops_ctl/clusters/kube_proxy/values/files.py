@@ -17,6 +17,9 @@ _KEYWORDS: Final = re.compile(
 )
 """Only files that contain one of these keywords are parsed; the documents then decide what a file is."""
 
+_COMMENT: Final = re.compile(r"(?:^|(?<=\s))#.*|\r", re.MULTILINE)
+_PROSE_SUFFIXES: Final = (".md", ".mdx", ".rst", ".txt", ".adoc", ".html")
+
 
 @dataclass(frozen=True, slots=True)
 class YamlDocument:
@@ -64,6 +67,7 @@ class RepositoryFiles:
         self._files = files
         self._texts: dict[str, YamlReader] = {}
         self._read: dict[str, tuple[YamlDocument, ...]] = {}
+        self._uncommented: dict[str, str] = {}
         self.unreadable: dict[str, SpliceRefused] = {}
 
     def __contains__(self, file: str) -> bool:
@@ -80,6 +84,17 @@ class RepositoryFiles:
     def text(self, file: str) -> str:
         """Return a file's text for searching. The decoding is lossy, so never use it for editing."""
         return self._files[file].decode("utf-8", errors="replace")
+
+    def read_uncommented(self, file: str) -> str:
+        """Return a file's text without `#` comments, for searching. Its lines keep their numbers."""
+        if file not in self._uncommented:
+            self._uncommented[file] = _COMMENT.sub("", self.text(file))
+        return self._uncommented[file]
+
+    def list_sources(self, word: str) -> list[str]:
+        """Return the files that contain `word`, except documentation."""
+        needle = word.encode()
+        return [file for file in self.paths if needle in self._files[file] and not file.endswith(_PROSE_SUFFIXES)]
 
     def documents(self, file: str) -> tuple[YamlDocument, ...]:
         """Return the documents of a YAML file that are mappings.

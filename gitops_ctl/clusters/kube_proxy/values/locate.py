@@ -20,6 +20,7 @@ from gitops_ctl.clusters.kube_proxy.values.edits import (
 )
 from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, RepositoryOrigin
 from gitops_ctl.clusters.kube_proxy.values.flux import find_flux
+from gitops_ctl.clusters.kube_proxy.values.generators import describe_generators
 from gitops_ctl.clusters.kube_proxy.values.helm import build_umbrella_deployment, find_kustomize, find_umbrellas
 from gitops_ctl.clusters.kube_proxy.values.layers import file_layer
 from gitops_ctl.clusters.kube_proxy.values.mentions import find_helmfile, find_mentions, find_plain
@@ -31,6 +32,7 @@ from gitops_ctl.clusters.kube_proxy.values.model import (
     ValuesRefused,
     ValuesSearch,
 )
+from gitops_ctl.clusters.kube_proxy.values.needs import find_needs
 from gitops_ctl.clusters.kube_proxy.values.sharing import find_consumers
 from gitops_ctl.clusters.kube_proxy.values.talos import find_talos
 from gitops_ctl.core.conditions import format_list
@@ -41,6 +43,10 @@ _CILIUM_KEYS: Final = frozenset(
     {KEY, "k8sServiceHost", "k8sServicePort", "rollOutCiliumPods", "ipam", "hubble", "routingMode", "l2announcements"}
 )
 """Keys that identify a file as Cilium values."""
+
+_IGNORE_HINT: Final = (
+    "to proceed anyway, name each with --ignore-feature, or during a migration in spec.cni.ignoredFeatures"
+)
 
 __all__ = [
     "DesiredValues",
@@ -64,6 +70,7 @@ class ValuesPlan:
         rationale: which location takes precedence, and over which others.
         manual_steps: the values and their location, as instructions.
         warnings: what the reviewer should know before merging.
+        findings: those of the warnings that say what would break, and which generators would undo the migration.
     """
 
     shape: str
@@ -72,6 +79,7 @@ class ValuesPlan:
     rationale: str
     manual_steps: str
     warnings: tuple[str, ...] = ()
+    findings: tuple[str, ...] = ()
 
 
 def plan_values(
@@ -89,8 +97,8 @@ def plan_values(
         origin: where the files come from; None when offline.
 
     Raises:
-        ValuesRefused: there is no single location that can be edited, the chart is too old, or an enabled feature needs
-            the kube-proxy replacement.
+        ValuesRefused: there is no single location that can be edited, the chart is too old, or the new mode would break
+            a feature and no edit prevents that.
     """
     return _Planner(RepositoryFiles(files, origin), locator or ValuesLocator(), desired).plan()
 
@@ -124,15 +132,43 @@ class _Planner:
         self._desired = desired
         self._search = search(repository)
         self._has_host = False
+        self._findings = describe_generators(repository, target=desired.target)
 
     def plan(self) -> ValuesPlan:
-        deployment = self._choose()
+        try:
+            return self._plan_deployment(self._require_deployment())
+        except ValuesRefused as error:
+            error.findings = tuple(self._findings)
+            raise
+
+    def _require_deployment(self) -> CiliumDeployment:
+        try:
+            return self._choose()
+        except ValuesRefused:
+            # Whoever edits the values by hand must know what else they need.
+            unknown = LayerStack(self._repository, CiliumDeployment("values file", "", "", 0))
+            self._findings[:0] = find_needs(self._repository, unknown, self._desired).notes
+            raise
+
+    def _add_needs(self, deployment: CiliumDeployment, layers: LayerStack) -> None:
+        """Add the values that keep the replacement from breaking something. Raise ValuesRefused if there are none."""
+        needs = find_needs(self._repository, layers, self._desired)
+        self._desired = replace(self._desired, further=needs.values)
+        self._findings[:0] = needs.notes
+        if needs.blocking:
+            message = "; ".join(found.describe() for found in needs.blocking)
+            hint = f"change that in an earlier commit; {_IGNORE_HINT}"
+            raise ValuesRefused("ReplacementBreaksFeature", message, manual_steps=hint, subject=deployment.file)
+
+    def _plan_deployment(self, deployment: CiliumDeployment) -> ValuesPlan:
         layers = LayerStack(self._repository, deployment)
         self._has_host = layers.has_host
         features = self._check_features(deployment, layers)
+        self._add_needs(deployment, layers)
         if deployment.refusal[0]:
             raise self._error(*deployment.refusal, subject=deployment.file, extra=deployment.warnings)
         self._require_new_chart(deployment)
+
         target, rationale = self._choose_layer(deployment, layers)
         changes, kept = compute_changes(layers, self._desired, target)
         edits = [(layer.file, edit) for layer, values in changes.items() for edit in self._edits(layers, layer, values)]
@@ -140,11 +176,13 @@ class _Planner:
             same, copy_notes = self._edit_copy(file)
             edits += same
             kept += copy_notes
+
         notes = self._verify_edits(edits)
         notes += [layer.note for layer in (target, *changes) if layer.note]
         shared = [note for layer in changes for note in self._describe_sharing(layer)]
         warnings = [
             *shared,
+            *self._findings,
             *features,
             *deployment.warnings,
             *self._warnings(deployment, layers, target),
@@ -153,7 +191,15 @@ class _Planner:
         ]
         manual_steps = f"{self._desired.describe(has_host=self._has_host)}, in {target.description}"
         location = ValuesLocation(target.file, target.document, target.pointer, target.inner, target.shape)
-        return ValuesPlan(target.shape, location, tuple(edits), rationale, manual_steps, tuple(dict.fromkeys(warnings)))
+        return ValuesPlan(
+            target.shape,
+            location,
+            tuple(edits),
+            rationale,
+            manual_steps,
+            tuple(dict.fromkeys(warnings)),
+            tuple(self._findings),
+        )
 
     def _choose(self) -> CiliumDeployment:
         direct = self._explicit_file()
@@ -249,10 +295,7 @@ class _Planner:
         is_off = is_equivalent(layers.lookup(KEY) or False, False)
         blocking = describe_blocking(features, ignored=self._desired.ignored_features)
         if blocking and not is_off:
-            hint = (
-                "turn them off in an earlier commit; to proceed anyway, name each with --ignore-feature, or "
-                "during a migration in spec.cni.ignoredFeatures"
-            )
+            hint = f"turn them off in an earlier commit; {_IGNORE_HINT}"
             raise ValuesRefused("FeatureNeedsReplacement", blocking, manual_steps=hint, subject=deployment.file)
         notes = [f"{text}; it may turn on features that need the replacement" for _, text in layers.unreadable.values()]
         return [describe_blocking(features, ignored=()), *notes] if features else notes

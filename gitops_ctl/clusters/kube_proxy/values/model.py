@@ -165,6 +165,7 @@ class ValuesRefused(BlockedError):
     Attributes:
         manual_steps: which values to set, and where, as far as that is known.
         candidates: the locations that were found.
+        findings: what the change would break, and the generators that would undo the migration.
     """
 
     code = ErrorCode.VALUES_REFUSED
@@ -176,6 +177,7 @@ class ValuesRefused(BlockedError):
         self._reason = reason
         self.manual_steps = manual_steps
         self.candidates = tuple(candidates)
+        self.findings: tuple[str, ...] = ()
 
     @property
     def reason(self) -> str:

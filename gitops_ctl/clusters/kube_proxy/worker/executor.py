@@ -11,10 +11,11 @@ from dataclasses import dataclass, replace
 from typing import Protocol
 
 from gitops_ctl.api.write_holds import get_owning_sync
-from gitops_ctl.clusters.kube_proxy.decode import parse_observation
+from gitops_ctl.clusters.kube_proxy.decode import parse_cluster, parse_observation
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.kube_proxy.model import Action, ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium
+from gitops_ctl.clusters.kube_proxy.plan.preconditions import check_preconditions
 from gitops_ctl.clusters.kube_proxy.plan.step import VERIFY_S
 from gitops_ctl.clusters.kube_proxy.worker.apply_config import ApplyAttempt, MachineUnavailable, apply_mode, read_back
 from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode
@@ -28,7 +29,6 @@ from gitops_ctl.clusters.kube_proxy.worker.maintenance import (
     reboot_machine,
     sync_kube_proxy,
 )
-from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import observe_cilium
 from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import (
     KubeProxyState,
     ProxyObject,
@@ -38,6 +38,7 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import (
     restore_objects,
 )
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSnapshot, MachineWatch
+from gitops_ctl.clusters.kube_proxy.worker.observe.observation import build_observation
 from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import TargetCluster, observe_target
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
     CLAIM_S,
@@ -304,12 +305,23 @@ class RequestExecutor:
         return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, "", removed=changed.objects))
 
     async def _require_cilium_ready(self, client: KubeClient, operation: ClusterOperation) -> None:
-        helm = uses_helm(await read_cluster(self._own, self._cluster))
-        snapshot = await observe_target(client, nodes=self._access.nodes(), helm=helm)
-        cilium = observe_cilium(snapshot.cilium).to_dict() if snapshot.cilium is not None else {}
-        observed = parse_observation({"at": to_rfc3339(self._own.clock.wall()), "cilium": cilium})
+        """Raise PreconditionFailed unless a new observation shows that the cluster can do without kube-proxy."""
+        cluster = await read_cluster(self._own, self._cluster)
+        status = build_observation(
+            await observe_target(client, nodes=self._access.nodes(), helm=uses_helm(cluster)),
+            self._access.snapshots(),
+            desired_mode=self._access.desired_mode(Mode.REPLACED),
+            request="",
+            service=None,
+            at=to_rfc3339(self._own.clock.wall()),
+        )
+        observed = parse_observation(status)
+        assert observed is not None
+
         if missing := check_cilium(observed, Mode.REPLACED, operation.state.baseline):
             raise PreconditionFailed("NewSideNotReady", "; ".join(missing))
+        if problems := check_preconditions(parse_cluster(cluster), observed):
+            raise PreconditionFailed(problems[0].reason, "; ".join(problem.message for problem in problems))
 
     def _require_not_rendered(self) -> None:
         renderers = sorted(snapshot.spec.name for snapshot in self._access.snapshots() if snapshot.proxy_enabled)

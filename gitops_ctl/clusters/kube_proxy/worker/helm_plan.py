@@ -11,6 +11,8 @@ from gitops_ctl.clusters.kube_proxy.helm.job import ANNOTATION_CLUSTER, HelmRun,
 from gitops_ctl.clusters.kube_proxy.helm.reasons import NOT_AUTHORIZED
 from gitops_ctl.clusters.kube_proxy.helm.spec import HelmSpec, describe_refusal, find_refusals, parse_helm_spec
 from gitops_ctl.clusters.kube_proxy.model import Mode
+from gitops_ctl.clusters.kube_proxy.observed import DEFAULT_NAMESPACE
+from gitops_ctl.clusters.kube_proxy.plan.preflight import describe_foreign_namespace
 from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import (
     KEY,
     CiliumObjects,
@@ -77,8 +79,11 @@ def plan_run(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, machines: Seq
     The live `cilium` objects and the `machines` give the API server's address and the KubePrism port.
 
     Raises:
-        PreconditionFailed: the agents need an address of the API server, and none is known.
+        PreconditionFailed: Cilium is in another namespace, or its agents need an address and none is known.
     """
+    if cilium.namespace != DEFAULT_NAMESPACE:
+        raise PreconditionFailed("CiliumInOtherNamespace", describe_foreign_namespace(cilium.namespace))
+
     ports = {item.prism.port if item.prism and item.prism.healthy else 0 for item in machines if item.reachable}
     port = ports.pop() if len(ports) == 1 else 0
     effective = with_effective_values(spec, mode, address=_choose_address(spec, mode, cilium=cilium, prism_port=port))

@@ -103,6 +103,8 @@ class Live:
     service: str = "Answered"
     undeletable: int = 0
     problems: list[Tree] = field(default_factory=list)
+    survey: Tree | None = field(default_factory=lambda: {"controlPlanesKnown": True})
+    cilium_fields: Tree = field(default_factory=dict)
     effects: list[str] = field(default_factory=list)
     broken: list[str] = field(default_factory=list)
 
@@ -132,7 +134,9 @@ class Live:
             obj["request"] = request
         if self.problems:
             return {**obj, "problems": self.problems, "machines": []}
-        obj["cilium"] = self._cilium()
+        obj["cilium"] = {name: item for name, item in (self._cilium() | self.cilium_fields).items() if item is not None}
+        if self.survey is not None:
+            obj["survey"] = dict(self.survey)
         obj["kubeProxy"] = self._proxy()
         obj["machines"] = [machine.seen(mode) for machine in self.machines.values()]
         if probe:

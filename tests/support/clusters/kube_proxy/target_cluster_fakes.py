@@ -373,14 +373,19 @@ class WorkerHarness:
         """Whether the target has an object."""
         return self.target_api.handle(Request("GET", path, {}, {}, b"")).code == 200
 
-    def cilium(self, value: str = "true", *, checksum: str = "new", env: Sequence[JsonObject] = ()) -> None:
-        """Cilium in this mode, rolled out."""
+    def cilium(self, value: str = "true", *, checksum: str = "new", env: Sequence[JsonObject] | None = None) -> None:
+        """Cilium in this mode, rolled out. Without `env`, the replacement gets KubePrism's address."""
+        if env is None and value == "true":
+            env = build_address("localhost", "7445")
         labels = {"k8s-app": "cilium"}
         annotations = {"cilium.io/cilium-configmap-checksum": checksum} if checksum else {}
         containers: Any = [{"name": "cilium-agent", "image": "quay.io/cilium/cilium:v1.18.2@sha256:00"}]
         if env:
             containers[0]["env"] = list(env)
-        template = {"metadata": {"labels": labels, "annotations": annotations}, "spec": {"containers": containers}}
+        template = {
+            "metadata": {"labels": labels, "annotations": annotations},
+            "spec": {"hostNetwork": True, "containers": containers},
+        }
         selector = {"matchLabels": labels}
         config = {
             "apiVersion": "v1",
@@ -466,6 +471,11 @@ class WorkerHarness:
             probe=ProbeOptions("off"),
             intervals=WorkerIntervals(**pace),
         )
+
+
+def build_address(host: str, port: str) -> list[JsonObject]:
+    """The variables that the chart makes of k8sServiceHost and k8sServicePort."""
+    return [{"name": "KUBERNETES_SERVICE_HOST", "value": host}, {"name": "KUBERNETES_SERVICE_PORT", "value": port}]
 
 
 def path_of(obj: Any) -> str:

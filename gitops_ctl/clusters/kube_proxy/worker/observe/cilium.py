@@ -11,11 +11,22 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.talos.fields import LiveMode
-from gitops_ctl.api.talos.observed import CiliumObservation, NodeOverride
+from gitops_ctl.api.talos.observed import ApiClient, CiliumObservation, NodeOverride
 from gitops_ctl.clusters.kube_proxy.cilium_features import find_in_config
+from gitops_ctl.clusters.kube_proxy.conflicts import AGENT_OPTIONS, list_possible_in_options
 from gitops_ctl.clusters.kube_proxy.helm.job import observe_jobs
+from gitops_ctl.clusters.kube_proxy.observed import DEFAULT_NAMESPACE
 from gitops_ctl.clusters.kube_proxy.plan.mode import ReplacementValue, parse_replacement
 from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
+from gitops_ctl.clusters.kube_proxy.worker.observe.cilium_pods import (
+    AGENT,
+    HOST,
+    PORT,
+    AddressSources,
+    get_variable,
+    list_api_clients,
+    read_own_options,
+)
 from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
     MAX_NAMES,
     daemonset_counts,
@@ -24,6 +35,7 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
     template_generation,
 )
 from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import (
     get_time,
 )
@@ -33,10 +45,8 @@ from gitops_ctl.core.timestamps import to_rfc3339
 
 KEY: Final = "kube-proxy-replacement"
 CHECKSUM: Final = "cilium.io/cilium-configmap-checksum"
-AGENT: Final = "cilium-agent"
 MAX_VALUE_LENGTH: Final = 253
 
-_HOST: Final = "KUBERNETES_SERVICE_HOST"
 _TEMPLATE: Final = ("f:spec", "f:template")
 
 _MODES: Final[Mapping[ReplacementValue, LiveMode]] = {
@@ -53,7 +63,9 @@ class CiliumObjects:
         pods: the agent pods.
         node_configs: the CiliumNodeConfigs of all namespaces.
         nodes: the Nodes of the machines, by name.
-        host_config: the ConfigMap that `k8sServiceHostRef` names.
+        config_maps: those from which a container takes the address of the API server, by name.
+        services: those that this address may belong to; None if they were not read.
+        search_problem: why Cilium could not be found or read outside kube-system.
         helm_jobs: the Helm Jobs, if they were asked for.
     """
 
@@ -63,8 +75,25 @@ class CiliumObjects:
     pods: Sequence[JsonObject] = ()
     node_configs: Sequence[JsonObject] = ()
     nodes: Mapping[str, JsonObject] = field(default_factory=dict)
-    host_config: JsonObject | None = None
+    config_maps: Mapping[str, JsonObject] = field(default_factory=dict)
     helm_jobs: Sequence[JsonObject] = ()
+    operator_pods: Sequence[JsonObject] = ()
+    services: Sequence[JsonObject] | None = None
+    namespace: str = DEFAULT_NAMESPACE
+    search_problem: str = ""
+
+    def list_pod_specs(self) -> list[JsonObject]:
+        """Return the Pod specs that a reboot can start: the templates, and those of the Pods that have not ended."""
+        specs = [get_object(obj, "spec", "template", "spec") for obj in (self.daemonset, self.operator) if obj]
+        for pod in (*self.pods, *self.operator_pods):
+            if get_str(pod, "status", "phase") not in ("Succeeded", "Failed") and not is_terminating(pod):
+                specs.append(get_object(pod, "spec"))
+        return specs
+
+    def list_api_clients(self) -> tuple[ApiClient, ...]:
+        """Return the distinct ways in which the agents and the operator reach the API server."""
+        sources = AddressSources(get_object(self.config or EMPTY, "data"), self.config_maps, self.services)
+        return list_api_clients(self.list_pod_specs(), sources)
 
 
 def parse_live_mode(value: str) -> LiveMode:
@@ -82,6 +111,8 @@ def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
     config, daemonset = objects.config, objects.daemonset
     container = _container(daemonset or EMPTY)
     version = _version(get_str(container, "image"))
+    own_options = _list_agent_options(objects)
+    agent_values = {options[KEY][:MAX_VALUE_LENGTH] for options in own_options if options.get(KEY)}
     return CiliumObservation(
         present=config is not None,
         value=_value(config),
@@ -99,24 +130,46 @@ def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
         overrides=tuple(_find_overrides(objects))[:MAX_NAMES],
         version=version,
         service_host=_optional(_service_host(objects)),
-        service_port=_optional(get_str(_variable(container, "KUBERNETES_SERVICE_PORT"), "value")),
+        service_port=_optional(get_str(get_variable(container, PORT), "value")),
         dependent_features=find_in_config(get_object(config or EMPTY, "data"), version=parse_version(version)),
         helm_jobs=tuple(observe_jobs(objects.helm_jobs))[:MAX_NAMES] or None,
+        namespace=objects.namespace,
+        search_problem=objects.search_problem or None,
+        api_clients=objects.list_api_clients()[:MAX_NAMES],
+        possible_conflicts=_list_possible_conflicts(objects, own_options),
+        agent_values=tuple(sorted(agent_values))[:MAX_NAMES] or None,
     )
+
+
+def _list_agent_options(objects: CiliumObjects) -> list[dict[str, str]]:
+    """Return the options with which each agent, and their template, override cilium-config."""
+    containers = (item for spec in objects.list_pod_specs() for item in get_objects(spec, "containers"))
+    return [read_own_options(container) for container in containers if get_str(container, "name") == AGENT]
+
+
+def _list_possible_conflicts(objects: CiliumObjects, own_options: Sequence[Mapping[str, str]]) -> tuple[str, ...]:
+    """Return the conflicts that the settings of any agent allow, with or without a CiliumNodeConfig."""
+    shared = get_object(objects.config or EMPTY, "data")
+    names: set[str] = set()
+    for per_node in (EMPTY, *(get_object(obj, "spec", "defaults") for obj in objects.node_configs)):
+        for own in own_options:
+            names.update(list_possible_in_options({**shared, **per_node, **own}))
+    return tuple(sorted(names))
 
 
 def find_host_reference(daemonset: JsonObject | None) -> JsonObject:
     """Return the ConfigMap name and key from which the agents read the API server's address; empty if they use none."""
-    return get_object(_variable(_container(daemonset or EMPTY), _HOST), "valueFrom", "configMapKeyRef")
+    return get_object(get_variable(_container(daemonset or EMPTY), HOST), "valueFrom", "configMapKeyRef")
 
 
 def _service_host(objects: CiliumObjects) -> str:
-    variable = _variable(_container(objects.daemonset or EMPTY), _HOST)
+    variable = get_variable(_container(objects.daemonset or EMPTY), HOST)
     if "valueFrom" not in variable:
         return get_str(variable, "value")
     # An address that cannot be read is still set, so no other address may be proposed.
-    key = get_str(find_host_reference(objects.daemonset), "key")
-    return get_str(objects.host_config or EMPTY, "data", key) or "(set by valueFrom)"
+    reference = find_host_reference(objects.daemonset)
+    config_map = objects.config_maps.get(get_str(reference, "name"), EMPTY)
+    return get_str(config_map, "data", get_str(reference, "key")) or "(set by valueFrom)"
 
 
 def _value(config: JsonObject | None) -> str | None:
@@ -147,12 +200,14 @@ def _agent_start(pod: JsonObject) -> datetime | None:
 
 
 def _config_write_time(config: JsonObject) -> datetime | None:
-    """Return when a field manager that owns `kube-proxy-replacement` last wrote the ConfigMap.
+    """Return when a field manager that owns `kube-proxy-replacement`, or a checked setting, last wrote the ConfigMap.
 
-    If none owns that key, as after its removal, the last write by any manager counts. None if there is no write.
+    If none owns the former, as after its removal, the last write by any manager counts. None if there is no write.
     """
     entries = get_objects(config, "metadata", "managedFields")
-    return _latest_write(entries, ("f:data", f"f:{KEY}")) or _latest_write(entries, ())
+    times = [_latest_write(entries, ("f:data", f"f:{KEY}")) or _latest_write(entries, ())]
+    times += [_latest_write(entries, ("f:data", f"f:{key}")) for key in AGENT_OPTIONS.values()]
+    return max(filter(None, times), default=None)
 
 
 def _latest_write(managed: Sequence[JsonObject], path: tuple[str, ...]) -> datetime | None:
@@ -190,11 +245,6 @@ def _find_overrides(objects: CiliumObjects) -> Iterator[NodeOverride]:
 def _container(daemonset: JsonObject) -> JsonObject:
     containers = get_objects(daemonset, "spec", "template", "spec", "containers")
     return next((item for item in containers if get_str(item, "name") == AGENT), EMPTY)
-
-
-def _variable(container: JsonObject, name: str) -> JsonObject:
-    """Return an environment variable of a container. The last entry with that name wins."""
-    return next((item for item in reversed(get_objects(container, "env")) if get_str(item, "name") == name), EMPTY)
 
 
 def _version(image: str) -> str:

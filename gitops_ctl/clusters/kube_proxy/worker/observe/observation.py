@@ -13,6 +13,7 @@ from gitops_ctl.clusters.kube_proxy.worker.desired import (
 )
 from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import observe_cilium
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSnapshot
+from gitops_ctl.clusters.kube_proxy.worker.observe.survey import observe_survey
 from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import TargetSnapshot
 from gitops_ctl.clusters.kube_proxy.worker.upgrade import find_lowest_version
 from gitops_ctl.core.conditions import truncate
@@ -52,6 +53,9 @@ def build_observation(
             for snapshot in snapshots
         ),
         service=service,
+        survey=observe_survey(target.survey, nodes=target.nodes.values(), machines=snapshots)
+        if target.survey
+        else None,
         kubernetes_version=truncate(target.version, limit=MAX_VERSION_LENGTH),
         lowest_version=find_lowest_version(target.mirrors, daemonset or EMPTY) if is_upgrade else None,
         problems=(target.problem,) if target.problem is not None else (),

@@ -15,9 +15,11 @@ import structlog
 
 from gitops_ctl.api.talos.fields import WorkerProblem
 from gitops_ctl.clusters.kube_proxy.helm.job import LABEL
-from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import CiliumObjects, find_host_reference
+from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import CiliumObjects
 from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import KubeProxyState, read_kube_proxy
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import error_to_problem
+from gitops_ctl.clusters.kube_proxy.worker.observe.read_cilium import read_cilium
+from gitops_ctl.clusters.kube_proxy.worker.observe.survey import ClusterSurvey, read_survey
 from gitops_ctl.clusters.talos.static_pods import MIRRORS
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
@@ -25,14 +27,11 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_remote_cluster
-from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.request import KubeClientLimits
 
 SYSTEM: Final = "/api/v1/namespaces/kube-system"
 APPS: Final = "/apis/apps/v1/namespaces/kube-system"
 JOBS: Final = "/apis/batch/v1/namespaces/kube-system/jobs"
-AGENTS: Final = "k8s-app=cilium"
-NODE_CONFIGS: Final = tuple(f"/apis/cilium.io/{version}/ciliumnodeconfigs" for version in ("v2", "v2alpha1"))
 
 _WATCHED: Final = (
     (f"{SYSTEM}/configmaps", "metadata.name=cilium-config"),
@@ -62,10 +61,11 @@ class TargetSnapshot:
     nodes: Mapping[str, JsonObject] = field(default_factory=dict)
     version: str = ""
     mirrors: Sequence[JsonObject] = ()
+    survey: ClusterSurvey | None = None
 
 
 async def observe_target(client: KubeClient, *, nodes: Sequence[str], helm: bool = False) -> TargetSnapshot:
-    """Read a Talos cluster's Cilium and kube-proxy objects, the named `nodes`, its version and its mirror pods.
+    """Read a Talos cluster's Cilium and kube-proxy objects, the named `nodes`, its version, mirror pods and survey.
 
     Cilium's Helm Jobs are read only with `helm`, since that needs a permission.
 
@@ -77,31 +77,14 @@ async def observe_target(client: KubeClient, *, nodes: Sequence[str], helm: bool
     known = {name: obj for name, obj in fetched.items() if obj is not None}
     # Before Cilium's objects, so that they include the effect of every Job that is seen as finished.
     jobs = (await client.list_all(JOBS, label_selector=LABEL)).items if helm else ()
-    cilium = CiliumObjects(
-        config=await client.find(f"{SYSTEM}/configmaps/cilium-config"),
-        daemonset=await client.find(f"{APPS}/daemonsets/cilium"),
-        operator=await client.find(f"{APPS}/deployments/cilium-operator"),
-        pods=(await client.list_all(f"{SYSTEM}/pods", label_selector=AGENTS)).items,
-        node_configs=await _node_configs(client),
-        nodes=known,
-        helm_jobs=jobs,
-    )
-    if name := get_str(find_host_reference(cilium.daemonset), "name"):
-        cilium = replace(cilium, host_config=await client.find(f"{SYSTEM}/configmaps/{name}"))
+    cilium = replace(await read_cilium(client), nodes=known, helm_jobs=jobs)
     proxy = await read_kube_proxy(client)
     version = get_str(await client.get("/version"), "gitVersion")
     mirrors = (await client.list_all(f"{SYSTEM}/pods", label_selector=MIRRORS)).items
-    return TargetSnapshot(started_s, cilium=cilium, kube_proxy=proxy, nodes=known, version=version, mirrors=mirrors)
-
-
-async def _node_configs(client: KubeClient) -> Sequence[JsonObject]:
-    """List the CiliumNodeConfigs at the first served version; empty if the kind does not exist."""
-    for path in NODE_CONFIGS:
-        try:
-            return (await client.list_all(path)).items
-        except KindNotServed:
-            continue
-    return ()
+    survey = await read_survey(client, declared=nodes, mirrors=mirrors)
+    return TargetSnapshot(
+        started_s, cilium=cilium, kube_proxy=proxy, nodes=known, version=version, mirrors=mirrors, survey=survey
+    )
 
 
 class TargetCluster:

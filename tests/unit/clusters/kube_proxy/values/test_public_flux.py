@@ -37,7 +37,8 @@ ROWS = (
           rollOutPods: true
         rollOutCiliumPods: true
         """,
-        ("- kubeProxyReplacement: false", "+ kubeProxyReplacement: true"),
+        ("- kubeProxyReplacement: false", "+ kubeProxyReplacement: true", "+   hostLegacyRouting: true",
+         "- kubeProxyReplacementHealthzBindAddr: 0.0.0.0:10256", '+ kubeProxyReplacementHealthzBindAddr: ""'),
         "kube/net/cilium/helm/values.yaml", "k8sServiceHost in kube/net/cilium/helm/values.yaml",
     ),
     Public(
@@ -116,7 +117,8 @@ ROWS = (
         kubeProxyReplacementHealthzBindAddr: 0.0.0.0:10256
         """,
         ("- kubeProxyReplacement: false", "+ kubeProxyReplacement: true", "+ k8sServiceHost: localhost",
-         "+ k8sServicePort: 7445", "+ rollOutCiliumPods: true"),
+         "+ k8sServicePort: 7445", "+ rollOutCiliumPods: true",
+         "- kubeProxyReplacementHealthzBindAddr: 0.0.0.0:10256", '+ kubeProxyReplacementHealthzBindAddr: ""'),
         "apps/cilium/helm-values.yaml",
     ),
     Public(

@@ -149,6 +149,7 @@ ROWS = (
         l7Proxy: false # for istio
         """,
         ("- kubeProxyReplacement: false # since the beginning", "+ kubeProxyReplacement: true # since the beginning",
+         "- kubeProxyReplacementHealthzBindAddr: 0.0.0.0:10256 # stays", '+ kubeProxyReplacementHealthzBindAddr: "" # stays',
          "+ rollOutCiliumPods: true"),
         "cilium/values.yaml",
     ),

@@ -205,7 +205,9 @@ def test_an_address_from_a_config_map_is_an_address(stored, host) -> None:
         "valueFrom": source,
     }
     assert find_host_reference(agents)["name"] == "api-address"
-    assert observe_cilium(CiliumObjects(config(), agents, host_config=stored)).service_host == host
+    assert (
+        observe_cilium(CiliumObjects(config(), agents, config_maps={"api-address": stored or {}})).service_host == host
+    )
 
 
 def test_features_that_need_the_replacement_are_read_from_the_configuration() -> None:

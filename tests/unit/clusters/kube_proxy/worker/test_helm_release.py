@@ -51,6 +51,14 @@ def list_jobs(harness: WorkerHarness) -> Any:
     return harness.send(harness.target_api, "GET", JOBS)["items"]
 
 
+def move_agents(harness: WorkerHarness, namespace: str) -> None:
+    for path in (CONFIG, f"{APPS}/daemonsets/cilium"):
+        obj = harness.send(harness.target_api, "GET", path)
+        metadata = {"name": obj["metadata"]["name"], "namespace": namespace}
+        harness.put(path.replace("kube-system", namespace), {**obj, "metadata": metadata})
+        delete(harness, path)
+
+
 def delete(harness: WorkerHarness, *paths: str) -> None:
     for path in paths:
         harness.send(harness.target_api, "DELETE", path)
@@ -118,7 +126,8 @@ async def test_the_address_is_the_users_else_the_live_one_else_kube_prism(
         (lambda harness: delete(harness, f"{APPS}/daemonsets/kube-proxy"), "KubeProxyMissing"),
         (lambda harness: delete(harness, f"{SYSTEM}/serviceaccounts/{ACCOUNT}"), "ServiceAccountMissing"),
         (lambda harness: authorize(harness, values={"kubeProxyReplacement": True}), "HelmValuesRefused"),
-        (lambda harness: (harness.cilium("true"), harness.watches.clear()), "KubePrismNotHealthy"),
+        (lambda harness: (harness.cilium("true", env=()), harness.watches.clear()), "KubePrismNotHealthy"),
+        (lambda harness: move_agents(harness, "default"), "CiliumInOtherNamespace"),
         (lambda harness: harness.operation(), "SwitchRunning"),
     ],
 )

@@ -1,0 +1,224 @@
+"""What stops working when Cilium replaces kube-proxy, and the Helm value that prevents it.
+
+The repository search, the pull request and the checks of the live cluster all read `CONFLICTS`.
+"""
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonScalar, JsonValue
+from gitops_ctl.documents.edit.values import to_token
+
+AGENT_OPTIONS: Final = {
+    "socketLB.hostNamespaceOnly": "bpf-lb-sock-hostns-only",
+    "bpf.masquerade": "enable-bpf-masquerade",
+    "bpf.hostLegacyRouting": "enable-host-legacy-routing",
+    "kubeProxyReplacementHealthzBindAddr": "kube-proxy-replacement-healthz-bind-address",
+    "loadBalancer.mode": "bpf-lb-mode",
+    "loadBalancer.dsrDispatch": "bpf-lb-dsr-dispatch",
+    "routingMode": "routing-mode",
+    "tunnelProtocol": "tunnel-protocol",
+    "tunnel": "tunnel",
+}
+"""The Helm values that the table reads, and the key of `cilium-config` that the chart renders each to."""
+
+Settings = Mapping[str, str]
+"""Each Helm value of `AGENT_OPTIONS` as text in lower case; empty if it is not set."""
+
+
+@dataclass(frozen=True, slots=True)
+class Signs:
+    """How to tell that a cluster uses something. One sign is enough.
+
+    Attributes:
+        api_group: an API group that it installs.
+        deployment: a pattern for `namespace/name` of its Deployment.
+        artifact: a pattern for the name or URL of its chart, image or release manifest.
+        providers: prefixes of the `spec.providerID` of a Node.
+    """
+
+    api_group: str = ""
+    deployment: str = ""
+    artifact: str = ""
+    providers: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ReplacementConflict:
+    """Something that the kube-proxy replacement breaks.
+
+    Attributes:
+        name: its name in `spec.cni.ignoredFeatures`.
+        is_possible: whether Cilium's settings allow the conflict.
+        signs: None if those settings alone cause it.
+        fix: the Helm value that prevents it; None if the user must choose.
+        advice: what else the user can or must do.
+    """
+
+    name: str
+    effect: str
+    source: str
+    is_possible: Callable[[Settings], bool]
+    signs: Signs | None = None
+    fix: tuple[str, JsonScalar] | None = None
+    advice: str = ""
+
+
+def _balances_pod_sockets(settings: Settings) -> bool:
+    return settings["socketLB.hostNamespaceOnly"] != "true"
+
+
+def _uses_bpf_host_routing(settings: Settings) -> bool:
+    return settings["bpf.masquerade"] not in ("", "false") and settings["bpf.hostLegacyRouting"] != "true"
+
+
+def _binds_health_port(settings: Settings) -> bool:
+    return settings["kubeProxyReplacementHealthzBindAddr"].endswith(":10256")
+
+
+def _has_unsupported_dsr(settings: Settings) -> bool:
+    if settings["loadBalancer.mode"] not in ("dsr", "hybrid"):
+        return False
+    if "${" in settings["routingMode"] + settings["tunnelProtocol"] + settings["loadBalancer.dsrDispatch"]:
+        return False  # the preflight sees the substituted values
+
+    # Chart 1.14 still accepts `tunnel` for both the routing mode and the protocol.
+    if settings["loadBalancer.dsrDispatch"] == "geneve":
+        return "geneve" not in (settings["tunnelProtocol"], settings["tunnel"])
+    return settings["routingMode"] != "native" and settings["tunnel"] != "disabled"
+
+
+_HOST_SOCKETS_ONLY: Final = ("socketLB.hostNamespaceOnly", True)
+HOST_DNS: Final = "hostDNS"
+
+CONFLICTS: Final = (
+    ReplacementConflict(
+        name="istio",
+        effect="socket load balancing in Pods bypasses Istio's routing and mTLS",
+        source="https://github.com/istio/istio/issues/35531",
+        is_possible=_balances_pod_sockets,
+        signs=Signs(
+            api_group="istio.io",
+            deployment=r"/istiod(-|$)",
+            artifact=r"(^|/)(istiod|sail-operator|istio/pilot|istio-release/pilot)([:@]|$)",
+        ),
+        fix=_HOST_SOCKETS_ONLY,
+    ),
+    ReplacementConflict(
+        name="tailscale",
+        effect="the proxies of Tailscale's operator cannot forward to Services with socket load balancing in Pods",
+        source="https://github.com/hcloud-k8s/terraform-hcloud-kubernetes/issues/261",
+        is_possible=_balances_pod_sockets,
+        signs=Signs(
+            api_group="tailscale.com",
+            deployment=r"^tailscale[^/]*/operator$|/tailscale-operator$",
+            artifact=r"(^|/)(tailscale-operator|tailscale/k8s-operator)([:@]|$)|/tailscale/.*/k8s-operator/",
+        ),
+        fix=_HOST_SOCKETS_ONLY,
+    ),
+    ReplacementConflict(
+        name="kubevirt",
+        effect="KubeVirt's virtual machines cannot reach Services with socket load balancing in Pods",
+        source="https://github.com/cilium/cilium/pull/17847",
+        is_possible=_balances_pod_sockets,
+        signs=Signs(
+            api_group="kubevirt.io",
+            deployment=r"/virt-(operator|controller)$",
+            artifact=r"(^|/)(kubevirt|virt-operator|kubevirt-operator(\.yaml)?)([:@]|$)",
+        ),
+        fix=_HOST_SOCKETS_ONLY,
+    ),
+    ReplacementConflict(
+        name=HOST_DNS,
+        effect="with bpf.masquerade, the replacement turns on BPF host routing, and CoreDNS loses Talos's host DNS",
+        source="https://github.com/cilium/cilium/pull/36852",
+        is_possible=_uses_bpf_host_routing,
+        signs=Signs(),  # its sign is in the machine configuration
+        fix=("bpf.hostLegacyRouting", True),
+        advice="or set forwardKubeDNSToHost: false on the machines",
+    ),
+    ReplacementConflict(
+        name="healthPort",
+        effect="the agents fail to open the health port 10256 while kube-proxy listens on it",
+        source="https://github.com/rancher/rke2/issues/3490",
+        is_possible=_binds_health_port,
+        fix=("kubeProxyReplacementHealthzBindAddr", ""),
+        advice="and restore it as soon as kube-proxy is removed",
+    ),
+    ReplacementConflict(
+        name="cloudHealthChecks",
+        effect="this cloud's load balancers check kube-proxy's health port 10256, which closes when it is removed",
+        source="https://github.com/cilium/cilium/issues/27502",
+        is_possible=lambda _: True,
+        signs=Signs(providers=("gce://", "digitalocean://", "oci://", "ocid1.")),
+        advice="plan to set kubeProxyReplacementHealthzBindAddr: 0.0.0.0:10256 as soon as kube-proxy is removed",
+    ),
+    ReplacementConflict(
+        name="dsr",
+        effect="the agents do not start with DSR over a tunnel, unless both the tunnel and the dispatch are Geneve",
+        source="https://github.com/cilium/cilium/issues/10114",
+        is_possible=_has_unsupported_dsr,
+        advice="set loadBalancer.mode: snat, or both tunnelProtocol: geneve and loadBalancer.dsrDispatch: geneve",
+    ),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class FoundConflict:
+    """A conflict that applies to a cluster. `evidence` says where its sign was seen, if it has signs."""
+
+    conflict: ReplacementConflict
+    evidence: str = ""
+
+    def describe(self) -> str:
+        """Say what breaks, what to set, and where that is reported."""
+        conflict = self.conflict
+        effect = f"{conflict.effect} ({self.evidence})" if self.evidence else conflict.effect
+        actions = [f"set {format_value(*conflict.fix)}"] if conflict.fix else []
+        if conflict.advice:
+            actions.append(conflict.advice)
+        return f"{conflict.name}: {effect}; {', '.join(actions)} (see {conflict.source})"
+
+
+def format_value(name: str, value: JsonScalar) -> str:
+    """Format a Helm value for an instruction."""
+    return f'{name}: ""' if value == "" else f"{name}: {to_token(value)}"
+
+
+def is_in_group(group: str, signs: Signs) -> bool:
+    """Return True if an API group is that of `signs`, or lies below it."""
+    return bool(signs.api_group) and f".{group}".endswith(f".{signs.api_group}")
+
+
+def list_possible_in_options(options: Mapping[str, JsonValue]) -> tuple[str, ...]:
+    """Return the names of the conflicts that an agent's options allow. They have the keys of `cilium-config`."""
+    settings = {}
+    for name, key in AGENT_OPTIONS.items():
+        value = options.get(key)
+        settings[name] = "" if value is None else str(value).strip().lower()
+    return tuple(conflict.name for conflict in CONFLICTS if conflict.is_possible(settings))
+
+
+def list_possible_in_values(lookup: Callable[[str], JsonValue]) -> tuple[str, ...]:
+    """Return the names of the conflicts that Helm values allow. `lookup` gives the value of a dotted name, or None."""
+    options = {key: lookup(find_effective_name(name, lookup)) for name, key in AGENT_OPTIONS.items()}
+    return list_possible_in_options(options)
+
+
+def find_effective_name(name: str, lookup: Callable[[str], JsonValue]) -> str:
+    """Return the entry of `extraConfig` that overrides the Helm value `name`, or else `name`."""
+    override = f"extraConfig.{AGENT_OPTIONS[name]}"
+    return name if lookup(override) is None else override
+
+
+def find_conflicts(
+    possible: Collection[str], evidence: Mapping[str, str], *, ignored: Collection[str]
+) -> tuple[FoundConflict, ...]:
+    """Return the `possible` conflicts that apply. `evidence` has the signs that were seen, by the conflict's name."""
+    return tuple(
+        FoundConflict(conflict, evidence.get(conflict.name, ""))
+        for conflict in CONFLICTS
+        if conflict.name in possible and conflict.name not in ignored
+        if conflict.signs is None or conflict.name in evidence
+    )
