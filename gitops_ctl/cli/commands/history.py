@@ -24,7 +24,7 @@ from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.history.model import DeviceChange, HistoryAnswer, clean_text
+from gitops_ctl.devices.config.history.model import LOSS_NOTE, DeviceChange, HistoryAnswer, clean_text
 from gitops_ctl.devices.config.history.queries import DEFAULT_CHANGES, DEFAULT_MATCHES, require_search_text
 from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.documents.nac.device import build_object_name
@@ -152,12 +152,14 @@ def _read_subjects(directory: Path, changes: Sequence[DeviceChange]) -> dict[str
 def _group(changes: Sequence[DeviceChange]) -> list[list[DeviceChange]]:
     """Group history entries into table rows: those of one commit on one day share a row, and so do first reads.
 
-    An entry that includes a change by hand keeps its own row.
+    An entry that includes a change by hand or a lost change keeps its own row.
     """
     groups: dict[object, list[DeviceChange]] = {}
     for change in changes:
         entry, origin = change.entry, change.entry.origin
-        is_shared = not origin.users and (origin.trigger in ("Change", "Undo") or entry.is_first)
+        is_shared = not (origin.users or entry.follows_loss) and (
+            origin.trigger in ("Change", "Undo") or entry.is_first
+        )
         groups.setdefault((entry.at.date(), origin.trigger, origin.commit) if is_shared else change, []).append(change)
     return list(groups.values())
 
@@ -174,6 +176,7 @@ def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> 
         what = _OWN_WRITES.get(origin.trigger) or ("undone: " * (origin.trigger == "Undo") + commit) or "applied"
         what += f"; also by hand: {who}" if who else ""
         who = origin.signer if origin.trigger == "Change" else "gitops-ctl"
+    what = what.removesuffix(LOSS_NOTE) + LOSS_NOTE * entry.follows_loss
     devices = format_list(sorted({item.device.name for item in group}), limit=3)
     yield to_rfc3339(entry.at), devices, entry.id[:12] if len(group) == 1 else "", who, what
     more = change.line_count - len(change.lines)

@@ -14,6 +14,7 @@ SUBCOMMANDS: Final = (
     "import",
     "mask-history",
     "render",
+    "repair-history",
     "resolve",
     "restore",
     "schema",

@@ -20,8 +20,10 @@ from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.config.explain.device_spec import read_device_specs
+from gitops_ctl.devices.config.history.branches import format_ref
 from gitops_ctl.devices.config.history.location import open_location
-from gitops_ctl.devices.config.history.repository import HistoryRepository, format_branch
+from gitops_ctl.devices.config.history.repair import LOST_DIRECTORY
+from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.rewrite import plan_rewrite
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces
 from gitops_ctl.devices.config.worker.masking import KEY_FILE
@@ -98,6 +100,8 @@ def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> t
             message = "the history belongs to another user, who could not write to it afterwards"
             hint = f"run the command as that user, with `sudo -u '#{owner}'`"
             raise Refused(message, code=ErrorCode.USAGE, subject=location, hint=hint)
+        if (lost := repository.path / LOST_DIRECTORY).exists():
+            echo(f"warning: the files that a repair left in {lost} are not masked; delete them", err=True)
         return repository, ""
     if os.path.isdir(Path(location, ".git")):
         hint = "give the URL that the worker pushes to, and clone it again afterwards"
@@ -182,7 +186,7 @@ def _rewrite(rewrites: Sequence[_BranchRewrite], *, yes: bool) -> None:
     for rewrite in rewrites:
         rewrite.repository.replace_contents(rewrite.device, rewrite.contents)
         if rewrite.remote:
-            ref = f"refs/heads/{format_branch(rewrite.device)}"
+            ref = format_ref(rewrite.device)
             hint = "allow forced pushes to history/*, and run the command again"
             lease = f"--force-with-lease={ref}:{rewrite.tip}"
             run_git("push", "--quiet", lease, "--", rewrite.remote, ref, directory=rewrite.repository.path, hint=hint)

@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.history.repository import HistoryRepository, format_branch
+from gitops_ctl.devices.config.history.branches import format_ref
+from gitops_ctl.devices.config.history.repository import HistoryRepository
 
 SETTING: Final = "gitops-ctl.history"
 
@@ -19,7 +20,7 @@ def open_location(location: str, device: NamespacedName, scratch: Path, git: Cal
     """
     if os.path.isdir(location):
         return HistoryRepository(Path(location))
-    ref = f"refs/heads/{format_branch(device)}".removesuffix("/")
+    ref = format_ref(device).removesuffix("/")
     # A pattern, because Git takes a missing branch for a failure.
     pattern = ref if "*" in ref else f"{ref}*"
     git("init", "--quiet", "--bare", directory=scratch)

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 
@@ -19,6 +20,15 @@ _TRAILERS: Final = {
 }
 _USER_TRAILER: Final = "Changed-By"
 FIRST_READ: Final = "first read"
+LOSS_TRAILER: Final = "Lost-Before: true\n"
+"""Ends the message of an entry if a repair had to leave out the one before it."""
+LOSS_NOTE: Final = "; includes the changes of lost entries"
+DAMAGE_MESSAGE: Final = "a stored entry is damaged, and needs `gitops-ctl nac repair-history`"
+REPAIR_HINT: Final = "run that on the machine of the network worker; on a server, with sudo"
+
+
+class HistoryDamaged(Unavailable):
+    """An entry of one device is missing or cannot be read. The other devices are not affected."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -60,12 +70,14 @@ class HistoryEntry:
     """One recorded configuration of a device. `id` is its Git commit, and `at` the time at which it was read.
 
     `is_first` marks the first read of a worker with a new volume, which may follow the entries of an earlier one.
+    `follows_loss` marks an entry whose predecessor was damaged, so that others may have made some of its changes.
     """
 
     id: str
     at: datetime
     origin: StateOrigin
     is_first: bool
+    follows_loss: bool = False
 
     @property
     def is_outside_change(self) -> bool:
@@ -73,7 +85,7 @@ class HistoryEntry:
         return not (self.is_first or self.origin.trigger or self.origin.renamed_from)
 
     def describe(self) -> str:
-        return self.origin.describe(is_first=self.is_first)
+        return self.origin.describe(is_first=self.is_first) + LOSS_NOTE * self.follows_loss
 
 
 @dataclass(frozen=True, slots=True)

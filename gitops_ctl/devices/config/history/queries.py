@@ -5,7 +5,7 @@ here, so a search cannot confirm a guessed secret.
 """
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 from datetime import datetime
 from typing import Final
@@ -15,7 +15,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.history.model import DeviceChange, HistoryAnswer, LineMatch
+from gitops_ctl.devices.config.history.model import DAMAGE_MESSAGE, DeviceChange, HistoryAnswer, HistoryGap, LineMatch
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import diff_lines
 
@@ -61,18 +61,28 @@ def list_changes(
     """
     searched = tuple(devices)
     found: dict[tuple[str, str], tuple[int, DeviceChange]] = {}
-    branches = [item for item in repository.walk_branches(searched, since=since, limit=limit + 1) if item[1]]
+    walked = list(repository.walk_branches(searched, since=since, limit=limit + 1))
+    branches = [(device, entries) for device, entries, _ in walked if entries]
+    damaged = {device for device, _, is_damaged in walked if is_damaged}
+
     # A Git server keeps the branch of a former name. Its entries are listed under the name that has a later one.
     for device, entries in sorted(branches, key=lambda item: (item[1][0].at, len(item[1]))):
         found |= {(device.namespace, entry.id): (age, DeviceChange(device, entry)) for age, entry in enumerate(entries)}
     ordered = sorted(found.values(), key=lambda item: (-item[1].entry.at.timestamp(), item[1].device, item[0]))
     changes = [change for _, change in ordered[:limit]]
-    by_hand = [index for index, change in enumerate(changes) if change.entry.is_outside_change]
-    for index in by_hand[:_DESCRIBED_CHANGES]:
-        lines = diff_lines(*repository.read_lines_around(changes[index].entry))
+
+    by_hand = [index for index, change in enumerate(changes) if change.entry.is_outside_change][:_DESCRIBED_CHANGES]
+    states = repository.read_lines_around([changes[index].entry for index in by_hand])
+    for index, around in zip(by_hand, states, strict=True):
+        if around is None:
+            damaged.add(changes[index].device)
+            continue
+        lines = diff_lines(*around)
         shown = tuple(map(_shorten, lines[:_SHOWN_LINES]))
         changes[index] = replace(changes[index], lines=shown, line_count=len(lines))
-    return HistoryAnswer(searched=searched, changes=tuple(changes), is_cut=len(ordered) > limit)
+
+    gaps = _report_damage(repository, damaged)
+    return HistoryAnswer(searched=searched, changes=tuple(changes), is_cut=len(ordered) > limit, gaps=gaps)
 
 
 def search_configurations(
@@ -89,7 +99,11 @@ def search_configurations(
     searched: list[NamespacedName] = []
     matches: list[LineMatch] = []
     counts: list[int] = []
+    damaged: list[NamespacedName] = []
     for device, stored in repository.read_latest_lines(devices):
+        if stored is None:
+            damaged.append(device)
+            continue
         searched.append(device)
         # Comparing plain text first keeps the patterns away from most devices and lines.
         lines = [line for line in stored.split("\n") if longest in line.lower()] if longest in stored.lower() else []
@@ -103,7 +117,14 @@ def search_configurations(
         match_count=sum(counts),
         matching_devices=len(counts),
         is_cut=sum(counts) > limit,
+        gaps=_report_damage(repository, damaged),
     )
+
+
+def _report_damage(repository: HistoryRepository, devices: Collection[NamespacedName]) -> tuple[HistoryGap, ...]:
+    for device in devices:
+        repository.note_damage(device)
+    return tuple(HistoryGap(device, "HistoryDamaged", DAMAGE_MESSAGE) for device in sorted(devices))
 
 
 def require_search_text(text: str) -> None:

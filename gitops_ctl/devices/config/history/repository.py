@@ -1,10 +1,8 @@
 """The Git repository that stores the history of the devices' running configurations, one branch per device.
 
-So a change costs four small objects whatever the size of the fleet, and several workers push to one remote without a
-merge. The prefix `history/` keeps the branches apart from any that holds the desired state. All calls block.
-
-An entry is a commit with the device's XML, and the same as lines of text. The lines let a search skip the parsing of a
-whole fleet. They are derived again for an entry of an earlier release, which has none.
+So a change costs four small objects whatever the size of the fleet, several workers push to one remote without a
+merge, and damage stays with one device. The prefix `history/` keeps the branches apart from any that holds the desired
+state. All calls block.
 """
 
 import errno
@@ -13,54 +11,62 @@ import shutil
 import tempfile
 import threading
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from contextlib import contextmanager, suppress
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import datetime
 from itertools import islice, takewhile
 from pathlib import Path
 from typing import Final
 
 import pygit2
-from pygit2.enums import FileMode, RepositoryOpenFlag
+import structlog
+from pygit2.enums import RepositoryOpenFlag
 
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.layout import LOCK_FILE, PACKS_FILE, lock_repository, prepare_repository
-from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.devices.config.history import branches, packing
+from gitops_ctl.devices.config.history.branches import (
+    FILE_NAME,
+    EntryCommit,
+    format_ref,
+    list_object_ids,
+    read_commit,
+    read_tip,
+    read_tree,
+    walk,
+    walk_readable,
+    write_commit,
+    write_tree,
+)
+from gitops_ctl.devices.config.history.git_files import WRITING_DIRECTORY, GitFiles, UnreadableObject
 from gitops_ctl.devices.config.history.model import (
-    FIRST_READ,
+    DAMAGE_MESSAGE,
+    REPAIR_HINT,
+    HistoryDamaged,
     HistoryEntry,
     HistoryPack,
     StateOrigin,
     format_message,
-    parse_message,
 )
-from gitops_ctl.devices.config.history.states import StoredState, list_lines
+from gitops_ctl.devices.config.history.states import StoredState
+from gitops_ctl.devices.config.history.survey import HistorySurvey
+
+log = structlog.get_logger(__name__)
 
 DIRECTORY_NAME: Final = "history.git"
-FILE_NAME: Final = "running-config.xml"
-_LINES_FILE: Final = "running-config.txt"
-FILE_NAMES: Final = (FILE_NAME, _LINES_FILE)
-BRANCH_PREFIX: Final = "history/"
-_WRITE_LOCK_DIRECTORY: Final = "writing"
 _REPLACED_FILE: Final = "has-replaced-entries"
+_DAMAGED_DIRECTORY: Final = "damaged"
 MIN_FREE_BYTES: Final = 128 * 2**20
 """The history shares its volume with the claim journal, which must never run out of space."""
-
-
-def format_branch(device: NamespacedName) -> str:
-    """Return the name of a device's history branch.
-
-    `.lock` becomes `_lock`, because Git refuses a name that ends in it. No name of an object has an underscore.
-    """
-    return f"{BRANCH_PREFIX}{device.namespace}/{device.name}".replace(".lock", "_lock")
 
 
 class HistoryRepository:
     """The Git repository of the configuration history, with a branch per device and a commit per recorded state.
 
-    Only one worker writes to it. Errors of Git and of the disk are raised as Unavailable.
+    Only one worker writes to it. An entry that cannot be read is raised as HistoryDamaged, and other errors of Git and
+    of the disk as Unavailable.
     """
 
     def __init__(self, path: Path) -> None:
@@ -84,270 +90,304 @@ class HistoryRepository:
         """Commit a device's configuration to its branch and return the entry, or None if the last one has this content.
 
         The last entry also counts as equal if it is so after `mask_again`, which masks it as `content` was masked. A
-        value that has become a secret is no change of the device.
+        value that has become a secret is no change of the device. A damaged last entry stays in the branch.
         """
-        with self._open_to_write() as repository:
-            tip = _find_tip(repository, device)
-            if tip is not None and ((last := _read_content(tip)) == content or mask_again(last) == content):
+        with self.open_to_write(device) as files:
+            tip = read_tip(files, device)
+            last = _find_content(files, tip)
+            if last is not None and (last == content or mask_again(last) == content):
                 return None
-            if shutil.disk_usage(self.path).free < MIN_FREE_BYTES:
-                raise OSError(errno.ENOSPC, f"less than {MIN_FREE_BYTES // 2**20} MiB are free on its volume")
-            return _read_entry(_commit(repository, device, _write_tree(repository, content, origin), origin, at, tip))
+
+            self._require_space()
+            tree = write_tree(files, content, origin)
+            if tip and last is None:
+                if _find_content(files, tip) == content:  # its damaged files were just written again
+                    return None
+                self.note_damage(device)
+
+            # After damage, only a report of the device shows that this is a change.
+            is_first = not tip or (last is None and not origin.users)
+            message = format_message(device.name, origin, is_first=is_first)
+            commit = write_commit(files, EntryCommit(tree, int(at.timestamp()), message), parent=tip)
+            files.write_ref(format_ref(device), commit.id)
+            return commit.to_entry()
 
     def rename(self, former: NamespacedName, device: NamespacedName, at: datetime) -> None:
         """Move the branch of `former` to the new name `device`, and add an entry that records the rename.
 
-        Nothing changes if `device` already has a branch, or `former` has none.
+        Nothing changes if `device` already has a branch, or `former` has none or a damaged last entry.
         """
-        with self._open_to_write() as repository:
-            if _find_tip(repository, device) is None and (tip := _find_tip(repository, former)) is not None:
-                last = parse_message(tip.message)
-                origin = replace(last, users=(), trigger="", commit="", signer="", renamed_from=former.name)
-                _commit(repository, device, tip.tree_id, origin, at, tip)
-                repository.references.delete(_format_ref(former))
+        with suppress(HistoryDamaged), self.open_to_write(former) as files:
+            if read_tip(files, device) or not (tip := read_tip(files, former)):
+                return
+            last = read_commit(files, tip)
+            origin = replace(last.origin, users=(), trigger="", commit="", signer="", renamed_from=former.name)
+            renamed = EntryCommit(last.tree, int(at.timestamp()), format_message(device.name, origin, is_first=False))
+            files.write_ref(format_ref(device), write_commit(files, renamed, parent=tip).id)
+            files.delete_ref(format_ref(former))
 
     def export_branches(self, devices: Iterable[NamespacedName]) -> HistoryPack:
-        """Return all entries of these devices, for a backup or for another machine."""
-        with self._open() as repository, tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as staging:
-            tips = {device: tip for device in devices if (tip := _find_tip(repository, device)) is not None}
-            _pack_commits(repository, tips.values(), Path(staging))
-            pack, index = (next(Path(staging).glob(pattern)).read_bytes() for pattern in ("*.pack", "*.idx"))
-            return HistoryPack(tuple((device, str(tip.id)) for device, tip in tips.items()), pack, index)
+        """Return all entries of these devices, for another machine."""
+        with self.open() as files:
+            return packing.build_pack(files, [(device, tip) for device in devices if (tip := read_tip(files, device))])
 
     def import_branches(self, *packs: HistoryPack) -> None:
-        """Import the results of `export_branches`, and rebase entries that exist only here onto the imported ones."""
-        with self._open_to_write():
+        """Add the entries of these packs that are missing here. Those that exist only here come after them."""
+        with self.open_to_write() as files:
             for pack in packs:
-                # A pack ends with its checksum. The index comes last, because it makes the pack visible.
-                name = self.path / "objects" / "pack" / f"pack-{pack.pack[-20:].hex()}"
-                write_private(name.with_suffix(".pack"), pack.pack, durable=True)
-                write_private(name.with_suffix(".idx"), pack.index, durable=True)
-        with self._open_to_write() as repository:
-            for device, tip in (item for pack in packs for item in pack.tips):
-                self._continue_from(repository, device, tip)
+                with packing.open_scratch() as source:
+                    packing.write_pack(source, pack)
+                    for device, tip in pack.tips:
+                        own = pack if len(pack.tips) == 1 else packing.build_pack(source, [(device, tip)])
+                        self._import_branch(files, own, list(walk(source, tip)))
 
-    def continue_from(self, device: NamespacedName, base: str) -> str:
-        """Rebase the device's entries onto `base`, the tip of the remote, and return the new tip.
+    def _import_branch(self, files: GitFiles, pack: HistoryPack, theirs: list[EntryCommit]) -> None:
+        device, tip = pack.tips[0]
+        ours = list(walk_readable(files, read_tip(files, device)))
+        is_known = Counter(commit.identity for commit in theirs) <= Counter(commit.identity for commit in ours)
+        if is_known and all(map(files.find, list_object_ids(files, ours))):
+            return  # so an older backup does not bring back a secret that was masked since
+
+        packing.install_pack(files, pack, theirs)
+        try:
+            self._continue_from(files, device, tip)
+        except UnreadableObject:
+            self.note_damage(device)  # the repair finds the imported entries
+
+    def continue_from(self, device: NamespacedName, fetched: Path, base: str) -> str:
+        """Rebase the device's entries onto `base`, the remote's tip in the clone `fetched`, and return the new tip.
 
         If the remote was rewritten to mask secrets, its entries replace the local ones, so that those do not come back.
         """
-        with self._open_to_write() as repository:
-            return self._continue_from(repository, device, base)
+        source = GitFiles(fetched)
+        with self._report_errors(None):
+            pack = packing.build_pack(source, [(device, base)])
+        with self.open_to_write(device) as files:
+            packing.install_pack(files, pack, list(walk(source, base)))
+            return self._continue_from(files, device, base)
 
-    def _continue_from(self, repository: pygit2.Repository, device: NamespacedName, base: str) -> str:
-        head, tip = repository[base].peel(pygit2.Commit), _find_tip(repository, device)
-        theirs, ours = ({commit.id: commit for commit in _walk(start)} for start in (head, tip))
+    def _continue_from(self, files: GitFiles, device: NamespacedName, base: str) -> str:
+        theirs = {commit.id: commit for commit in walk(files, base)}
+        ours = {commit.id: commit for commit in walk(files, read_tip(files, device))}
         own = [commit for commit in ours.values() if commit.id not in theirs]
-        if own and own[-1].parent_ids == [head.id]:
-            return str(own[0].id)
-        # A rewrite keeps the time and the message of each entry.
-        rewritten = Counter(_identify(commit) for commit in theirs.values() if commit.id not in ours)
-        while own and rewritten[_identify(own[-1])]:
-            rewritten[_identify(own.pop())] -= 1
+        if own and own[-1].parent == base:
+            return own[0].id
+
+        rewritten = Counter(commit.identity for commit in theirs.values() if commit.id not in ours)
+        while own and rewritten[own[-1].identity]:
+            rewritten[own.pop().identity] -= 1
             (self.path / _REPLACED_FILE).touch()
-        for commit in (commit for commit in reversed(own) if commit.tree[FILE_NAME].id != head.tree[FILE_NAME].id):
-            author, message = commit.author, commit.message
-            created = repository.create_commit(None, author, author, message, commit.tree_id, [head.id])
-            head = repository[created].peel(pygit2.Commit)
-        repository.references.create(_format_ref(device), head.id, force=True)
-        return str(head.id)
+
+        head = theirs[base]
+        for commit in reversed(own):
+            if read_tree(files, commit)[FILE_NAME] != read_tree(files, head)[FILE_NAME]:
+                head = write_commit(files, commit, parent=head.id)
+        files.write_ref(format_ref(device), head.id)
+        return head.id
+
+    def copy_unpushed(self, device: NamespacedName, tip: str, pushed: str | None, target: GitFiles) -> bool:
+        """Copy what a push from the commit `pushed` to `tip` needs. Return False if the branch lacks `pushed`."""
+        with self.open(device) as files:
+            commits = list(walk(files, tip))
+            unpushed = list(takewhile(lambda commit: commit.id != pushed, commits))
+            if pushed and unpushed == commits:
+                return False
+            links = {object_id for commit in commits for object_id in (commit.id, commit.tree)}
+            for object_id in links | list_object_ids(files, unpushed):
+                target.write(*files.read(object_id))
+            return True
 
     def replace_contents(self, device: NamespacedName, contents: Mapping[str, bytes]) -> None:
         """Rewrite a device's branch, with the new `contents` for some entries, by commit ID.
 
         They and all later entries get new IDs. The old objects stay on disk until `purge_replaced`.
         """
-        with self._open_to_write() as repository:
+        with self.open_to_write(device) as files:
             (self.path / _REPLACED_FILE).touch()
-            parents: list[pygit2.Oid] = []
-            for commit in reversed(list(_walk(_find_tip(repository, device)))):
-                content = contents.get(str(commit.id))
-                origin = parse_message(commit.message)
-                tree = commit.tree_id if content is None else _write_tree(repository, content, origin)
-                parents = [repository.create_commit(None, commit.author, commit.author, commit.message, tree, parents)]
-            repository.references.create(_format_ref(device), parents[0], force=True)
+            tip = ""
+            for commit in reversed(list(walk(files, read_tip(files, device)))):
+                content = contents.get(commit.id)
+                tree = commit.tree if content is None else write_tree(files, content, commit.origin)
+                tip = write_commit(files, replace(commit, tree=tree), parent=tip).id
+            files.write_ref(format_ref(device), tip)
 
     def purge_replaced(self) -> None:
-        """Delete replaced entries from the disk, by packing what the branches have and removing all other objects."""
+        """Delete replaced entries from the disk. What the repair of another device could need is kept."""
         if not (self.path / _REPLACED_FILE).exists():
             return
-        with self._open_to_write() as repository, lock_repository(self.path):
-            objects = self.path / "objects"
-            for name in list(repository.references):
+        with self.open_to_write() as files:
+            for name in files.list_refs():
                 if not name.startswith("refs/heads/"):
-                    repository.references.delete(name)  # of a fetch
-            tips = [repository.references[name].peel(pygit2.Commit) for name in repository.references]
-            stale = {*objects.glob("??/*"), *objects.glob("pack/*")}
-            with tempfile.TemporaryDirectory(dir=objects) as staging:
-                _pack_commits(repository, tips, Path(staging))
-                # The index comes last, because it makes the pack visible.
-                for file in sorted(Path(staging).iterdir(), key=lambda file: file.suffix == ".idx"):
-                    with file.open("rb") as written:
-                        os.fsync(written.fileno())
-                    stale.discard(file.replace(objects / "pack" / file.name))
-            for file in (self.path / PACKS_FILE, *stale, self.path / _REPLACED_FILE):
-                file.unlink(missing_ok=True)
+                    files.delete_ref(name)  # of a fetch by an earlier release
+            packing.delete_objects(files, HistorySurvey(files).list_replaced())
+            (self.path / _REPLACED_FILE).unlink(missing_ok=True)
+
+    def pack(self) -> Iterator[None]:
+        """Check the commits of each branch, and pack those that are due. A damaged one is noted and left as it is.
+
+        It pauses after each device, so that a worker that stops does not wait for the rest.
+        """
+        if not self.is_of_worker:  # the first entry creates it
+            return
+        with self.open() as files:
+            shared_trees = packing.list_shared_trees(files)
+            for device in branches.list_devices(files):
+                try:
+                    self._pack_branch(files, device, shared_trees)
+                except UnreadableObject as error:
+                    log.warning("history damaged", device=device.name, object=str(error))
+                    self.note_damage(device)
+                yield
+        with self.open_to_write() as files:
+            packing.dissolve_shared_packs(files)
+
+    def _pack_branch(self, files: GitFiles, device: NamespacedName, shared_trees: Set[str]) -> None:
+        tip = read_tip(files, device)
+        commits = list(walk(files, tip))
+        packing.require_intact_packs(files, commits)
+        if not packing.is_packing_due(files, commits):
+            return
+
+        # Without the lock, because a write to a device waits for its entry.
+        pack = packing.build_pack(files, [(device, tip)])
+        self._require_space(len(pack.pack))
+        with self.open_to_write():
+            if read_tip(files, device) == tip:
+                packing.install_pack(files, pack, commits)
+                packing.delete_packed_files(files, commits, shared_trees=shared_trees)
 
     def list_devices(self) -> list[NamespacedName]:
-        with self._open() as repository:
-            prefixes = (f"refs/heads/{BRANCH_PREFIX}", f"refs/remotes/origin/{BRANCH_PREFIX}")
-            names = {ref.partition(BRANCH_PREFIX)[2] for ref in repository.references if ref.startswith(prefixes)}
-            return sorted(
-                NamespacedName(*name.replace("_lock", ".lock").split("/")) for name in names if name.count("/") == 1
-            )
-
-    def has_commit(self, commit: str) -> bool:
-        with self._open() as repository:
-            return commit in repository
+        with self.open() as files:
+            return branches.list_devices(files)
 
     def list_namespaces(self, name: str) -> list[str]:
         """Return the namespaces in which a device of this name has a history."""
-        with self._open() as repository:
-            found = (ref.split("/")[-2] for ref in repository.references if f"/{BRANCH_PREFIX}" in ref)
-            return sorted({space for space in found if _find_tip(repository, NamespacedName(space, name))})
+        return [device.namespace for device in self.list_devices() if device.name == name]
 
     def list_entries(self, device: NamespacedName) -> list[HistoryEntry]:
         """Return the entries, the newest first."""
-        with self._open() as repository:
-            return [_read_entry(commit) for commit in _walk(_find_tip(repository, device))]
+        with self.open(device) as files:
+            return [commit.to_entry() for commit in walk(files, read_tip(files, device))]
 
     def walk_branches(
         self, devices: Iterable[NamespacedName], *, since: datetime | None, limit: int
-    ) -> Iterator[tuple[NamespacedName, list[HistoryEntry]]]:
-        """Yield each device with its newest entries since a time, at most `limit`. Older entries are not read."""
-        with self._open() as repository:
+    ) -> Iterator[tuple[NamespacedName, list[HistoryEntry], bool]]:
+        """Yield each device with its newest entries since a time, at most `limit`, and whether damage hides more."""
+        with self.open() as files:
             for device in devices:
-                entries = map(_read_entry, _walk(_find_tip(repository, device)))
-                recent = takewhile(lambda entry: since is None or entry.at >= since, entries)
-                yield device, list(islice(recent, limit))
+                entries = (commit.to_entry() for commit in walk(files, read_tip(files, device)))
+                found: list[HistoryEntry] = []
+                try:
+                    for entry in islice(entries, limit):
+                        if since is not None and entry.at < since:
+                            break
+                        found.append(entry)
+                except UnreadableObject:
+                    yield device, found, True
+                else:
+                    yield device, found, False
 
-    def read_latest_lines(self, devices: Iterable[NamespacedName]) -> Iterator[tuple[NamespacedName, str]]:
-        """Yield each device that has an entry, with the lines of its newest one as one text."""
-        with self._open() as repository:
+    def read_latest_lines(self, devices: Iterable[NamespacedName]) -> Iterator[tuple[NamespacedName, str | None]]:
+        """Yield each device that has an entry, with the lines of its newest one as one text; None if it is damaged."""
+        with self.open() as files:
             for device in devices:
-                if (tip := _find_tip(repository, device)) is not None:
-                    yield device, _read_lines(tip)
+                try:
+                    if tip := read_tip(files, device):
+                        yield device, branches.read_lines(files, read_commit(files, tip))
+                except UnreadableObject:
+                    yield device, None
 
-    def read_lines_around(self, entry: HistoryEntry) -> tuple[list[str], list[str]]:
-        """Return a device's whole configuration as lines, before and after an entry. Before the first, it is empty."""
-        with self._open() as repository:
-            commit = repository[entry.id].peel(pygit2.Commit)
-            before = _read_lines(commit.parents[0]) if commit.parent_ids else ""
-            return before.splitlines(), _read_lines(commit).splitlines()
+    def read_lines_around(self, entries: Iterable[HistoryEntry]) -> Iterator[tuple[list[str], list[str]] | None]:
+        """Yield the whole configuration as lines before and after each entry, or None if one of them is damaged."""
+        with self.open() as files:
+            for entry in entries:
+                try:
+                    commit = read_commit(files, entry.id)
+                    before = branches.read_lines(files, read_commit(files, commit.parent)) if commit.parent else ""
+                    yield before.splitlines(), branches.read_lines(files, commit).splitlines()
+                except UnreadableObject:
+                    yield None
 
     def read_state(self, entry: HistoryEntry) -> StoredState:
         return StoredState(entry, self.read_content(entry))
 
     def find_tip(self, device: NamespacedName) -> str:
-        with self._open() as repository:
-            return str(tip.id) if (tip := _find_tip(repository, device)) else ""
+        with self.open() as files:
+            return read_tip(files, device)
 
     def read_content(self, entry: HistoryEntry) -> bytes:
-        with self._open() as repository:
-            return _read_content(repository[entry.id].peel(pygit2.Commit))
+        with self.open() as files:
+            return branches.read_content(files, read_commit(files, entry.id))
+
+    def note_damage(self, device: NamespacedName) -> None:
+        """Remember until the next repair that a device's entries are damaged, if this user owns the repository."""
+        try:
+            if self.is_of_worker and self.path.stat().st_uid == os.geteuid():
+                (self.path / _DAMAGED_DIRECTORY / device.namespace / device.name).mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            log.warning("damage of the history not noted", device=device.name, error=str(error))
+
+    def list_damaged(self) -> list[NamespacedName]:
+        """Return the devices whose damage was noted. No entry is read."""
+        return sorted(NamespacedName(*note.parts[-2:]) for note in self.path.glob(f"{_DAMAGED_DIRECTORY}/*/*"))
+
+    def forget_damage(self) -> None:
+        with self._report_errors(None), suppress(FileNotFoundError):
+            shutil.rmtree(self.path / _DAMAGED_DIRECTORY)
 
     @contextmanager
-    def _open(self) -> Iterator[pygit2.Repository]:
-        with self._report_errors():
-            repository = pygit2.Repository(str(self.path), RepositoryOpenFlag.NO_SEARCH)
-            try:
-                yield repository
-            finally:
-                repository.free()
+    def open(self, device: NamespacedName | None = None) -> Iterator[GitFiles]:
+        """Yield the files to read. Damage that ends the block is noted for `device`."""
+        with self._report_errors(device):
+            if (self.path / "objects").is_dir():
+                yield GitFiles(self.path)
+            else:  # a clone
+                yield GitFiles(Path(pygit2.Repository(str(self.path), RepositoryOpenFlag.NO_SEARCH).path))
 
     @contextmanager
-    def _open_to_write(self) -> Iterator[pygit2.Repository]:
-        with self._lock:
+    def open_to_write(self, device: NamespacedName | None = None) -> Iterator[GitFiles]:
+        """Yield the files like `open`, while no other thread or process writes."""
+        with self._lock, self._report_errors(device):
             if not self._is_prepared:
                 self._prepare()
                 self._is_prepared = True
-            # A rewrite is another process. The repository's own lock would make a write wait for a slow fetch.
-            with self._report_errors(), lock_repository(self.path / _WRITE_LOCK_DIRECTORY), self._open() as repository:
-                yield repository
+            with lock_repository(self.path / WRITING_DIRECTORY):
+                yield GitFiles(self.path)
 
     def _prepare(self) -> None:
-        with self._report_errors(), lock_repository(self.path):
-            # The journal's lock keeps other workers out, so these are from one that was killed.
-            for leftover in (*self.path.glob("refs/heads/**/*.lock"), *self.path.glob("config.lock")):
-                leftover.unlink()
-            prepare_repository(self.path)
-            with self._open() as repository:
-                repository.config["core.fsyncObjectFiles"] = True
+        """Create the repository, or write again what Git needs to open it."""
+        with lock_repository(self.path):
+            # The list of packs is from fetches by an earlier release.
+            for leftover in (*self.path.glob("refs/heads/**/*.lock"), self.path / PACKS_FILE):
+                leftover.unlink(missing_ok=True)
+            with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as empty:
+                prepare_repository(Path(empty))
+                for name, start in (("HEAD", b"ref: "), ("config", b"[")):
+                    file = self.path / name
+                    if not file.exists() or not file.read_bytes().startswith(start):
+                        shutil.copy(Path(empty, name), file)
+            for name in ("objects/pack", "refs/heads"):
+                (self.path / name).mkdir(parents=True, exist_ok=True)
+
+    def _require_space(self, size: int = 0) -> None:
+        if shutil.disk_usage(self.path).free - size < MIN_FREE_BYTES:
+            raise OSError(errno.ENOSPC, f"less than {MIN_FREE_BYTES // 2**20} MiB are free on its volume")
 
     @contextmanager
-    def _report_errors(self) -> Iterator[None]:
+    def _report_errors(self, device: NamespacedName | None) -> Iterator[None]:
         try:
             yield
+        except UnreadableObject as error:
+            if device is not None:
+                self.note_damage(device)
+            raise HistoryDamaged(DAMAGE_MESSAGE, subject=str(device or self.path), hint=REPAIR_HINT) from error
         except (OSError, KeyError, ValueError, pygit2.GitError) as error:
             raise Unavailable(f"the history cannot be used: {error}", subject=str(self.path)) from error
 
 
-def _format_ref(device: NamespacedName) -> str:
-    return f"refs/heads/{format_branch(device)}"
-
-
-def _find_tip(repository: pygit2.Repository, device: NamespacedName) -> pygit2.Commit | None:
-    """Return the newest commit of a device's branch, or None. `origin`'s remote-tracking branch is preferred."""
-    for name in (f"refs/remotes/origin/{format_branch(device)}", _format_ref(device)):
-        if (reference := repository.references.get(name)) is not None:
-            return reference.peel(pygit2.Commit)
-    return None
-
-
-def _walk(commit: pygit2.Commit | None) -> Iterator[pygit2.Commit]:
-    while commit is not None:
-        yield commit
-        commit = commit.parents[0] if commit.parent_ids else None
-
-
-def _commit(
-    repository: pygit2.Repository,
-    device: NamespacedName,
-    tree: pygit2.Oid,
-    origin: StateOrigin,
-    at: datetime,
-    parent: pygit2.Commit | None,
-) -> pygit2.Commit:
-    author = pygit2.Signature("gitops-ctl", "history@gitops-ctl.invalid", int(at.timestamp()), 0)
-    message, parents = format_message(device.name, origin, is_first=parent is None), [parent.id] if parent else []
-    return repository[repository.create_commit(_format_ref(device), author, author, message, tree, parents)].peel(
-        pygit2.Commit
-    )
-
-
-def _pack_commits(repository: pygit2.Repository, tips: Iterable[pygit2.Commit], directory: Path) -> None:
-    packer = pygit2.PackBuilder(repository)
-    for commit in (commit for tip in tips for commit in _walk(tip)):
-        packer.add_recur(commit.id)
-    packer.write(directory)
-
-
-def _write_tree(repository: pygit2.Repository, content: bytes, origin: StateOrigin) -> pygit2.Oid:
-    builder = repository.TreeBuilder()
-    builder.insert(FILE_NAME, repository.create_blob(content), FileMode.BLOB)
-    builder.insert(_LINES_FILE, repository.create_blob(_format_lines(content, origin).encode()), FileMode.BLOB)
-    return builder.write()
-
-
-def _format_lines(content: bytes, origin: StateOrigin) -> str:
-    return "".join(f"{line}\n" for line in list_lines(content, origin))
-
-
-def _read_lines(commit: pygit2.Commit) -> str:
-    if _LINES_FILE in commit.tree:
-        return commit.tree[_LINES_FILE].peel(pygit2.Blob).data.decode(errors="replace")
-    return _format_lines(_read_content(commit), parse_message(commit.message))
-
-
-def _read_content(commit: pygit2.Commit) -> bytes:
-    return commit.tree[FILE_NAME].peel(pygit2.Blob).data
-
-
-def _identify(commit: pygit2.Commit) -> tuple[int, str]:
-    return commit.author.time, commit.message
-
-
-def _read_entry(commit: pygit2.Commit) -> HistoryEntry:
-    at = datetime.fromtimestamp(commit.author.time, UTC)
-    is_first = not commit.parent_ids or commit.message.partition(": ")[2].startswith(f"{FIRST_READ}\n")
-    return HistoryEntry(str(commit.id), at, parse_message(commit.message), is_first)
+def _find_content(files: GitFiles, commit_id: str) -> bytes | None:
+    """Return the XML of an entry, or None if the ID is empty or the entry is damaged."""
+    try:
+        return branches.read_content(files, read_commit(files, commit_id)) if commit_id else None
+    except UnreadableObject:
+        return None

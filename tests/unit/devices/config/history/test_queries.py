@@ -13,9 +13,10 @@ import pytest
 from gitops_ctl.app.backup.archive import decrypt_backup, encrypt_backup
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.history.branches import FILE_NAME
 from gitops_ctl.devices.config.history.model import HistoryPack
 from gitops_ctl.devices.config.history.queries import list_changes, search_configurations
-from gitops_ctl.devices.config.history.repository import FILE_NAME, HistoryRepository
+from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import diff_states
 from gitops_ctl.server import history_backup as backups
 from gitops_ctl.server.state import SystemDirectory
@@ -147,7 +148,7 @@ def test_a_history_that_is_too_large_or_damaged_is_a_gap_of_the_backup(tmp_path,
     with monkeypatch.context() as patch:
         patch.setattr(backups, "_MAX_PACK_BYTES", 10)
         too_large = backups.add_history(a_backup(), system)
-    (path / "HEAD").unlink()
+    (path / "objects").rename(tmp_path / "gone")
     for saved in (too_large, backups.add_history(a_backup(), system)):
         assert (saved.history, len(saved.gaps)) == ([], 1)
 
