@@ -1,8 +1,11 @@
 """The commands that hints about a local system name."""
 
+import shlex
+
 from gitops_ctl.server.state import SystemDirectory
 
 
 def format_admin_command(directory: SystemDirectory, arguments: str) -> str:
-    """Return the command line that acts on this system: with sudo on a server, and else with any --directory."""
-    return f"sudo gitops-ctl {arguments}" if directory.is_server else directory.format_command(arguments)
+    """Return a command line that acts on this system, whichever cluster KUBECONFIG or a checkout names."""
+    program = "sudo gitops-ctl" if directory.is_server else "gitops-ctl"
+    return f"{program} {arguments} --directory {shlex.quote(str(directory.path))}"

@@ -15,6 +15,7 @@ images/             software images for upgrades, each named by its SHA-256
 controllers/        volumes and token of each running controller worker; removed when it stops
 cache/              the manager's clones
 notifications/      the endpoints, and the supervisor's record of what it has told them
+backup/             the schedule of the backups, and the record of the last one
 logs/               one file per process, and the optional audit.log
 *.kubeconfig        one for the administrator and one for each other identity
 *.yaml              the audit policy and the kwok stages
@@ -50,6 +51,7 @@ _OWNED_ENTRIES = (
     "images",
     "controllers",
     "cache",
+    "backup",
     "notifications",
     "logs",
     "admin.kubeconfig",

@@ -28,6 +28,7 @@ from gitops_ctl.app.backup.move import require_movable, stop_installation
 from gitops_ctl.app.backup.plan import has_other_content, list_notes
 from gitops_ctl.app.backup.progress import wait_until_compared
 from gitops_ctl.app.backup.restore import RestorePlan, apply_restore, plan_restore
+from gitops_ctl.app.backup.rotation import MIB, add_to_series
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.installation import find_system_at, installation_options, load_installation
 from gitops_ctl.cli.output import confirm, echo
@@ -36,9 +37,12 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.server.backup_schedule import LastBackup
 from gitops_ctl.server.history_backup import add_history, count_devices, restore_history
+from gitops_ctl.server.owner import act_as_owner
 from gitops_ctl.server.state import SystemDirectory
 
 _EXIT_WAITING: Final = 2
@@ -60,15 +64,22 @@ _ELSEWHERE: Final = "on a server, run the command there with sudo, outside a che
     help="File with one public key on each line. Repeatable.",
 )
 @click.option("--passphrase-file", type=click.File("rb"), help="File with a passphrase, or - for stdin.")
+@click.option(
+    "--max-mib",
+    type=click.IntRange(min=1),
+    metavar="MIB",
+    help="For a directory: delete the oldest backups made with this option, so that all fit. The last good one stays.",
+)
 @click.option("--move", is_flag=True, help="First stop the manager and the workers for good, to move the site.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask before --move.")
 @installation_options
-def backup(
+def backup(  # noqa: PLR0913 - one for each option
     *,
     file: Path,
     recipients: Sequence[str],
     files: Sequence[Path],
     passphrase_file: BinaryIO | None,
+    max_mib: int | None,
     move: bool,
     yes: bool,
     **installation: Any,
@@ -80,15 +91,45 @@ def backup(
 
     Exit code: 0 if the backup is complete, 1 otherwise.
     """
+    if max_mib and (move or not file.is_dir()):
+        raise click.UsageError("--max-mib needs a directory that exists, and cannot be used with --move")
     _require_writable(file)
     key = _choose_encryption_key(recipients, files, passphrase_file)
     config = run_async(load_installation(**installation))
     system = find_system_at(config.host, installation["system"], installation["kubeconfig"])
     saved = add_history(run_async(_collect(config, move=move, yes=yes)), system)
-    if file.is_dir():
-        file /= f"gitops-ctl-{saved.created.replace('-', '').replace(':', '')}.age"
+
     data = encrypt_backup(saved, key)
+    file = _write_backup(file, saved, data, max_mib=max_mib)
+    if system is not None and not saved.gaps:
+        _record_backup(system, LastBackup(from_rfc3339(saved.created), str(file.absolute()), isinstance(key, str)))
+
+    _report_backup(saved, file, data, system)
+
+
+def _write_backup(file: Path, saved: Backup, data: bytes, *, max_mib: int | None) -> Path:
+    """Write the encrypted `data` to a file, or to a new one in a directory, and return its path."""
+    created = from_rfc3339(saved.created)
+    if max_mib:
+        file, deleted = add_to_series(file, data, created=created, is_complete=not saved.gaps, max_bytes=max_mib * MIB)
+        echo(*(f"Deleted {path}" for path in deleted))
+        return file
+    if file.is_dir():
+        file /= f"gitops-ctl-{created:%Y%m%dT%H%M%SZ}.age"
     write_file(file, data)
+    return file
+
+
+def _record_backup(system: SystemDirectory, last: LastBackup) -> None:
+    try:
+        with act_as_owner(system.path):
+            last.save(system)
+    except OSError as error:
+        echo(f"warning: `gitops-ctl doctor` will not know of this backup: {error}", err=True)
+
+
+def _report_backup(saved: Backup, file: Path, data: bytes, system: SystemDirectory | None) -> None:
+    """Print what a backup has; raises Refused if it is incomplete."""
     counts = Counter(obj["kind"] for obj in saved.objects)
     echo(f"Saved {saved.server} to {file}", f"  {digest_bytes(data)}")
     echo(f"  {', '.join(f'{count} {kind}' for kind, count in sorted(counts.items()))}")
@@ -309,7 +350,7 @@ def _describe_restored_history(backup: Backup, system: SystemDirectory | None) -
     if system is None:
         yield f"The history of {count} devices is not restored, because the worker's volume is not here; {_ELSEWHERE}."
         return
-    yield f"The history of {count} devices is restored."
+    yield f"The history of {count} devices is restored. Entries that this system has already are kept."
     if (state := system.state()) and state.history in ("", HISTORY_OFF_OPTION):
         yield "This system adds nothing to it until you start it with `--history local`."
 

@@ -14,6 +14,8 @@ from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER
 from gitops_ctl.app.backup.installation import fetch_installation
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.app.status.manager import describe_manager_absence
+from gitops_ctl.cli.backup_options import backup_options, take_schedule
+from gitops_ctl.cli.commands.reset_database import reset_database
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.cli.system_options import (
@@ -28,6 +30,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.name_formats import is_dns_label
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
@@ -35,13 +38,16 @@ from gitops_ctl.server.certificates import MAX_ACCESS_DAYS, build_kubeconfig
 from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.images import fetch_needed_images, store_image
 from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.programs.binaries import ASSETS_VARIABLE, PROGRAMS, find_binaries
 from gitops_ctl.server.service.installation import (
     InstallationStep,
     act_as_service_user,
+    copy_programs,
     plan_install,
     plan_uninstall,
     require_installable,
     require_root,
+    run_install,
 )
 from gitops_ctl.server.service.people import PersonWithAccess, Role, grant_access, list_people, revoke_access
 from gitops_ctl.server.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
@@ -72,6 +78,9 @@ def server() -> None:
     """Run the controller as a systemd service on this machine, and give people access to it."""
 
 
+server.add_command(reset_database)
+
+
 @server.command()
 @click.option(
     "--devices",
@@ -86,27 +95,38 @@ def server() -> None:
     help=f"Namespace of the network controllers. Default: {DEFAULT_NAMESPACE}.",
 )
 @system_options
+@backup_options
 @_dry_run
 @_yes
 def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
     """Install and start the service, under its own user. Needs root.
 
     Run it again to change an option, or after installing another release of gitops-ctl. The data and the other
-    options are kept.
+    options are kept. If that fails, the earlier installation is put back.
     """
     if not dry_run or SERVER_DIRECTORY.exists():
         require_root()
-    earlier = SystemOptions(endpoints=b"") if reset else SystemOptions.load(SystemDirectory(SERVER_DIRECTORY))
+    system = SystemDirectory(SERVER_DIRECTORY)
+    is_directory_given = bool(parts["backup_directory"])
+    schedule = take_schedule(parts, system, reset=reset)
+    earlier = SystemOptions(endpoints=b"") if reset else SystemOptions.load(system)
     defaults = {name: value for name, value in _DEFAULTS.items() if not getattr(earlier, name)}
     options = override_options(override_options(earlier, defaults), parts).with_default_history(earlier)
-    steps = plan_install(options)
+
+    steps = plan_install(options, schedule, is_directory_given=is_directory_given)
     _show_steps(steps, with_content=dry_run)
     if dry_run:
         return
+
     require_installable(options)
-    require_free_metrics_address(options, SystemDirectory(SERVER_DIRECTORY))
-    _run_steps(steps, confirmed=yes)
-    absence = run_async(wait_for_manager(SystemDirectory(SERVER_DIRECTORY)))
+    require_free_metrics_address(options, system)
+    if not yes:
+        confirm("Go on?", hint="in a script, pass --yes")
+    absence = run_install(steps, verify=lambda: run_async(wait_for_manager(system)))
+    _report_installed(system, options, absence=absence, has_backups=schedule is not None)
+
+
+def _report_installed(system: SystemDirectory, options: SystemOptions, *, absence: str, has_backups: bool) -> None:
     echo(
         f"The server is running, and starts at each boot{f', but {absence}' if absence else ''}.",
         "",
@@ -114,10 +134,12 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
         "  sudo gitops-ctl server grant YOUR-NAME --role admin",
         f"  gitops-ctl onboard --kubeconfig YOUR-NAME.kubeconfig -n {options.devices} --url REPOSITORY NAME=ADDRESS",
     )
-    if options.has_endpoints(SystemDirectory(SERVER_DIRECTORY)):
+    if options.has_endpoints(system):
         echo("  sudo gitops-ctl notify-test")
     else:
         echo("  sudo gitops-ctl server install --notifications-file FILE  # to be told of trouble")
+    if not has_backups:
+        echo("  sudo gitops-ctl server install --backup-recipient PUBLIC-KEY  # for scheduled backups")
 
 
 async def wait_for_manager(system: SystemDirectory) -> str:
@@ -142,6 +164,15 @@ async def wait_for_manager(system: SystemDirectory) -> str:
             await clock.sleep(_POLL_S)
     message = f"the service is running, but its manager did not start within {_LEAD_TIMEOUT_S:g} s"
     raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM, hint=f"see {system.logs / 'manager.log'}")
+
+
+@server.command()
+@click.argument("directory", type=click.Path(file_okay=False, path_type=Path))
+def download(directory: Path) -> None:
+    """Put etcd and the Kubernetes programs into DIRECTORY, for a server without internet."""
+    directory.mkdir(parents=True, exist_ok=True)
+    copy_programs(run_async(find_binaries(progress=stderr_progress())), directory)
+    echo(f"{directory} has {', '.join(PROGRAMS)}.", f"Copy it to the server, and name it in {ASSETS_VARIABLE} there.")
 
 
 @server.command()

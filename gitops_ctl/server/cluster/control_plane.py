@@ -28,6 +28,7 @@ from gitops_ctl.core.system.ports import LOOPBACK, format_url, pick_ports
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.server.certificates import CertificateAuthority, ensure_service_account_key, write_kubeconfig
+from gitops_ctl.server.cluster.damage import check_after_exit, check_before_start, note_started
 from gitops_ctl.server.cluster.encryption import ensure_encryption_config
 from gitops_ctl.server.cluster.kwok import Kwok, build_kwok_argv, build_node
 from gitops_ctl.server.cluster.store import QUOTA_BYTES, SNAPSHOT_ENTRIES
@@ -135,7 +136,8 @@ class ControlPlane:
         """Start all components, wait until they are ready, and return the administrator's kubeconfig.
 
         Raises:
-            TerminalError: LOCAL_SYSTEM, a component exited or timed out. Nothing is left running.
+            TerminalError: LOCAL_SYSTEM, the database is damaged, or a component exited or timed out. Nothing is left
+                running.
         """
         self.directory.create()
         try:
@@ -181,6 +183,7 @@ class ControlPlane:
 
     async def _start_store_and_server(self) -> None:
         if self._options.durable:
+            check_before_start(self.directory)
             ensure_encryption_config(self.directory)
         ports = self.directory.ports()
         for _ in range(_START_ATTEMPTS):
@@ -188,14 +191,18 @@ class ControlPlane:
             ports = (*ports[:2], self._options.port or ports[2], ports[3])
             self.url = format_url(self._get_own_address(), ports[2])
             admin = self.kubeconfig_for("admin", user="gitops-ctl:admin", groups=("system:masters",))
-            await self._processes.spawn(self._build_etcd(ports))
+            etcd = self._build_etcd(ports)
+            await self._processes.spawn(etcd)
             await self._processes.spawn(self._build_apiserver(ports))
             ended = await self._wait_ready_or_exit("/readyz", admin)
             if ended is None:
                 self.directory.remember_ports(ports)
+                note_started(self.directory)
                 return
             await self._processes.stop()
             if _PORT_TAKEN not in ended.tail or (self._options.port and ended.name != "etcd"):
+                if ended.name == "etcd" and ports == self.directory.ports():
+                    await check_after_exit(self.directory, etcd, clock=self._clock)
                 raise _build_error(f"{ended.name} {ended.cause}: {ended.tail}", ended.log)
             ports = ()
         raise _build_error("every start attempt found a port already in use", self.directory.logs)

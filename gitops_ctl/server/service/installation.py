@@ -8,7 +8,7 @@ import re
 import shutil
 import socket
 import sys
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -17,13 +17,17 @@ from typing import Final
 
 import gitops_ctl
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
+from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalError
 from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.core.system.ports import format_url
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.backup_schedule import DEFAULT_DIRECTORY, SCHEDULE_FILE, BackupSchedule
+from gitops_ctl.server.cluster.damage import require_undamaged
 from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.programs.binaries import ASSETS_VARIABLE, PROGRAMS, find_binaries
+from gitops_ctl.server.owner import act_as_owner
+from gitops_ctl.server.programs.binaries import ASSETS_VARIABLE, PROGRAMS, Binaries, find_binaries
 from gitops_ctl.server.programs.cache import get_programs_cache
+from gitops_ctl.server.service.rollback import put_back_on_failure
 from gitops_ctl.server.service.systemd import JOURNAL_HINT, SERVICE, run_command
 from gitops_ctl.server.state import SERVER_DIRECTORY, SERVER_UNIT, SystemDirectory
 
@@ -32,6 +36,8 @@ PROGRAM_DIRECTORY: Final = Path("/usr/local/lib/gitops-ctl")
 _USER_FILE: Final = Path("/etc/sysusers.d/gitops-ctl.conf")
 _CACHE: Final = Path("/var/cache/gitops-ctl")
 _HIDDEN: Final = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")  # noqa: S108 - what the unit hides
+_PLAIN_PATH: Final = re.compile(r"[\w./+@-]+")
+"""A path that a unit file can name without quotes."""
 _INSTALL_HINT: Final = (
     "install it for all users: `sudo python3 -m venv /opt/gitops-ctl && sudo /opt/gitops-ctl/bin/pip install .`, and "
     "run /opt/gitops-ctl/bin/gitops-ctl"
@@ -47,28 +53,39 @@ class InstallationStep:
     content: str = ""
 
 
-def render_unit(python: str) -> str:
+def render_unit(python: str, schedule: BackupSchedule | None = None) -> str:
     """Return the text of the systemd unit that runs gitops-ctl with the Python interpreter at `python`."""
     template = Path(__file__).with_name(SERVER_UNIT.name).read_text(encoding="utf-8")
-    return template.format(python=python, directory=SERVER_DIRECTORY, programs=PROGRAM_DIRECTORY)
+    unit = template.format(python=python, directory=SERVER_DIRECTORY, programs=PROGRAM_DIRECTORY)
+    if schedule is None:
+        return unit
+    # With the dash, the service also starts while the disk of the backups is missing.
+    return unit.replace("ProtectSystem=strict\n", f"ProtectSystem=strict\nReadWritePaths=-{schedule.directory}\n")
 
 
-def plan_install(options: SystemOptions) -> list[InstallationStep]:
-    """Return the steps that install and start the systemd service. They also upgrade or complete an installation."""
+def plan_install(
+    options: SystemOptions, schedule: BackupSchedule | None = None, *, is_directory_given: bool = False
+) -> list[InstallationStep]:
+    """Return the steps that install and start the systemd service. They also upgrade or complete an installation.
+
+    Only the last one stops a service that runs. `is_directory_given` says that the user has just named the directory
+    of the scheduled backups.
+    """
     directory = SystemDirectory(SERVER_DIRECTORY)
     source = f"{ASSETS_VARIABLE}, or a download into {get_programs_cache()}"
     return [
         InstallationStep(
-            f"copy {', '.join(PROGRAMS)} to {PROGRAM_DIRECTORY}, from {source}", partial(_copy_programs, directory)
+            f"copy {', '.join(PROGRAMS)} to {PROGRAM_DIRECTORY}, from {source}", partial(_install_programs, directory)
         ),
         _plan_file(_USER_FILE, f'u {USER} - "gitops-ctl server" {SERVER_DIRECTORY}\n'),
         _plan_command("systemd-sysusers", str(_USER_FILE), why=f"create the user and group {USER} if they are missing"),
         InstallationStep(
-            f"write {directory.options}, for that user only",
+            f"write {directory.options}, for that user only{_describe_endpoints(directory, options)}",
             partial(_save_options, directory, options),
             options.to_json(),
         ),
-        _plan_file(SERVER_UNIT, render_unit(sys.executable)),
+        *_plan_backups(directory, schedule, is_directory_given=is_directory_given),
+        _plan_file(SERVER_UNIT, render_unit(sys.executable, schedule)),
         _plan_command("systemctl", "daemon-reload", why="load the unit"),
         _plan_command("systemctl", "enable", SERVICE, why="start it at each boot"),
         InstallationStep(
@@ -77,6 +94,48 @@ def plan_install(options: SystemOptions) -> list[InstallationStep]:
             partial(_restart, directory),
         ),
     ]
+
+
+def run_install(steps: Sequence[InstallationStep], *, verify: Callable[[], str]) -> str:
+    """Run the steps of `plan_install`, and return the result of `verify`, which raises unless the service works.
+
+    If any of that fails, an earlier installation gets its programs, options and unit back, and runs as before.
+    """
+    directory = SystemDirectory(SERVER_DIRECTORY)
+    if not SERVER_UNIT.exists() or not directory.path.exists():
+        for step in steps:
+            step.run()
+        return verify()
+
+    *preparations, restart = steps
+    installed = (SERVER_UNIT, *(PROGRAM_DIRECTORY / name for name in PROGRAMS))
+    settings = (directory.options, directory.endpoints, directory.path / SCHEDULE_FILE)
+    act_as_user = partial(act_as_owner, directory.path)
+    was_stopped = False
+    try:
+        with put_back_on_failure(installed), put_back_on_failure(settings, act_as_user=act_as_user):
+            for step in preparations:
+                step.run()
+            was_stopped = True
+            restart.run()
+            return verify()
+    except BaseException as error:
+        outcome = _return_to_earlier(restart=was_stopped)
+        if isinstance(error, GitopsError):
+            error.hint = "; ".join(filter(None, (error.hint, outcome)))
+        raise
+
+
+def _return_to_earlier(*, restart: bool) -> str:
+    """Load the unit that was put back, and return what became of the earlier installation."""
+    try:
+        run_command("systemctl", "daemon-reload")
+        if not restart:
+            return "the earlier installation is unchanged, and was not stopped"
+        run_command("systemctl", "restart", SERVICE)
+    except TerminalError as error:
+        return f"the earlier installation was put back, but {error.message}"
+    return "the earlier installation was put back, and runs again"
 
 
 def plan_uninstall(*, purge: bool) -> list[InstallationStep]:
@@ -124,9 +183,85 @@ def require_readable(files: Iterable[Path]) -> None:
     for file in (form for given in files for form in (given, given.resolve())):
         is_hidden = any(file.is_relative_to(hidden) for hidden in _HIDDEN)
         is_private = not file.stat().st_mode & 0o004 or any(not item.stat().st_mode & 0o001 for item in file.parents)
-        if is_hidden or is_private or not re.fullmatch(r"[\w./+@-]+", str(file)):
+        if is_hidden or is_private or not _PLAIN_PATH.fullmatch(str(file)):
             message = "the service could not run gitops-ctl from this place"
             raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=_INSTALL_HINT)
+
+
+def _describe_endpoints(directory: SystemDirectory, options: SystemOptions) -> str:
+    if options.endpoints is None:
+        return ""
+    if options.endpoints:
+        return f", and copy the notification endpoints to {directory.endpoints}"
+    return f", and delete {directory.endpoints} if it exists"
+
+
+def _plan_backups(
+    directory: SystemDirectory, schedule: BackupSchedule | None, *, is_directory_given: bool
+) -> list[InstallationStep]:
+    file = directory.path / SCHEDULE_FILE
+    if schedule is None:
+        step = InstallationStep(f"end the scheduled backups: delete {file}", partial(_delete_schedule, file))
+        return [step] if os.path.exists(file) else []
+
+    _require_backup_directory(Path(schedule.directory))
+    text = (
+        f"write {file}: back up every {schedule.every_hours} h, and delete the oldest of these backups to stay within "
+        f"{schedule.max_mib} MiB"
+    )
+    save = InstallationStep(text, partial(_save_schedule, directory, schedule), schedule.to_json())
+    # The service can change the stored schedule, so root gives it no directory that only that names.
+    if not is_directory_given and schedule.directory != DEFAULT_DIRECTORY:
+        return [save]
+    text = f"create {schedule.directory}, for that user only"
+    return [InstallationStep(text, partial(_create_backup_directory, schedule)), save]
+
+
+def _require_backup_directory(path: Path) -> None:
+    """Raise Refused unless the service can write its backups to `path`, and they outlast its own data."""
+    is_foreign = path.exists() and not _belongs_to_service(path)
+    closed = [item for item in path.parents if item.exists() and not item.stat().st_mode & 0o001]
+    if any(path.is_relative_to(place) for place in (SERVER_DIRECTORY, _CACHE, PROGRAM_DIRECTORY, "/run")):
+        problem = "backups in this directory would be deleted with the server's own files"
+    elif any(map(path.is_relative_to, _HIDDEN)) or not all(map(_belongs_to_service, closed)):
+        problem = "the service could not reach this directory"
+    elif not _PLAIN_PATH.fullmatch(str(path)):
+        problem = "the path has a space or another special character"
+    elif is_foreign and any(path.iterdir()):
+        problem = f"this directory is in use, and does not belong to the user {USER}"
+    else:
+        return
+    hint = "name a new directory with --backup-directory, such as /srv/backups/gitops-ctl"
+    raise Refused(problem, code=ErrorCode.USAGE, subject=str(path), hint=hint)
+
+
+def _belongs_to_service(path: Path) -> bool:
+    try:
+        return path.owner() == USER
+    except KeyError:  # its owner has no name here
+        return False
+
+
+def _create_backup_directory(schedule: BackupSchedule) -> None:
+    path = Path(schedule.directory)
+    for parent in reversed(path.parents):
+        if not parent.exists():
+            parent.mkdir()
+            parent.chmod(0o755)
+    path.mkdir(mode=0o700, exist_ok=True)
+    if not _belongs_to_service(path):
+        account = pwd.getpwnam(USER)
+        os.chown(path, account.pw_uid, account.pw_gid, follow_symlinks=False)
+
+
+def _save_schedule(directory: SystemDirectory, schedule: BackupSchedule) -> None:
+    with act_as_service_user():
+        schedule.save(directory)
+
+
+def _delete_schedule(file: Path) -> None:
+    with act_as_service_user():
+        file.unlink()
 
 
 def _plan_file(path: Path, content: str) -> InstallationStep:
@@ -142,7 +277,7 @@ def _plan_command(*argv: str, why: str) -> InstallationStep:
     return InstallationStep(f"{why}: {' '.join(argv)}", partial(run_command, *argv))
 
 
-def _copy_programs(directory: SystemDirectory) -> None:
+def _install_programs(directory: SystemDirectory) -> None:
     """Copy etcd and the Kubernetes programs to `PROGRAM_DIRECTORY`, downloading them first if necessary.
 
     The service cannot change these copies, and needs no download to start. Raises Refused if this etcd cannot read the
@@ -154,8 +289,14 @@ def _copy_programs(directory: SystemDirectory) -> None:
         raise Refused(message, code=ErrorCode.USAGE, subject=str(binaries.etcd), hint=hint)
     PROGRAM_DIRECTORY.mkdir(parents=True, exist_ok=True)
     PROGRAM_DIRECTORY.chmod(0o755)
+    copy_programs(binaries, PROGRAM_DIRECTORY)
+
+
+def copy_programs(binaries: Binaries, directory: Path) -> None:
+    """Copy each program that differs to `directory`. One that runs from there is not disturbed."""
     for name in PROGRAMS:
-        source, target = getattr(binaries, name.replace("-", "_")), PROGRAM_DIRECTORY / name
+        source = getattr(binaries, name.replace("-", "_"))
+        target = directory / name
         if not target.exists() or not filecmp.cmp(source, target, shallow=False):
             write_private(target, source.read_bytes(), durable=True)
         target.chmod(0o755)
@@ -189,8 +330,9 @@ def _restart(directory: SystemDirectory) -> None:
     try:
         run_command("systemctl", "restart", SERVICE)
     except TerminalError as error:
+        require_undamaged(directory)
         message = f"the service did not start: {directory.last_failure() or error.message}"
-        hint = f"{JOURNAL_HINT}; systemd keeps trying until you correct that or run `gitops-ctl server uninstall`"
+        hint = f"{JOURNAL_HINT}, correct that, and run this again"
         raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM, hint=hint) from error
 
 

@@ -40,6 +40,7 @@ def open_scratch() -> Iterator[GitFiles]:
         (path / "objects" / "pack").mkdir(parents=True)
         (path / "refs").mkdir()
         (path / "HEAD").write_text("ref: refs/heads/main\n")
+        (path / "config").write_text("[core]\nbare = true\n")
         yield GitFiles(path, durable=False)
 
 

@@ -222,10 +222,10 @@ class HistoryRepository:
             packing.delete_objects(files, HistorySurvey(files).list_replaced())
             (self.path / _REPLACED_FILE).unlink(missing_ok=True)
 
-    def pack(self) -> Iterator[None]:
+    def pack(self) -> Iterator[NamespacedName]:
         """Check the commits of each branch, and pack those that are due. A damaged one is noted and left as it is.
 
-        It pauses after each device, so that a worker that stops does not wait for the rest.
+        It yields each device that is done, so that a worker that stops does not wait for the rest.
         """
         if not self.is_of_worker:  # the first entry creates it
             return
@@ -237,7 +237,7 @@ class HistoryRepository:
                 except UnreadableObject as error:
                     log.warning("history damaged", device=device.name, object=str(error))
                     self.note_damage(device)
-                yield
+                yield device
         with self.open_to_write() as files:
             packing.dissolve_shared_packs(files)
 

@@ -1,7 +1,7 @@
 """Clients and callbacks of the configuration worker."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Protocol
@@ -55,6 +55,7 @@ class HistoryDependencies:
     Attributes:
         append: see `HistoryRepository.append`.
         purge: see `HistoryRepository.purge_replaced`.
+        pack: see `HistoryRepository.pack`.
         rename: see `HistoryRepository.rename`.
         push: sends a device's entries to the remote, if there is one.
         netconf: a client for subscriptions to changes, so that they never take the sessions of reads and writes.
@@ -65,6 +66,7 @@ class HistoryDependencies:
     netconf: NetconfClient
     max_subscriptions: int
     purge: Callable[[], None] | None = None
+    pack: Callable[[], Iterator[NamespacedName]] | None = None
     rename: Callable[[NamespacedName, NamespacedName, datetime], None] | None = None
     answer: HistoryAnswerer | None = None
 

@@ -54,7 +54,8 @@ class HistoryService:
 
         def build_parts() -> list[str]:
             answer = self._read(query, includes)
-            return split_answer(replace(answer, gaps=gaps, complete_until=complete_until, workers=worker.share.total))
+            answer = replace(answer, gaps=(*answer.gaps, *gaps))
+            return split_answer(replace(answer, complete_until=complete_until, workers=worker.share.total))
 
         async with self._lock:
             parts = await asyncio.to_thread(build_parts)
