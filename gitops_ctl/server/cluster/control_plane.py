@@ -324,7 +324,7 @@ class ControlPlane:
         probe = Probe(f"{client if self._binaries.has_old_etcd else http}/version")
         return self._build_spec("etcd", self._binaries.etcd, flags, probe)
 
-    def _build_apiserver(self, ports: tuple[int, ...]) -> ProcessSpec:
+    def _build_apiserver(self, ports: tuple[int, ...]) -> ProcessSpec:  # whole: one list of flags
         ca = _open_ca(self.directory, self._clock)
         certificate, key = ca.issue_server("kube-apiserver", hosts=(self._get_own_address(), *self._options.names))
         etcd_ca = CertificateAuthority(self.directory.certs, "etcd-ca", clock=self._clock)

@@ -69,6 +69,8 @@ def apply_repair(repository: HistoryRepository, plan: RepairPlan) -> None:
             files.write_file(files.path / LOST_DIRECTORY / f"{object_id}.txt", files.read(object_id).data)
     for branch in plan.branches:
         with repository.open_to_write() as files:
+            if not branch.kept or branch.kept[-1].commit.id != branch.tip:
+                repository.note_outdated(branch.device)
             _repair_branch(files, branch)
     for file in plan.damaged_files:
         with repository.open_to_write() as files:

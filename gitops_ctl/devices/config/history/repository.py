@@ -26,6 +26,7 @@ from pygit2.enums import RepositoryOpenFlag
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.layout import LOCK_FILE, PACKS_FILE, lock_repository, prepare_repository
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.config.history import branches, packing
 from gitops_ctl.devices.config.history.branches import (
     FILE_NAME,
@@ -43,6 +44,7 @@ from gitops_ctl.devices.config.history.branches import (
 from gitops_ctl.devices.config.history.git_files import WRITING_DIRECTORY, GitFiles, UnreadableObject
 from gitops_ctl.devices.config.history.model import (
     DAMAGE_MESSAGE,
+    LOSS_TRAILER,
     REPAIR_HINT,
     HistoryDamaged,
     HistoryEntry,
@@ -58,6 +60,7 @@ log = structlog.get_logger(__name__)
 DIRECTORY_NAME: Final = "history.git"
 _REPLACED_FILE: Final = "has-replaced-entries"
 _DAMAGED_DIRECTORY: Final = "damaged"
+_OUTDATED_DIRECTORY: Final = "outdated"
 MIN_FREE_BYTES: Final = 128 * 2**20
 """The history shares its volume with the claim journal, which must never run out of space."""
 
@@ -95,7 +98,9 @@ class HistoryRepository:
         with self.open_to_write(device) as files:
             tip = read_tip(files, device)
             last = _find_content(files, tip)
+            outdated = self.path.joinpath(_OUTDATED_DIRECTORY, *device)
             if last is not None and (last == content or mask_again(last) == content):
+                outdated.unlink(missing_ok=True)
                 return None
 
             self._require_space()
@@ -107,9 +112,10 @@ class HistoryRepository:
 
             # After damage, only a report of the device shows that this is a change.
             is_first = not tip or (last is None and not origin.users)
-            message = format_message(device.name, origin, is_first=is_first)
+            message = format_message(device.name, origin, is_first=is_first) + LOSS_TRAILER * outdated.exists()
             commit = write_commit(files, EntryCommit(tree, int(at.timestamp()), message), parent=tip)
             files.write_ref(format_ref(device), commit.id)
+            outdated.unlink(missing_ok=True)
             return commit.to_entry()
 
     def rename(self, former: NamespacedName, device: NamespacedName, at: datetime) -> None:
@@ -330,6 +336,14 @@ class HistoryRepository:
     def list_damaged(self) -> list[NamespacedName]:
         """Return the devices whose damage was noted. No entry is read."""
         return sorted(NamespacedName(*note.parts[-2:]) for note in self.path.glob(f"{_DAMAGED_DIRECTORY}/*/*"))
+
+    def note_outdated(self, device: NamespacedName) -> None:
+        """Remember until its next read that a repair has left out a device's newest entry."""
+        write_private(self.path.joinpath(_OUTDATED_DIRECTORY, *device), b"", durable=True)
+
+    def list_outdated(self) -> set[str]:
+        """Return the names of the devices that have to be read before their last entry counts as current."""
+        return {note.name for note in self.path.glob(f"{_OUTDATED_DIRECTORY}/*/*")}
 
     def forget_damage(self) -> None:
         with self._report_errors(None), suppress(FileNotFoundError):

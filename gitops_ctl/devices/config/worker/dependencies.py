@@ -56,6 +56,7 @@ class HistoryDependencies:
         append: see `HistoryRepository.append`.
         purge: see `HistoryRepository.purge_replaced`.
         pack: see `HistoryRepository.pack`.
+        list_outdated: see `HistoryRepository.list_outdated`.
         rename: see `HistoryRepository.rename`.
         push: sends a device's entries to the remote, if there is one.
         netconf: a client for subscriptions to changes, so that they never take the sessions of reads and writes.
@@ -67,6 +68,7 @@ class HistoryDependencies:
     max_subscriptions: int
     purge: Callable[[], None] | None = None
     pack: Callable[[], Iterator[NamespacedName]] | None = None
+    list_outdated: Callable[[], set[str]] = set
     rename: Callable[[NamespacedName, NamespacedName, datetime], None] | None = None
     answer: HistoryAnswerer | None = None
 

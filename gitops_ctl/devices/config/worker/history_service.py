@@ -30,6 +30,7 @@ class HistoryService:
         list_devices: Callable[[], Awaitable[Collection[str]]],
     ) -> None:
         self._worker, self._recorder, self._read, self._list_devices = deps.worker, recorder, read, list_devices
+        self._history = deps.history
         self._lock = asyncio.Lock()
         self._unsent: dict[str, list[str]] = {}
 
@@ -44,6 +45,8 @@ class HistoryService:
             return parts[query.part]
         current, worker = await self._list_devices(), self._worker
         names = sorted(name for name in current if name in (query.devices or [name]))
+        if self._history and (outdated := self._history.list_outdated().intersection(names)):
+            await self._recorder.catch_up(sorted(outdated), refresh=True)
         await self._recorder.catch_up(names, refresh=query.refresh and bool(query.devices))
         gaps, complete_until = self._recorder.describe_coverage(names)
         has_retired = query.read != "Search" or bool(query.devices)

@@ -186,6 +186,14 @@ def test_a_repair_follows_a_rename_and_keeps_what_is_recorded_during_its_prompt(
     assert (repository.list_devices(), list_states(repository, renamed)) == ([renamed, SW2], [*ALL, 4, 6])
 
 
+def test_a_device_that_lost_its_newest_entry_is_outdated_until_it_is_read(repository):
+    damage(find_file(repository))
+    repair(repository)
+    assert repository.list_outdated() == {"sw1"}
+    record(repository, SW1, 4)
+    assert (repository.list_outdated(), repository.list_entries(SW1)[0].follows_loss) == (set(), True)
+
+
 def test_a_second_repair_lists_no_entry_twice(repository):
     damage(find_file(repository, "~3"))
     repair(repository)
