@@ -172,6 +172,8 @@ def _build_history(settings: DeviceWorkerSettings, reader: SecretReader) -> Hist
     return HistoryDependencies(
         append=store.append,
         purge=store.purge_replaced,
+        pack=store.pack,
+        list_outdated=store.list_outdated,
         rename=store.rename,
         answer=partial(queries.answer_query, store),
         push=push,

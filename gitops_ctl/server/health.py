@@ -10,10 +10,13 @@ from typing import Final
 
 from gitops_ctl.app.trouble.model import Trouble
 from gitops_ctl.core.clock import Clock, SystemClock
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.server.certificates import read_validity
+from gitops_ctl.server.cluster.damage import find_damage, format_recovery_hint
 from gitops_ctl.server.cluster.store import QUOTA_BYTES, open_store
+from gitops_ctl.server.history_backup import format_repair_hint, list_damaged_devices
 from gitops_ctl.server.liveness.activity import read_activity
 from gitops_ctl.server.liveness.probe import API_SERVER, ETCD, ProbeResult, send_probe
 from gitops_ctl.server.processes import ProcessStatus
@@ -73,6 +76,9 @@ async def run_checks(directory: SystemDirectory, *, clock: Clock) -> AsyncIterat
         yield "certificates", list(_check_certificates(directory, clock.wall())) if has_store else []
         yield "encryption", list(_check_encryption(directory)) if has_store else []
         yield "disk", _build_problems("disk", find_disk_trouble(directory))
+        if damaged := list_damaged_devices(directory):
+            message = f"the history of {format_list(damaged)} is damaged"
+            yield "history", [SystemProblem("history", True, message, format_repair_hint(directory))]
         if state is not None:
             yield "store", await store
     finally:
@@ -120,6 +126,9 @@ def _describe_log(directory: SystemDirectory) -> str:
 
 
 async def _check_processes(directory: SystemDirectory, state: SystemState | None) -> list[SystemProblem]:
+    is_etcd_down = state is None or (ETCD in state.processes and not state.processes[ETCD]["pid"])
+    if is_etcd_down and (damage := find_damage(directory)):
+        return [SystemProblem("processes", True, damage, format_recovery_hint(directory), blocks_cluster=True)]
     if state is None:
         cause = f": {failure}" if (failure := directory.last_failure()) else ""
         return [SystemProblem("processes", True, f"the system is not running{cause}", _describe_restart(directory))]

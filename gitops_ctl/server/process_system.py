@@ -116,7 +116,7 @@ class ProcessSystem:
         duties = [plane, self._keep_recording(), upkeep.rotate_logs()]
         duties += [keep_task(self._liveness.run, clock=self._clock), self._keep_heartbeat()]
         duties += [self._forge.keep_running(self._log_restart)] if self._forge else []
-        duties += [upkeep.maintain_store()] if self._job.options.durable else []
+        duties += [upkeep.maintain_store(), upkeep.back_up_on_schedule()] if self._job.options.durable else []
         async with asyncio.TaskGroup() as group:
             tasks = [group.create_task(duty) for duty in duties]
             await upkeep.wait_until_renewal()

@@ -19,6 +19,7 @@ from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalE
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.server.cluster.damage import require_undamaged
 from gitops_ctl.server.cluster.kind import (
     create_cluster,
     delete_cluster,
@@ -117,7 +118,11 @@ async def bring_up(request: UpRequest, *, progress: ProgressDisplay, clock: Cloc
         if reason := directory.last_failure():
             progress.update(f"the last run ended unexpectedly: {reason}")
         progress.update("starting the control plane")
-        return await start_supervisor(kind_or_job, clock=clock)
+        try:
+            return await start_supervisor(kind_or_job, clock=clock)
+        except TerminalError:
+            require_undamaged(directory)  # the supervisor's log lacks the hint
+            raise
 
 
 def _find_running(request: UpRequest, directory: SystemDirectory, state: SystemState | None) -> SystemState | None:

@@ -27,7 +27,7 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.config.driver import build_profile
-from gitops_ctl.devices.config.history.model import HistoryEntry, HistoryGap, StateOrigin, clean_text
+from gitops_ctl.devices.config.history.model import HistoryDamaged, HistoryEntry, HistoryGap, StateOrigin, clean_text
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
@@ -42,6 +42,8 @@ _SETTLE_S: Final = 1.0
 """The commands of one paste arrive as several notifications."""
 _RETRY_S: Final = 5.0
 _PUSH_RETRY_S: Final = 60.0
+_FIRST_PACK_S: Final = 600.0
+_PACK_S: Final = 86400.0
 _CONCURRENT_READS: Final = 8
 _MAX_USERS: Final = 8
 _NOT_STORED: Final = "NotRecorded"
@@ -129,7 +131,11 @@ class HistoryRecorder:
         self._pusher = PeriodicTask("history push", self._push, clock=self._worker.clock, retry_s=_PUSH_RETRY_S)
 
     async def run(self) -> None:
-        """Push recorded history to the Git remote, if there is one, until cancelled. Then cancel all device tasks."""
+        """Pack the history, and push it to any Git remote, until cancelled. Then cancel all device tasks."""
+        if self._history.pack is not None:
+            pack = partial(_pack, self._history.pack)
+            packer = PeriodicTask("history pack", pack, clock=self._worker.clock, retry_s=POLL_S)
+            self._track(asyncio.create_task(packer.run(delay_s=_FIRST_PACK_S)))
         try:
             await self._pusher.run()
         finally:
@@ -414,6 +420,13 @@ class HistoryRecorder:
         del self._unpushed[name]
         try:
             await self._history.push(NamespacedName(self._worker.namespace, name))
+        except HistoryDamaged as error:
+            # It is tried again after its next read. A pause now would delay the other devices.
+            log.warning("history not pushed", device=name, error=error.message)
+            self._worker.count_result("history-push", False)
+            if (followed := self._devices.get(name)) is not None:
+                followed.is_pushed = False
+            return 0.0
         except GitopsError:
             self._unpushed[name] = None
             self._worker.count_result("history-push", False)
@@ -428,6 +441,14 @@ class HistoryRecorder:
             followed.problem = _NOT_STORED, error.message if isinstance(error, GitopsError) else str(error)
         self._worker.count_result("history", False)
         log.warning("configuration not recorded", device=name, error=str(error))
+
+
+async def _pack(pack: Callable[[], Iterator[NamespacedName]]) -> float:
+    """Pack the history, one device at a time, and return the seconds until the next time."""
+    devices = pack()
+    while await asyncio.to_thread(next, devices, None):
+        pass
+    return _PACK_S
 
 
 def _is_lasting(error: Exception) -> bool:

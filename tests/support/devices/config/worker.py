@@ -253,6 +253,8 @@ class ConfigRig:
                     push = lambda key: self.push(key)  # noqa: E731, PLW0108  a test may replace it
                     history = HistoryDependencies(
                         append=self.history.append,
+                        pack=self.history.pack,
+                        list_outdated=self.history.list_outdated,
                         rename=self.history.rename,
                         answer=partial(answer_query, self.history),
                         push=push,

@@ -7,6 +7,7 @@ import pytest
 from gitops_ctl.core.errors import BlockedError, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history import repository as repositories
+from gitops_ctl.devices.config.history.model import HistoryDamaged
 from gitops_ctl.devices.config.history.states import StoredState, diff_states
 from gitops_ctl.devices.config.worker.recorder import POLL_S
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -203,6 +204,34 @@ def test_a_push_that_fails_is_repeated(tmp_path):
         await rig.clock.sleep(600)
         assert attempts == [KEY] * 3
 
+    run(tmp_path, scenario)
+
+
+def test_a_damaged_branch_leaves_the_queue_of_pushes_until_its_next_read(tmp_path):
+    async def scenario(rig):
+        async def push(key):
+            attempts.append(key)
+            raise HistoryDamaged("an entry is damaged")
+
+        attempts = []
+        rig.push = push
+        await start(rig, driftPolicy="report", driftDetectInterval="2h")
+        attempts.clear()
+        await rig.clock.sleep(300)
+        assert attempts == []
+        await rig.clock.sleep(POLL_S)
+        assert attempts == [KEY]
+
+    run(tmp_path, scenario)
+
+
+def test_the_worker_packs_the_history(tmp_path, monkeypatch):
+    async def scenario(rig):
+        await start(rig)
+        await rig.clock.sleep(600)
+        assert (len(list(rig.history.path.glob("objects/pack/*.pack"))), len(list_entries(rig))) == (1, 2)
+
+    monkeypatch.setattr(repositories.packing, "PACK_AFTER_ENTRIES", 1)
     run(tmp_path, scenario)
 
 
