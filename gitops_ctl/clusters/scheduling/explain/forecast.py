@@ -25,6 +25,7 @@ from gitops_ctl.clusters.scheduling.explain.preview import (
 )
 from gitops_ctl.clusters.scheduling.flavors.plan import MARK as FLAVOR_MARK
 from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
+from gitops_ctl.clusters.scheduling.names import PROFILE
 from gitops_ctl.clusters.scheduling.node_resources import parse_node_resources
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import (
@@ -219,7 +220,7 @@ def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, o
     preview = build_preview(labels, inventory, staying, flavors=_managed_flavors(live.flavors), options=options)
     return Forecast(
         tuple(_source_change(obj, change, evaluated.get(name)) for name, (change, obj) in sorted(sources.items())),
-        tuple(_label_changes(labels, nodes)),
+        tuple(_label_changes(labels, preview.labels)),
         preview,
         tuple((name, change) for name, (change, obj) in sorted(queues.items()) if is_managed(obj)),
         tuple(_find_evictions(queues, preview, workloads)),
@@ -456,7 +457,7 @@ def _source_change(obj: JsonObject, change: DocumentChange, evaluated: _SourceRe
 def _label_changes(before: Mapping[str, Labels], after: Mapping[str, Labels]) -> Iterator[LabelChange]:
     for node in sorted(before):
         old, new = before[node], after[node]
-        for key in sorted({key for key, _ in old.items() ^ new.items()}):
+        for key in sorted({key for key, _ in old.items() ^ new.items()} - {PROFILE}):
             yield LabelChange(node, key, old.get(key, ""), new.get(key, ""))
 
 

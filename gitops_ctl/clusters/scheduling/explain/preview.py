@@ -83,6 +83,7 @@ class SchedulingPreview:
         profiles: each changed Node with its old profile (empty for none) and its new profile.
         levels: the level keys of each profile that Nodes would have.
         queues: every queue, including unchanged ones.
+        labels: all labels that each Node would have.
     """
 
     profiles: tuple[tuple[str, str, str], ...]
@@ -90,6 +91,7 @@ class SchedulingPreview:
     new_flavors: tuple[str, ...]
     removed_flavors: tuple[str, ...]
     queues: tuple[QueueChange, ...]
+    labels: Mapping[str, Labels]
 
     @property
     def drained(self) -> tuple[QueueChange, ...]:
@@ -152,6 +154,7 @@ def build_preview(
             _queue_change(queue, inputs, contributors, changed, options)
             for queue in sorted(queues, key=lambda item: item.name)
         ),
+        new,
     )
 
 

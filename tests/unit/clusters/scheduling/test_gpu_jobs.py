@@ -2,6 +2,8 @@
 
 import pytest
 
+from gitops_ctl.clusters.scheduling.explain.forecast import ProposedDocuments, forecast
+from gitops_ctl.clusters.scheduling.explain.live_cluster import read_live_cluster
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from tests.support.clusters.scheduling.gpu_hall import (
     ACCELERATABLE,
@@ -63,13 +65,19 @@ def test_a_queue_with_credits_admits_a_gpu_job_and_names_the_setting_of_kueue():
     with_harness(scenario)
 
 
-def test_detected_labels_are_removed_with_the_request_for_them():
+def test_detected_labels_are_removed_with_the_request_for_them_as_previewed():
     async def scenario(harness):
         hall = await open_hall(harness, NVIDIA)
+        live = await read_live_cluster(harness.admin, options=SchedulingOptions())
+        (source,) = live.sources
+        proposed = ProposedDocuments(({**source, "spec": {**source["spec"], "detectHardware": False}},))
+        preview = forecast(live, proposed, now=harness.clock.wall(), options=SchedulingOptions())
+
         await hall.put_source(REGION, ZONE, detects=False)
         await harness.at_rest()
         labels = (await hall.get(f"{NODES}/n1"))["metadata"]["labels"]
         assert [key for key in labels if "feature.gpustack.ai" in key or key == "gpustack.ai/managed"] == []
+        assert {change.key for change in preview.relabelled} == live.nodes["n1"]["metadata"]["labels"].keys() - labels
 
     with_harness(scenario)
 
