@@ -23,6 +23,11 @@ WRITING_DIRECTORY: Final = "writing"
 UNKNOWN_ID: Final = "f" * 40
 """The target of a ref that cannot be read. No object has it."""
 _ID: Final = re.compile("[0-9a-f]{40}")
+_SETTINGS: Final = {
+    "HEAD": b"ref: refs/heads/main\n",
+    # A redirect would leak the credentials of a push.
+    "config": b"[core]\n\trepositoryformatversion = 0\n\tbare = true\n[http]\n\tfollowRedirects = false\n",
+}
 _BRANCHES_PER_OPEN: Final = 128
 """Each device has a pack, and libgit2 keeps each open that it has read."""
 
@@ -172,6 +177,16 @@ class GitFiles:
         if pack not in self._scanned:
             self._scanned[pack] = ScannedPack(pack)
         return self._scanned[pack]
+
+
+def create_layout(path: Path) -> None:
+    """Create the directories and settings of a bare repository, where they are missing or damaged."""
+    for name in ("objects/pack", "refs/heads"):
+        (path / name).mkdir(parents=True, exist_ok=True)
+    for name, content in _SETTINGS.items():
+        file = path / name
+        if not file.exists() or file.read_bytes()[:1] != content[:1]:
+            file.write_bytes(content)
 
 
 def _sync(path: Path) -> None:

@@ -24,7 +24,7 @@ from gitops_ctl.devices.config.history.branches import (
     walk,
     walk_readable,
 )
-from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject
+from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject, create_layout
 from gitops_ctl.devices.config.history.model import HistoryPack
 from gitops_ctl.devices.config.history.pack_file import ID_BYTES, is_intact
 
@@ -36,12 +36,8 @@ _DEVICE_PACK: Final = re.compile("pack-[0-9a-f]{16}-[0-9a-f]{40}")
 def open_scratch() -> Iterator[GitFiles]:
     """Yield an empty repository, which is deleted afterwards."""
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as name:
-        path = Path(name)
-        (path / "objects" / "pack").mkdir(parents=True)
-        (path / "refs").mkdir()
-        (path / "HEAD").write_text("ref: refs/heads/main\n")
-        (path / "config").write_text("[core]\nbare = true\n")
-        yield GitFiles(path, durable=False)
+        create_layout(Path(name))
+        yield GitFiles(Path(name), durable=False)
 
 
 def build_pack(files: GitFiles, tips: Sequence[tuple[NamespacedName, str]]) -> HistoryPack:
@@ -71,12 +67,15 @@ def write_pack(files: GitFiles, pack: HistoryPack, prefix: str = "pack-") -> Pat
     return path
 
 
-def install_pack(files: GitFiles, pack: HistoryPack, commits: Sequence[EntryCommit]) -> None:
-    """Store the pack of one device's `commits`, which start with the newest, in place of its earlier packs."""
+def install_pack(files: GitFiles, pack: HistoryPack, commits: Sequence[EntryCommit], *, source: GitFiles) -> None:
+    """Store the pack of one device's `commits`, which start with the newest, in place of its earlier packs.
+
+    The newest entry is read from `source`, since libgit2 lists all packs again to find a new one.
+    """
     prefix = _format_prefix(commits)
     path = write_pack(files, pack, prefix)
-    for object_id in list_object_ids(files, commits[:1]):
-        files.write(*files.read(object_id))
+    for object_id in list_object_ids(source, commits[:1]):
+        files.write(*source.read(object_id))
     for earlier in files.list_packs(prefix):
         if earlier != path and is_intact(earlier):
             dissolve_pack(files, earlier, skip=files.list_packed(path))

@@ -8,7 +8,6 @@ state. All calls block.
 import errno
 import os
 import shutil
-import tempfile
 import threading
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
@@ -25,7 +24,7 @@ from pygit2.enums import RepositoryOpenFlag
 
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.repository.clones.layout import LOCK_FILE, PACKS_FILE, lock_repository, prepare_repository
+from gitops_ctl.core.repository.clones.layout import LOCK_FILE, PACKS_FILE, lock_repository
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.config.history import branches, packing
 from gitops_ctl.devices.config.history.branches import (
@@ -41,7 +40,7 @@ from gitops_ctl.devices.config.history.branches import (
     write_commit,
     write_tree,
 )
-from gitops_ctl.devices.config.history.git_files import WRITING_DIRECTORY, GitFiles, UnreadableObject
+from gitops_ctl.devices.config.history.git_files import WRITING_DIRECTORY, GitFiles, UnreadableObject, create_layout
 from gitops_ctl.devices.config.history.model import (
     DAMAGE_MESSAGE,
     LOSS_TRAILER,
@@ -145,16 +144,20 @@ class HistoryRepository:
                     packing.write_pack(source, pack)
                     for device, tip in pack.tips:
                         own = pack if len(pack.tips) == 1 else packing.build_pack(source, [(device, tip)])
-                        self._import_branch(files, own, list(walk(source, tip)))
+                        self._import_branch(files, own, source)
 
-    def _import_branch(self, files: GitFiles, pack: HistoryPack, theirs: list[EntryCommit]) -> None:
+    def _import_branch(self, files: GitFiles, pack: HistoryPack, source: GitFiles) -> None:
         device, tip = pack.tips[0]
+        theirs = list(walk(source, tip))
         ours = list(walk_readable(files, read_tip(files, device)))
         is_known = Counter(commit.identity for commit in theirs) <= Counter(commit.identity for commit in ours)
         if is_known and all(map(files.find, list_object_ids(files, ours))):
             return  # so an older backup does not bring back a secret that was masked since
 
-        packing.install_pack(files, pack, theirs)
+        packing.install_pack(files, pack, theirs, source=source)
+        if not read_tip(files, device):
+            files.write_ref(format_ref(device), tip)
+            return
         try:
             self._continue_from(files, device, tip)
         except UnreadableObject:
@@ -169,7 +172,7 @@ class HistoryRepository:
         with self._report_errors(None):
             pack = packing.build_pack(source, [(device, base)])
         with self.open_to_write(device) as files:
-            packing.install_pack(files, pack, list(walk(source, base)))
+            packing.install_pack(files, pack, list(walk(source, base)), source=source)
             return self._continue_from(files, device, base)
 
     def _continue_from(self, files: GitFiles, device: NamespacedName, base: str) -> str:
@@ -259,7 +262,7 @@ class HistoryRepository:
         self._require_space(len(pack.pack))
         with self.open_to_write():
             if read_tip(files, device) == tip:
-                packing.install_pack(files, pack, commits)
+                packing.install_pack(files, pack, commits, source=files)
                 packing.delete_packed_files(files, commits, shared_trees=shared_trees)
 
     def list_devices(self) -> list[NamespacedName]:
@@ -374,14 +377,7 @@ class HistoryRepository:
             # The list of packs is from fetches by an earlier release.
             for leftover in (*self.path.glob("refs/heads/**/*.lock"), self.path / PACKS_FILE):
                 leftover.unlink(missing_ok=True)
-            with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as empty:
-                prepare_repository(Path(empty))
-                for name, start in (("HEAD", b"ref: "), ("config", b"[")):
-                    file = self.path / name
-                    if not file.exists() or not file.read_bytes().startswith(start):
-                        shutil.copy(Path(empty, name), file)
-            for name in ("objects/pack", "refs/heads"):
-                (self.path / name).mkdir(parents=True, exist_ok=True)
+            create_layout(self.path)
 
     def _require_space(self, size: int = 0) -> None:
         if shutil.disk_usage(self.path).free - size < MIN_FREE_BYTES:

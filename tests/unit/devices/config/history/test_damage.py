@@ -113,7 +113,7 @@ def repository(tmp_path, monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
-@pytest.mark.parametrize("number", [0, 2, 4])
+@pytest.mark.parametrize("number", [pytest.param(0, marks=pytest.mark.soak), 2, 4])
 @pytest.mark.parametrize(
     ("part", "is_lost"), [("", True), ("^{tree}", False), (":running-config.xml", True), (":running-config.txt", False)]
 )
@@ -150,6 +150,7 @@ def test_a_partial_result_says_so_until_the_hint_is_followed(repository, tmp_pat
     assert (add_history(a_backup(), system).gaps, list_damaged_devices(system)) == ([], [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("later", [[], [5]])
 @pytest.mark.parametrize("fault", ["empty", "missing", "garbled"])
 def test_a_damaged_ref_loses_no_entry(repository, tmp_path, fault, later):
@@ -168,6 +169,11 @@ def test_an_empty_file_of_the_repository_itself_is_written_again(repository, tmp
     damage(repository.path / name)
     check_other_device(repository, tmp_path)
     assert (repository.path / name).read_bytes() == before
+
+
+def test_the_copy_that_is_pushed_follows_no_redirect():
+    with packing.open_scratch() as copy:
+        assert run_git(copy, "config", "--local", "http.followRedirects") == "false"
 
 
 def test_reading_the_same_state_again_mends_its_files(repository):
