@@ -3,12 +3,14 @@
 import os
 import shutil
 from collections.abc import Sequence
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Final
 
 from gitops_ctl.app.trouble.expiry import find_expiry
 from gitops_ctl.app.trouble.model import SERVER, Trouble, TroubleReason
+from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.server.backup_schedule import BackupSchedule, read_last_backup
 from gitops_ctl.server.certificates import read_validity
 from gitops_ctl.server.replacements import Replacement
 from gitops_ctl.server.state import SystemDirectory
@@ -18,6 +20,7 @@ _DISK_WARNING_BYTES: Final = 1024 * _MIB
 _DISK_ERROR_BYTES: Final = 128 * _MIB
 """etcd allocates its write-ahead log in files of 64 MB."""
 _FEW_INODES: Final = 5000
+_UNSCHEDULED_BACKUP_AGE: Final = timedelta(days=7)
 
 
 def format_doctor_hint(directory: SystemDirectory) -> str:
@@ -66,3 +69,32 @@ def find_certificate_trouble(directory: SystemDirectory, *, now: datetime) -> li
     """Return the trouble of a system that has failed to renew its certificates."""
     end = min(read_validity(directory.certs / f"{name}.crt")[1] for name in ("ca", "etcd-ca", "kube-apiserver"))
     return find_expiry(SERVER, "the server's certificate", end, fix=format_doctor_hint(directory), now=now)
+
+
+def find_backup_trouble(directory: SystemDirectory, *, now: datetime) -> list[Trouble]:
+    """Return the trouble of a system whose last backup is old. One of `up` needs none until it has had one."""
+    try:
+        schedule = BackupSchedule.load(directory)
+    except BlockedError as error:
+        return [Trouble(TroubleReason.BACKUP_OLD, SERVER, f"{error.subject}: {error.message}", error.hint)]
+
+    last = read_last_backup(directory)
+    if last is not None:
+        since = last.created
+    elif schedule is not None:
+        since = schedule.since
+    elif directory.is_server and directory.encryption_config.exists():
+        since = datetime.fromtimestamp(directory.encryption_config.stat().st_mtime, UTC)  # its first start
+    else:
+        return []
+
+    limit = _UNSCHEDULED_BACKUP_AGE
+    fix = "run `gitops-ctl backup`; on a server, schedule it with `server install --backup-recipient KEY`"
+    if schedule is not None:
+        limit = 2 * timedelta(hours=schedule.every_hours)
+        fix = f"look for the cause in {directory.logs / 'backup.log'}"
+    if now - since <= limit:
+        return []
+
+    message = f"no complete backup was recorded since {to_rfc3339(since)}"
+    return [Trouble(TroubleReason.BACKUP_OLD, SERVER, message, fix, is_error=schedule is not None)]

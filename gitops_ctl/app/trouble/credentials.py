@@ -98,7 +98,7 @@ async def check_source_tokens(client: KubeClient, obj: JsonObject, *, http: Http
         if token != forge_token:
             url = _get_forge_url(source)
             end = await _fetch_end(client, source, token, provider=guess_provider(token), url=url, http=http)
-            fix = "create a new token, and store it in that Secret"
+            fix = "store a new token in that Secret; see docs/howto/server.md#renew-the-git-token"
             found += find_expiry(subject, f"the Git token in Secret {name}", end, fix=fix, now=client.clock.wall())
     return found
 

@@ -32,7 +32,8 @@ TIMINGS: Final[Mapping[TroubleReason, TroubleTiming]] = {
     TroubleReason.DATABASE_DOWN: TroubleTiming(60, 60),
     TroubleReason.START_FAILED: TroubleTiming(0, 0),
     TroubleReason.PROCESS_REPLACED: TroubleTiming(0, 0),
-    TroubleReason.BACKUP_OLD: TroubleTiming(0, 0),
+    # A server that was off first makes up for its backup.
+    TroubleReason.BACKUP_OLD: TroubleTiming(300, 0),
     TroubleReason.EXPIRING: TroubleTiming(0, 0),
 }
 JOIN_S: Final = 300

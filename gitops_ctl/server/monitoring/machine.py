@@ -95,6 +95,7 @@ class MachineWatch:
 
         observe("processes", trouble.find_replaced_processes(self._list_replacements(), now=now, within=_STABLE))
         observe("disk", trouble.find_disk_trouble(directory))
+        observe("backup", trouble.find_backup_trouble(directory, now=now))
 
         # During a start, its result is not known yet.
         failure = directory.last_failure()

@@ -18,6 +18,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.telemetry.logs import configure_logs, get_logger
+from gitops_ctl.server.backup_schedule import BackupSchedule, LastBackup
 from gitops_ctl.server.liveness.probe import ProbeResult
 from gitops_ctl.server.manager import build_manager_spec
 from gitops_ctl.server.monitoring import machine, record
@@ -25,6 +26,7 @@ from gitops_ctl.server.monitoring.metrics import ServerMetrics, merge_metrics
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.replacements import Replacement
 from gitops_ctl.server.state import SystemDirectory, SystemState
+from gitops_ctl.server.trouble import find_backup_trouble
 from tests.support.app.notify.endpoints import TOKEN, run_receiver, write_settings
 from tests.support.kube.clocks import SteppedClock
 
@@ -222,3 +224,32 @@ async def test_a_message_is_sent_without_a_usable_temporary_directory(tmp_path: 
         settings = load_settings(write_settings(tmp_path / "endpoints.yaml", receiver.webhook("pager")))
         assert await send_trial(settings, (), clock=SystemClock()) == {"pager": ""}
         assert len(receiver.list_verified("pager")) == 1
+
+
+@pytest.mark.parametrize(
+    ("is_scheduled", "age_hours", "errors"),
+    [
+        (True, 12, []),
+        (True, 13, [True]),
+        (True, None, [True]),
+        (False, 168, []),
+        (False, 169, [False]),
+        (False, None, []),
+    ],
+)
+def test_a_backup_is_old_after_two_missed_runs_or_else_a_week(system, is_scheduled, age_hours, errors):
+    now = SystemClock().wall()
+    if is_scheduled:
+        BackupSchedule(("key",), since=now - timedelta(days=1), every_hours=6).save(system)
+    if age_hours:
+        LastBackup(now - timedelta(hours=age_hours), "file").save(system)
+    assert [trouble.is_error for trouble in find_backup_trouble(system, now=now)] == errors
+
+
+async def test_an_old_backup_is_told_unless_a_start_makes_up_for_it(host):
+    for seconds in (60, 330):
+        LastBackup(host.clock.wall() - timedelta(days=8), "file").save(host.system)
+        await host.supervise(seconds)
+        LastBackup(host.clock.wall(), "file").save(host.system)
+        await host.supervise(20)
+    assert host.told == [("BackupOld", False), ("BackupOld", True)]

@@ -166,8 +166,8 @@ async def test_unusable_settings_are_reported_and_the_last_valid_ones_stay(harne
 @pytest.mark.parametrize("retries", [4, 5])
 async def test_the_end_of_trouble_stays_behind_its_start_however_long_an_endpoint_is_down(harness, retries):
     harness.start(endpoint("dead"))
-    harness.notifier.observe_trouble("backup", [Trouble(TroubleReason.BACKUP_OLD, SERVER, "old", "make one")])
-    harness.notifier.observe_trouble("backup", [])
+    harness.notifier.observe_trouble("people", [Trouble(TroubleReason.EXPIRING, SERVER, "soon", "renew it")])
+    harness.notifier.observe_trouble("people", [])
     await harness.clock.advance(MAX_AGE_S + retries * MAX_RETRY_S)
     write_settings(harness.path, endpoint("ok"))
     await harness.clock.advance(2 * MAX_RETRY_S)
