@@ -22,10 +22,12 @@ class ImageDownload:
     Attributes:
         size: the size in bytes that the server announced, if any.
         chunks: the content in order. It raises if the content ends early or exceeds the limit.
+        version: changes when the file is replaced; empty if the server does not tell.
     """
 
     size: int | None
     chunks: AsyncIterator[bytes]
+    version: str = ""
 
 
 def build_unreachable_error(endpoint: ImageEndpoint, detail: str) -> Unavailable:

@@ -101,7 +101,9 @@ async def open_https_download(
             size = _check_response(response, endpoint)
             if size is not None:
                 require_size(size, max_bytes=max_bytes, endpoint=endpoint)
-            yield ImageDownload(size, _iter_chunks(response, endpoint, max_bytes=max_bytes))
+            stamp = response.headers.get("ETag", "") + response.headers.get("Last-Modified", "")
+            version = stamp and f"{endpoint}{endpoint.path} {stamp}"
+            yield ImageDownload(size, _iter_chunks(response, endpoint, max_bytes=max_bytes), version)
     except GitopsError:
         raise
     except (aiohttp.ClientConnectorCertificateError, aiohttp.ClientConnectorSSLError) as error:

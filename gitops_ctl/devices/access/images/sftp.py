@@ -57,7 +57,7 @@ async def open_sftp_download(
     try:
         size = await _open_with_timeout(connection, endpoint, addresses)
         require_size(size, max_bytes=max_bytes, endpoint=endpoint)
-        yield ImageDownload(size, _iter_chunks(connection, size))
+        yield ImageDownload(size, _iter_chunks(connection, size), connection.file_version)
     finally:
         connection.close()
 
@@ -86,6 +86,7 @@ class _Connection:
         self._endpoint = endpoint
         self._login = login
         self._thread = ThreadPoolExecutor(1, thread_name_prefix="sftp")
+        self.file_version = ""
         self._is_closed = False
         self._socket: socket.socket | None = None
         self._transport: paramiko.Transport | None = None
@@ -181,6 +182,8 @@ class _Connection:
             raise build_refused_error(self._endpoint, "does not let this login read the file") from None
         if attributes.st_mode is None or not stat.S_ISREG(attributes.st_mode) or attributes.st_size is None:
             raise build_refused_error(self._endpoint, "has no regular file of this name")
+        if attributes.st_mtime:
+            self.file_version = f"{self._endpoint}{self._endpoint.path} {attributes.st_mtime}"
         return attributes.st_size
 
 

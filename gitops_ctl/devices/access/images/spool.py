@@ -20,6 +20,7 @@ from typing import BinaryIO, Final, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
 
@@ -27,6 +28,8 @@ DownloadOpener: TypeAlias = Callable[[], AbstractAsyncContextManager[ImageDownlo
 """Starts one download attempt."""
 
 DEFAULT_LIMIT: Final = 16 * 2**30
+_MAX_SKIPPED_RETRIES: Final = 256
+_KEPT_WRONG_FILES: Final = 100
 _BLOCK_BYTES: Final = 2**20
 _DIGEST: Final = re.compile(r"[0-9a-f]{64}")
 _DISK_FULL_ERRNOS: Final = (errno.ENOSPC, errno.EDQUOT)
@@ -56,6 +59,15 @@ class ImageSpec:
             raise Refused(
                 "the SHA-256 of an image must be 64 lowercase hexadecimal digits", code=ErrorCode.IMAGE_DIGEST_MISMATCH
             )
+
+
+@dataclass(slots=True)
+class _WrongFile:
+    """A file on a server that had another digest. `skips_left` retries get that answer without a download."""
+
+    message: str
+    downloads: int
+    skips_left: int
 
 
 class SpooledImage:
@@ -92,6 +104,7 @@ class ImageSpool:
         self._locks: dict[str, asyncio.Lock] = {}
         self._users: dict[str, int] = {}
         self._reserved: dict[str, int] = {}
+        self._wrong: LruCache[tuple[str, int | None, str], _WrongFile] = LruCache(_KEPT_WRONG_FILES)
         directory.mkdir(parents=True, exist_ok=True, mode=0o700)
         for path in directory.iterdir():
             if not _DIGEST.fullmatch(path.name) or path.is_symlink() or not path.is_file():
@@ -200,6 +213,11 @@ class ImageSpool:
         expected = spec.size if spec.size is not None else download.size
         if download.size not in (None, expected):
             raise _build_mismatch_error(f"the server has {download.size} bytes, expected {expected}")
+        wrong = self._wrong.get((spec.sha256, download.size, download.version))
+        if wrong is not None and wrong.skips_left:
+            wrong.skips_left -= 1
+            raise _build_mismatch_error(wrong.message)
+
         self._reserve(spec.sha256, expected or 0)
         digest, size = hashlib.sha256(), 0
         with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "wb", 0) as file:
@@ -214,8 +232,18 @@ class ImageSpool:
             if expected is not None and size != expected:
                 raise Unavailable("the download ended early", code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
             if (actual := digest.hexdigest()) != spec.sha256:
-                raise _build_mismatch_error(f"the image has SHA-256 {actual}, but must have {spec.sha256}")
+                message = f"the image has SHA-256 {actual}, but must have {spec.sha256}"
+                self._note_wrong_file(spec, download, message)
+                raise _build_mismatch_error(message)
             await asyncio.to_thread(_sync_and_rename, file, path, self._directory / spec.sha256)
+
+    def _note_wrong_file(self, spec: ImageSpec, download: ImageDownload, message: str) -> None:
+        """Skip the next downloads of this file. Without a version, only a download shows that it was replaced."""
+        key = (spec.sha256, download.size, download.version)
+        earlier = self._wrong.get(key)
+        downloads = earlier.downloads + 1 if earlier else 1
+        skips = _MAX_SKIPPED_RETRIES if download.version else min(4**downloads, _MAX_SKIPPED_RETRIES)
+        self._wrong.put(key, _WrongFile(message, downloads, skips), weight=1)
 
     def _reserve(self, sha256: str, size: int) -> None:
         """Reserve `size` bytes for an image, evicting unused images if necessary. Raises SpoolFull if it cannot fit."""

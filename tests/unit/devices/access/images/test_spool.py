@@ -34,6 +34,8 @@ class Server:
     def __init__(self, content: bytes, *, size: int | None = None, says_size: bool = True) -> None:
         self.content = content
         self.asked = 0
+        self.version = ""
+        self.transfers = 0
         self.gate: asyncio.Event | None = None
         self.error: Exception | None = None
         self._size = len(content) if size is None else size
@@ -45,9 +47,10 @@ class Server:
     @asynccontextmanager
     async def _open(self) -> AsyncIterator[ImageDownload]:
         self.asked += 1
-        yield ImageDownload(self._size if self._says_size else None, self._chunks())
+        yield ImageDownload(self._size if self._says_size else None, self._chunks(), self.version)
 
     async def _chunks(self) -> AsyncIterator[bytes]:
+        self.transfers += 1
         for begin in range(0, len(self.content), 300):
             if begin and self.gate is not None:
                 await self.gate.wait()
@@ -302,3 +305,21 @@ async def test_a_file_that_shrinks_while_it_is_read_is_an_error(tmp_path: Path) 
         os.truncate(tmp_path / image.sha256, 100)
         with pytest.raises(OSError, match="truncated"):
             await read(image, 300)
+
+
+@pytest.mark.parametrize(("version", "transfers"), [("etag-1", 1), ("", 3)])
+async def test_a_file_with_another_digest_is_not_downloaded_at_each_retry(
+    tmp_path: Path, version: str, transfers: int
+) -> None:
+    spool = ImageSpool(tmp_path)
+    server = Server(content_of("a", 900 if not version else 1000))
+    server.version = version
+    right = Server(content_of("b"))
+    right.version = version and "etag-2"
+    spec = ImageSpec(wanted(right.content).sha256)
+    for _ in range(60):
+        with pytest.raises(Refused) as caught:
+            await fetch(spool, server, spec)
+        assert caught.value.code is ErrorCode.IMAGE_DIGEST_MISMATCH
+    assert server.transfers == transfers
+    assert await fetch(spool, right, spec) == right.content
