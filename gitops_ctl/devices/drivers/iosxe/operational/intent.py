@@ -81,8 +81,8 @@ class NativeIntent(XmlIntent):
             case "BGP":
                 return self._check_bgp(entry)
             case "OSPF":
-                # OSPFv3 has a family, and a configuration of its own that no table writes.
-                return {} if entry.family else self._check_ospf(entry, port)
+                # Only OSPFv3 has a family.
+                return self._check_ospfv3(entry, port) if entry.family else self._check_ospf(entry, port)
             case "ISIS":
                 return self._check_isis(entry, port)
             case "BFD":
@@ -181,6 +181,31 @@ class NativeIntent(XmlIntent):
             or any(is_in_network(get_value(node, "ip"), get_value(node, "wildcard"), address) for node in networks),
             "not passive": own is None or not _is_passive(own, entry.interface),
             "exception from passive": any(entry.interface in _list_exceptions(node) for node in processes.values()),
+        }
+
+    def _check_ospfv3(self, entry: HealthEntry, port: etree._Element) -> dict[str, bool]:
+        """Like `_check_ospf`, for the address family of an OSPFv3 neighbor. A port may use the older `ipv6 ospf`."""
+        family = "ipv4" if entry.family.endswith("ipv4") else "ipv6"
+        joined = [node for node in find_nodes(port, "ospfv3 process-id") if has_node(node, family)]
+        port_settings = [*find_nodes(port, "ospfv3"), *joined, *find_nodes(port, f"ospfv3 process-id {family}")]
+        if family == "ipv6":
+            joined += find_nodes(port, "ipv6 ospf process")
+            port_settings += find_nodes(port, "ipv6 ospf")
+
+        def list_tables(process: etree._Element) -> list[etree._Element]:
+            tables = find_nodes(process, f"address-family {family} unicast", f"address-family {family} vrf")
+            return [table for table in tables if get_value(table, "vrf") == entry.vrf]
+
+        processes = index_nodes(self.config, "router ospfv3", "id")
+        own = [processes[number] for node in joined if (number := get_value(node, "id")) in processes]
+        own += [table for process in own for table in list_tables(process)]
+        shutdowns = (leaf for node in (*own, *port_settings) for leaf in find_nodes(node, "shutdown"))
+        return {
+            "runs": bool(processes),
+            "runs for the family": any(map(list_tables, processes.values())),
+            "member": bool(joined),
+            "not shut down": all(leaf.text == "false" or has_node(leaf, "disable") for leaf in shutdowns),
+            "not passive": not any(_is_passive(node, entry.interface) for node in own),
         }
 
     def _find_isis(self, entry: HealthEntry) -> etree._Element | None:

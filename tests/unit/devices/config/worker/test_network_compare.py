@@ -12,7 +12,7 @@ from gitops_ctl.devices.access.operational.compare import (
     compute_settle_s,
     find_unmet,
 )
-from gitops_ctl.devices.access.operational.health import ChangeImpact
+from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
@@ -228,6 +228,35 @@ def test_a_neighbor_ends_with_its_peer_group_or_its_template(old, new, is_ended)
     native = f'<native xmlns="{NATIVE}"><router><bgp><id>65001</id>{{}}</bgp></router></native>'
     before, after = (parse_intent((etree.fromstring(native.format(text)),)) for text in (old, new))
     assert [entry.label for entry in read() if after.ends(entry, before)] == [f"BGP {PEER}"] * is_ended
+
+
+OSPFV3 = (
+    "<interface><Vlan><name>9</name><ospfv3><process-id><id>1</id><ipv4><area>0</area></ipv4>"
+    "<ipv6><area>0</area></ipv6></process-id><priority>1</priority></ospfv3></Vlan></interface>"
+    "<router><ospfv3><id>1</id><address-family><ipv6><unicast/></ipv6></address-family></ospfv3></router>"
+)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_ended"),
+    [
+        ("<ipv6><area>0</area></ipv6>", "", True),
+        ("<priority>1</priority>", "<shutdown/>", True),
+        ("<address-family>", "<shutdown>true</shutdown><address-family>", True),
+        ("<unicast/>", "<unicast><passive-interface><interface>Vlan9</interface></passive-interface></unicast>", True),
+        ("<unicast/>", "", True),
+        (OSPFV3[OSPFV3.index("<router>") :], "", True),
+        ("<ipv4><area>0</area></ipv4>", "", False),
+        ("<ipv6><area>0", "<ipv6><area>1", False),
+        ("<process-id><id>1", "<process-id><id>2", False),
+        ("<priority>1</priority>", "<hello-interval>3</hello-interval>", False),
+    ],
+)
+def test_ospfv3_is_ended_on_purpose_but_not_by_a_wrong_value(old, new, is_ended):
+    texts = (f'<native xmlns="{NATIVE}">{text}</native>' for text in (OSPFV3, OSPFV3.replace(old, new)))
+    before, after = (parse_intent((etree.fromstring(text),)) for text in texts)
+    entry = HealthEntry("OSPF", PEER, "full", is_up=True, interface="Vlan9", family="v3 ospfv3-address-family-ipv6")
+    assert after.ends(entry, before) == is_ended
 
 
 def test_a_reply_without_the_configuration_ends_nothing():
