@@ -90,6 +90,13 @@ class KeepaliveSession(Protocol):
 
 
 @runtime_checkable
+class SessionKiller(Protocol):
+    """A session that can end an earlier session of the same user, which frees its locks."""
+
+    async def kill_own_session(self, session_id: int) -> bool: ...
+
+
+@runtime_checkable
 class HealthSession(Protocol):
     """Optional for a session: the state of the network. Without it, nothing is written in the check mode `undo`."""
 

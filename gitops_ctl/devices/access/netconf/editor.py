@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from gitops_ctl.devices.access.netconf.client import NetconfSession
 
 Datastore = Literal["running", "candidate"]
+MONITORING: Final = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
 _CONFIG: Final = f"{BASE}config"
 """Holds the top-level nodes of a filter, a read or an edit, where there are several."""
 
@@ -68,6 +69,23 @@ class NetconfEditor:
         """Release the datastore locks that this editor took, the last one first."""
         while self._locks:
             await self._call(_build_request("unlock", target=self._locks.pop()))
+
+    async def kill_own_session(self, session_id: int) -> bool:
+        """End another session if the device lists it with the same user as this one (RFC 6022). Return True if so."""
+        subtree = etree.fromstring(f'<netconf-state xmlns="{MONITORING}"><sessions/></netconf-state>')
+        users = {
+            entry.findtext("{*}session-id", "").strip(): entry.findtext("{*}username")
+            for root in (await self.session.get(subtree)).data
+            for entry in root.iterfind("{*}sessions/{*}session")
+        }
+        user = users.get(str(session_id))
+        if not user or user != users.get(str(self.session.id)):
+            return False
+
+        request = _build_request("kill-session")
+        _add_leaf(request, "session-id", str(session_id))
+        await self._call(request)
+        return True
 
     async def edit(self, target: Datastore, element: etree._Element) -> None:
         """Merge a subtree into a datastore, atomically if the device supports that."""

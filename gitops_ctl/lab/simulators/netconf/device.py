@@ -88,6 +88,7 @@ class SimulatedDevice(ABC, Generic[D]):
         self._subscribers: dict[int, Callable[[str], None]] = {}
         self._last_session_id = 0
         self._admitted_s = -math.inf
+        self.session_users: dict[int, str] = {}
         self._used_s: dict[int, float] = {}
         self._mutex = threading.Condition()
         self._datastores = datastores
@@ -194,19 +195,27 @@ class SimulatedDevice(ABC, Generic[D]):
     def _get_idle_timeout_s(self) -> float:
         return self.idle_timeout_s
 
-    def open_session(self, disconnect: Callable[[], None]) -> int:
+    def open_session(self, disconnect: Callable[[], None], user: str = "") -> int:
         with self._mutex:
             self._last_session_id += 1
             self._sessions[self._last_session_id] = disconnect
+            self.session_users[self._last_session_id] = user
             return self._last_session_id
 
     def end_session(self, session_id: int) -> None:
         with self.access() as datastores:
             datastores.end_session(session_id)
             self._sessions.pop(session_id, None)
+            self.session_users.pop(session_id, None)
             self._used_s.pop(session_id, None)
             self._subscribers.pop(session_id, None)
             self._mutex.notify_all()
+
+    def kill_session(self, session_id: int) -> None:
+        """Disconnect a session and release what it holds."""
+        with self._mutex:
+            self._sessions[session_id]()
+            self.end_session(session_id)
 
     def end_sessions(self) -> None:
         """Disconnect every session and release what it holds."""

@@ -4,10 +4,11 @@ import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import Any, Final, Generic, TypeVar
-from xml.sax.saxutils import quoteattr
+from xml.sax.saxutils import escape, quoteattr
 
 from lxml import etree
 
+from gitops_ctl.devices.access.netconf.editor import MONITORING
 from gitops_ctl.devices.access.netconf.exchanges import SIMULATOR_CAPABILITY
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_xml
 from gitops_ctl.lab.simulators.netconf.device import D, Fault, SimulatedDevice
@@ -31,7 +32,7 @@ class DeviceSession(ABC, Generic[T, D]):
         self._device = device
         self._user = user
         self._wire = wire
-        self._id = device.open_session(disconnect)
+        self._id = device.open_session(disconnect, user)
         self._stays_open = False
         self._work_s = 0.0
         self._has_thread = False
@@ -46,6 +47,7 @@ class DeviceSession(ABC, Generic[T, D]):
             f"{BASE}cancel-commit": self._cancel_commit,
             f"{BASE}discard-changes": self._discard_changes,
             f"{BASE}close-session": self._close_session,
+            f"{BASE}kill-session": self._kill_session,
         }
 
     @abstractmethod
@@ -142,7 +144,23 @@ class DeviceSession(ABC, Generic[T, D]):
         return RpcFailure(fault.tag, fault.message)
 
     def _dispatch(self, datastores: D, request: etree._Element) -> str:
+        if request.find(f"{BASE}filter/{{{MONITORING}}}netconf-state/{{*}}sessions") is not None:
+            return self._list_sessions()
         return self._handlers[request.tag](datastores, request)
+
+    def _list_sessions(self) -> str:
+        sessions = "".join(
+            f"<session><session-id>{number}</session-id><username>{escape(user)}</username></session>"
+            for number, user in self._device.session_users.items()
+        )
+        return f'<data><netconf-state xmlns="{MONITORING}"><sessions>{sessions}</sessions></netconf-state></data>'
+
+    def _kill_session(self, _datastores: D, request: etree._Element) -> str:
+        text = request.findtext(f"{BASE}session-id", "")
+        if not text.isdecimal() or int(text) == self._id or int(text) not in self._device.session_users:
+            raise RpcFailure("invalid-value", "there is no such other session")
+        self._device.kill_session(int(text))
+        return OK
 
     def _refuses_lock(self, target: str) -> bool:
         return target == "running" and self._device.refuses_running_lock

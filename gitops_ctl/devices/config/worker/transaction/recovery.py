@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.access.netconf.client import NetconfRefused
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, UnusableResponse
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S
@@ -30,7 +30,7 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     report_restored,
     save_and_report,
 )
-from gitops_ctl.devices.drivers.base import ConfigSession
+from gitops_ctl.devices.drivers.base import ConfigSession, SessionKiller
 from gitops_ctl.devices.drivers.model import TransactionMode
 
 _GIVE_UP_S: Final = 120.0
@@ -114,6 +114,9 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
     # Read after the lock: once our earlier session is gone, none of its requests can still take effect.
     running = await state.read(session)
     is_timer_over = state.compute_overdue_s() >= state.options.margin_s
+    if is_timer_over and await _end_lost_session(state, session, holder, running):
+        holder = await _take_lock(state, session)
+        running = await state.read(session)
     if holder and holder == state.attempt.session_id and not (is_timer_over and state.is_old(running)):
         return _wait(state, TransactionReason.LOCK_HELD, f"the interrupted session {holder} still holds its lock")
     if state.attempt.step is TransactionStep.EDITING:
@@ -129,6 +132,25 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
     if has_candidate and not holder and isinstance(settled, TransactionOutcome) and settled.attempt is None:
         await discard_own_changes(state, session, await state.read(session))
     return settled
+
+
+async def _end_lost_session(
+    state: TransactionState, session: ConfigSession, holder: int, running: DatastoreSnapshot
+) -> bool:
+    """End the interrupted session if it is the `holder` of the lock, and return True if it was ended.
+
+    A device may not notice for hours that a connection is gone. A session that is halfway through a change is left.
+    """
+    if not holder or holder != state.attempt.session_id or not isinstance(session, SessionKiller):
+        return False
+    if not state.is_old(running) and not await state.is_new(running):
+        return False
+
+    with state.suppress(NetconfRefused, UnusableResponse, action="end the interrupted session"):
+        if await session.kill_own_session(holder):
+            state.note("ended the interrupted session", session=str(holder))
+            return True
+    return False
 
 
 async def _take_lock(state: TransactionState, session: ConfigSession) -> int:

@@ -242,6 +242,20 @@ async def test_D03_recovery_waits_while_the_lost_session_still_holds_its_locks(d
     assert ((await device.recover()).result, device.list_vlans()) == (TransactionResult.APPLIED, NEW)
 
 
+@pytest.mark.parametrize("request_name", ["edit-config", "commit"])
+@pytest.mark.parametrize("is_ours", [True, False])
+async def test_D03_after_the_timer_recovery_ends_the_lost_session_only_if_it_is_ours(device, request_name, is_ours):
+    device.server.inject(Fault("drop-after", on=request_name, keeps_session=True))
+    lost = (await device.apply()).attempt.session_id
+    assert "kill-session" not in device.server.requests
+    if not is_ours:  # a device numbers its sessions anew after a reload
+        device.server.session_users[lost] = "night-shift"
+
+    await device.clock.sleep(3600)
+    assert ((await device.recover()).attempt, device.list_vlans()) == (None, OLD)
+    assert (await device.apply()).reason is (TransactionReason.APPLIED if is_ours else TransactionReason.LOCK_HELD)
+
+
 async def test_a_commit_that_expired_while_the_worker_was_away_is_reported_and_not_sent_again(device):
     await kill_at(device, "after commit confirmed")
     await device.advance(device.clock.wall() + timedelta(hours=1))
