@@ -8,9 +8,9 @@ The read after a write also answers the notification of that write, so the task 
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 from contextlib import AsyncExitStack, contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
 from typing import Final
@@ -26,6 +26,7 @@ from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.history.model import HistoryDamaged, HistoryEntry, HistoryGap, StateOrigin, clean_text
 from gitops_ctl.devices.config.reasons import ConfigReason
@@ -34,6 +35,7 @@ from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependenci
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
 from gitops_ctl.devices.drivers.base import ChangeSession, digest_payload
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 log = structlog.get_logger(__name__)
 
@@ -285,8 +287,10 @@ class HistoryRecorder:
         except (ConfigBlocked, GitopsError, OSError):
             followed.users |= earlier
             # Drift is compared at once also while nothing can be stored.
-            if not write and (users := tuple(sorted(earlier - own))) and users != followed.changed_by:
-                self._note_change(name, followed, users)
+            if not write and earlier - own:
+                users = await self._mask_unrecorded(name, earlier - own)
+                if users != followed.changed_by:
+                    self._note_change(name, followed, users)
             raise
         followed.write, followed.problem, followed.read_at = None, None, began
         self._worker.count_result("history", True)
@@ -296,6 +300,14 @@ class HistoryRecorder:
             followed.is_pushed, self._unpushed[name] = True, None
         if entry is not None and entry.is_outside_change:
             self._note_change(name, followed, entry.origin.users)
+
+    async def _mask_unrecorded(self, name: str, users: set[str]) -> tuple[str, ...]:
+        """Mask the users of a change that could not be stored. If the Secrets are unknown, name nobody."""
+        with log_and_suppress(ConfigBlocked, GitopsError, OSError, action="mask the user names", device=name):
+            mask = SecretMask(await self._deps.fetch_mask_key())
+            mask.add_referenced((await self._fetch_origins(name)).values)
+            return _mask_users(users, mask)
+        return ()
 
     def _note_change(self, name: str, followed: _FollowedDevice, users: tuple[str, ...]) -> None:
         followed.changes, followed.changed_by = followed.changes + 1, users
@@ -352,7 +364,8 @@ class HistoryRecorder:
                 mask.remember(secret)
             content = device.driver.format_masked(running.payload, mask, profile)
             mask_again = partial(secrets.mask_stored, key=key, origin=origin)
-            return self._history.append(device.context.key, content, origin, self._worker.clock.wall(), mask_again)
+            masked = replace(origin, users=_mask_users(origin.users, mask))
+            return self._history.append(device.context.key, content, masked, self._worker.clock.wall(), mask_again)
 
         entry, followed.digest = await asyncio.to_thread(store), digest
         return entry
@@ -449,6 +462,11 @@ async def _pack(pack: Callable[[], Iterator[NamespacedName]]) -> float:
     while await asyncio.to_thread(next, devices, None):
         pass
     return _PACK_S
+
+
+def _mask_users(users: Iterable[str], mask: SecretMask) -> tuple[str, ...]:
+    """Return the sorted names, with a fingerprint in place of each one that the data takes from a Secret."""
+    return tuple(sorted(mask.format_masked(user) if mask.has_referenced(user) else user for user in users))
 
 
 def _is_lasting(error: Exception) -> bool:

@@ -11,6 +11,8 @@ from gitops_ctl.devices.config.history.model import HistoryDamaged
 from gitops_ctl.devices.config.history.states import StoredState, diff_states
 from gitops_ctl.devices.config.worker.recorder import POLL_S
 from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.secret_mask import is_masked
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.worker import COMMIT, CONFIGS, DEVICE, EVENTS, NAMESPACE, build_vlans, run_with_worker
@@ -259,3 +261,22 @@ def test_no_object_of_the_repository_has_a_secret_and_a_new_secret_is_a_change(t
     stored = b"".join(odb.read(oid)[1] for oid in odb)
     assert b"<name>admin</name>" in stored
     assert [word for word in (b"tulip", b"daisy", b"login-password") if word in stored] == []
+
+
+def test_a_user_name_from_a_secret_is_masked_as_the_author_of_a_change(tmp_path):
+    async def scenario(rig):
+        await rig.store_secret(name="passwords", user="tulip-user")
+        references = [{"pointer": "/aaa/usernames/0/name", "name": "passwords", "key": "user"}]
+        await rig.declare(
+            build_vlans(10) | {"aaa": {"usernames": [{"name": SECRET_PLACEHOLDER}]}}, secretRefs=references
+        )
+        await rig.wait_for_reason("InSync")
+        await rig.clock.sleep(30)
+        rig.set_vlan(10, "mine", user="tulip-user")
+        await rig.clock.sleep(30)
+        assert [
+            is_masked(user) for entry in list_entries(rig) for user in entry.origin.users if user != "operator"
+        ] == [True]
+        assert "tulip" not in rig.collect_output()
+
+    run(tmp_path, scenario)
