@@ -2,10 +2,11 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from typing import Final, TypeVar
 
 from gitops_ctl.app.logins.stored import StoredLogin
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
@@ -14,6 +15,7 @@ from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.drivers.importing import load_importer, read_whole_device
+from gitops_ctl.devices.onboarding.host_keys import scan_host_key
 from gitops_ctl.devices.onboarding.login_gate import LoginGate
 
 T = TypeVar("T")
@@ -42,8 +44,23 @@ async def try_logins(
         await visit(first := waiting.pop(0))
         if isinstance(results[first.name], LoginRejected | LoginUnanswered | LoginHeld):
             return results
+        if len(results) == 1 and isinstance(results[first.name], Unavailable):
+            # A whole site may be down, and each of its devices would cost a timeout.
+            results.update(await _find_unreachable(waiting))
+            waiting = [endpoint for endpoint in waiting if endpoint.name not in results]
     await asyncio.gather(*map(visit, waiting))
     return results
+
+
+async def _find_unreachable(endpoints: Sequence[SshEndpoint]) -> dict[str, Unavailable]:
+    """Connect to the devices in parallel without logging in, and return the errors of those that do not answer."""
+    loop = asyncio.get_running_loop()
+    pool = ThreadPoolExecutor(_PARALLEL)
+    try:
+        found = await asyncio.gather(*(loop.run_in_executor(pool, scan_host_key, item) for item in endpoints))
+    finally:
+        pool.shutdown(wait=False, cancel_futures=True)
+    return {item.name: error for item, error in zip(endpoints, found, strict=True) if isinstance(error, Unavailable)}
 
 
 async def try_new_logins(

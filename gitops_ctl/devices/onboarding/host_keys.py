@@ -70,7 +70,7 @@ def scan_host_keys(
     results: list[HostKey | GitopsError] = []
     pool = ThreadPoolExecutor(parallel)
     try:
-        for result in pool.map(_scan, servers):
+        for result in pool.map(scan_host_key, servers):
             results.append(result)
             progress.update("fetching host keys", done=len(results), total=len(servers))
     finally:
@@ -78,7 +78,8 @@ def scan_host_keys(
     return results
 
 
-def _scan(server: SshEndpoint) -> HostKey | GitopsError:
+def scan_host_key(server: SshEndpoint) -> HostKey | GitopsError:
+    """Connect without logging in, and return the server's host key or the error. It blocks."""
     limits = NetconfLimits()
     wanted = replace(server, host_keys=(*server.host_keys, *_ANY_KEY))
     connection = SshConnection(wanted, tcp_s=limits.tcp_s, step_s=limits.hello_s)

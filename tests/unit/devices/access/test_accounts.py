@@ -1,20 +1,25 @@
 """An account that locks at its third failure in a row stays unlocked."""
 
 import asyncio
+import socket
+import threading
 from collections import Counter
 from dataclasses import replace
 
 import pytest
 
 from gitops_ctl.api.names import LOGIN_RECORD_SECRET
+from gitops_ctl.app.logins import probe
 from gitops_ctl.app.logins.probe import confirm_access, try_logins, try_new_logins
 from gitops_ctl.app.logins.stored import StoredLogin
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.command_client import CommandClient
 from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.shell import SshShell
+from gitops_ctl.devices.onboarding.host_keys import scan_host_key
 from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -214,3 +219,21 @@ async def test_netconf_commands_the_shell_and_device_login_share_one_count_over_
 
             changes = [(stored, Login("ops", "newer")) for stored, _ in changes]
             assert list((await try_new_logins(changes, site.start_guard())).values()) == [None] * 4
+
+
+@pytest.mark.slow
+async def test_after_an_unreachable_first_switch_a_command_connects_to_the_others_together(monkeypatch):
+    together = threading.Barrier(3, timeout=20)
+
+    def scan(endpoint):
+        together.wait()
+        return scan_host_key(endpoint)
+
+    monkeypatch.setattr(probe, "scan_host_key", scan)
+    with SwitchServer() as server, socket.socket() as closed:
+        closed.bind((server.address, 0))
+        reachable = server.add(SimulatedSwitch("up"))
+        down = [replace(reachable, name=f"down-{number}", port=closed.getsockname()[1]) for number in range(3)]
+        results = await try_logins([*down, reachable], confirm_access)
+    assert results.pop("up") is None
+    assert list(map(type, results.values())) == [Unavailable] * 3
