@@ -15,6 +15,7 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app.changes.cluster_view import ClusterView
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
 from gitops_ctl.core.repository.store import ObjectStore
@@ -42,6 +43,7 @@ _DEVICE_REASONS: Final = frozenset(
         GrantReason.DEVICE_NOT_MANAGED,
         TransactionReason.NOT_WRITABLE,
         TransactionReason.UNREACHABLE,
+        ErrorCode.DEVICE_CREDENTIAL_REFUSED.reason,
     }
 )
 """Causes that no change of the configuration ends."""

@@ -44,7 +44,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.verdict import judge_device
-from gitops_ctl.devices.config.objects import find_device_configs
+from gitops_ctl.devices.config.objects import find_device_configs, find_similar_device
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube.discovery import RestMapper
 
@@ -166,6 +166,10 @@ def _select_device(name: str, target: ClusterTarget, form: OutputFormat, *, hint
     wanted = build_object_name(name)
     configs = run_with_client(target, lambda api: find_device_configs(api, target.namespace, wanted)) if wanted else []
     if not configs:
+        if wanted and (
+            similar := run_with_client(target, lambda api: find_similar_device(api, target.namespace, wanted))
+        ):
+            hint = f"did you mean the device {similar}?"
         raise Refused(f"{name!r} is not a device, a reason, a phase or an error code", code=ErrorCode.USAGE, hint=hint)
     if len(configs) > 1 and not form.is_table:
         hint = f"name one: {format_list([str(config) for config in configs])}"

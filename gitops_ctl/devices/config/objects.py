@@ -6,6 +6,7 @@ from an older release has only that kind.
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext, suppress
+from difflib import get_close_matches
 from typing import TYPE_CHECKING, Final, TypeVar, cast
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -57,6 +58,12 @@ async def find_device_configs(client: "KubeClient", namespace: str, name: str) -
         client, namespace, keep=lambda obj: (ObjectId.from_object(obj), view_config(obj).spec.device_ref.name)
     )
     return sorted(key for key, device in found if name in (key.name, device))
+
+
+async def find_similar_device(client: "KubeClient", namespace: str, name: str) -> str:
+    """Return the configured device whose name is closest to a mistyped one, or "" if none is close."""
+    devices = await list_configs(client, namespace, keep=lambda obj: view_config(obj).spec.device_ref.name)
+    return next(iter(get_close_matches(name, devices, n=1, cutoff=0.75)), "")
 
 
 def view_config(obj: JsonObject | None) -> IOSXEConfig:

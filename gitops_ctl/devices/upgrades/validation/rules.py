@@ -237,8 +237,8 @@ def _check_duplicate_chassis(documents: Sequence[Document], namespace: str) -> I
         other = first.setdefault(identity, document) if identity else document
         if other is not document:
             message = (
-                f"{other.id} also has the physical identity {identity}: neither can join a rollout unless one of "
-                "them is retired"
+                f"{other.id} also has the physical identity {identity}: the one that is added later is rejected, "
+                "unless the other is retired"
             )
             diagnostic = ObjectDiagnostic(
                 ErrorCode.PHYSICAL_IDENTITY_INVALID, message, "/spec/physicalIdentity", severity="warning"

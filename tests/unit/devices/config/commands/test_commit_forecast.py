@@ -97,6 +97,10 @@ def show(result):
             build_view({"conditions": [{"type": "Ready", "status": "False", "reason": "DeviceUnreachable"}]}),
             "DeviceUnreachable",
         ),
+        (
+            build_view({"conditions": [{"type": "Ready", "status": "False", "reason": "DeviceCredentialRefused"}]}),
+            "DeviceCredentialRefused",
+        ),
         (build_view(a_waiting_write(consentsNeeded=["MassRemoval"])), "ConsentRequired"),
         (build_view(devices={B: a_device("b"), C: a_device("c")}), "DeviceNotFound"),
     ],

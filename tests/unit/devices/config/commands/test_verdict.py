@@ -113,8 +113,8 @@ def run_explain(monkeypatch, tmp_path, capsys):
     async def find(path):
         return config if path.endswith("/iosxeconfigs/access-1") else None
 
-    async def collect(_path, **_options):
-        return SimpleNamespace(items=[])
+    async def collect(path, *, keep, **_options):
+        return SimpleNamespace(items=[keep(config)] if path.endswith("/iosxeconfigs") else [])
 
     async def fetch_details(_target, *, object_id, **_options):
         return explain._LiveDetails({"object": str(object_id), "live": "present"}, config, {})
@@ -140,3 +140,9 @@ def test_explain_of_a_device_names_its_kubernetes_object_only_on_request(run_exp
 def test_explain_of_an_unknown_word_still_suggests_a_reason(run_explain):
     code, out = run_explain("ManagmentPathLost")
     assert (code, "GC9002" in out, "ManagementPathLost" in out) == (1, True, True)
+
+
+@pytest.mark.parametrize("name", ["acess-1", "device/acess-1"])
+def test_explain_suggests_the_device_after_a_typo(run_explain, name):
+    code, out = run_explain(name)
+    assert (code, "access-1" in out) == (1, True)
