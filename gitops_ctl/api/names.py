@@ -129,6 +129,12 @@ REQUEST_WITHOUT_RETRY: Final = "follow-"
 REQUEST_FOR_SECRET: Final = f"{REQUEST_WITHOUT_RETRY}secret-"
 """Prefix of such a request to a device configuration, after a Secret that it uses has changed."""
 
+RETRY_FOR_SECRET: Final = "secret-"  # noqa: S105  a prefix
+"""Prefix of a request with a retry, which has replaced a request for a secret that is not sent yet."""
+
+REQUEST_NOT_COMPARED: Final = "-not-compared"
+"""Added to such a request in the status, while it is answered but the device was not compared with the secret."""
+
 REQUEST_WITH_LOGIN: Final = "-retry-login"
 """Suffix of a request to a device configuration that also allows one login with a rejected password."""
 

@@ -30,6 +30,7 @@ from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
 from gitops_ctl.devices.config.worker.step_records import StepFiles
+from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles
 from gitops_ctl.devices.config.worker.undo import UndoFiles
 from gitops_ctl.devices.config.worker.worker import ConfigWorker
@@ -205,6 +206,7 @@ class NetworkPlane:
             events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
             steps=StepFiles(volume / "steps"),
             undo_files=UndoFiles(volume / "undo"),
+            takeovers=Takeovers(volume / "ownership"),
             known_secrets=KnownSecretFiles(volume / "known-secrets"),
             transcripts=TranscriptFiles(volume / "transcripts"),
             load_mask_key=key.load,

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
-from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.names import REQUEST_NOT_COMPARED, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
@@ -138,7 +138,7 @@ def judge_write(
         return LoginState(LoginResult.WRITING, "it is being written")
     if config.is_settled:
         return _judge_save(config)
-    is_request_open = config.request != (status.last_handled_reconcile_at or "")
+    is_request_open = config.request != (status.last_handled_reconcile_at or "").removesuffix(REQUEST_NOT_COMPARED)
     if is_request_open and not config.request.startswith(REQUEST_WITHOUT_RETRY):
         return LoginState(LoginResult.PLANNING, "the worker has not read it again yet")
     obstacle = _find_obstacle(config, is_opted_in=is_opted_in)

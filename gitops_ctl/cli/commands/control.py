@@ -9,7 +9,14 @@ from typing import TYPE_CHECKING
 
 import click
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITH_LOGIN
+from gitops_ctl.api.names import (
+    ANNOTATION_OWNER_ID,
+    ANNOTATION_REQUESTED_AT,
+    CLI_MANAGER,
+    REQUEST_NOT_COMPARED,
+    REQUEST_WITH_LOGIN,
+    RETRY_FOR_SECRET,
+)
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async, run_with_client
 from gitops_ctl.cli.kinds import (
@@ -212,27 +219,40 @@ def _is_writing(config: JsonObject) -> bool:
     return phase in ("Applying", "Verifying") or reason in ("SlotPending", "Progressing", "TaskRunning")
 
 
+async def _lacks_secret(client: "KubeClient", ref: ObjectRef) -> bool:
+    if ref.kind not in DEVICE_CONFIGS:
+        return False
+    from gitops_ctl.devices.config.explain.live_config import LiveConfig  # noqa: PLC0415 - slow to import
+
+    return LiveConfig(await client.get(ref.path)).lacks_secret
+
+
 async def _request_reconcile(
     target: ClusterTarget, *, ref: ObjectRef, limit_s: float, clock: Clock, retry_login: bool = False
 ) -> int:
     token = make_request_token(clock)
     if retry_login:
         token += REQUEST_WITH_LOGIN
-    body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     handled = None
     async with connect(target) as client, suggest_existing_names(client, ref):
+        if await _lacks_secret(client, ref):
+            token = RETRY_FOR_SECRET + token  # `follow` finds a secret that is not sent yet by its request
+        body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
         await client.patch_merge(ref.path, body, manager=CLI_MANAGER)
         echo(f"{_format_name(ref)} requested")
         deadline_s = clock.boot_s() + limit_s
         while limit_s and clock.boot_s() < deadline_s:
             obj = await client.get(ref.path)
             status = get_object(obj, "status")
-            handled = obj if get_str(status, "lastHandledReconcileAt") == token else None
+            handled = (
+                obj if get_str(status, "lastHandledReconcileAt") in (token, token + REQUEST_NOT_COMPARED) else None
+            )
             if handled is not None and not (ref.kind in _WORKERS and _is_writing(handled)):
                 break
             await clock.sleep(_POLL_S)
     if handled is not None:
-        echo(f"{_format_name(ref)} reconciled")
+        if ref.kind not in DEVICE_CONFIGS or get_str(get_ready_condition(handled), "status") != "False":
+            echo(f"{_format_name(ref)} reconciled")
         return _report_outcome(handled, ref)
     if limit_s:
         raise TransientError(

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE
+from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, REQUEST_FOR_SECRET, RETRY_FOR_SECRET
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app.changes.device_files import plan_opt_ins
 from gitops_ctl.app.changes.secret_values import store_value
@@ -158,8 +158,12 @@ class LoginRotation:
         namespace = self._store.namespace
         configs = [self._configs[name] for name in self._plan.written if not self._configs[name].is_settled]
         stopped = [item for item in configs if self._plan.written[item.device] in item.keys]
-        paths = [DEVICE_CONFIGS[item.kind].path(namespace, item.name) for item in stopped]
-        await request_comparisons(client, paths, make_request_token(client.clock))
+        for item in stopped:
+            token = make_request_token(client.clock)
+            if item.request.startswith((REQUEST_FOR_SECRET, RETRY_FOR_SECRET)):
+                token = RETRY_FOR_SECRET + token
+            await request_comparisons(client, [DEVICE_CONFIGS[item.kind].path(namespace, item.name)], token)
+
         owners = {NamespacedName(namespace, name): self._configs[name].sync for name in self._plan.written}
         device_syncs = await list_owners(client, DEVICE, namespace)
         holds = await fetch_holds(client, {key: (sync, device_syncs.get(key)) for key, sync in owners.items()})

@@ -134,6 +134,7 @@ async def test_the_manager_starts_without_the_crd_and_only_its_controller_needs_
 @pytest.mark.parametrize(("limit_s", "note"), [(30, ""), (0.3, "Progressing")], ids=["finished", "still-writing"])
 def test_reconcile_waits_for_the_write_that_follows_the_check(monkeypatch, capsys, limit_s, note):
     steps = [
+        ("Drifted", "Drifted"),
         ("Drifted", "SlotPending"),
         ("Drifted", "Progressing"),
         ("Applying", "Editing"),
@@ -142,6 +143,8 @@ def test_reconcile_waits_for_the_write_that_follows_the_check(monkeypatch, capsy
     ]
 
     class Worker:
+        token = ""
+
         async def patch_merge(self, path, body, manager):
             (self.token,) = body["metadata"]["annotations"].values()
 
@@ -156,7 +159,7 @@ def test_reconcile_waits_for_the_write_that_follows_the_check(monkeypatch, capsy
     monkeypatch.setattr(control, "connect", lambda _target: nullcontext(Worker()))
     run_virtually(request())
     output = capsys.readouterr()
-    assert "reconciled" in output.out
+    assert ("reconciled" in output.out) == (not note)
     assert re.findall(r"not Ready: (\w+)", output.err) == note.split()
 
 
@@ -167,6 +170,8 @@ def test_reconcile_finds_a_device_by_its_name(monkeypatch, capsys, name, code):
     class Cluster:
         async def find(self, wanted):
             return a_config(metadata={"name": "access-1", "namespace": "campus"}) if wanted == path else None
+
+        get = find
 
         async def collect(self, _path, **_options):
             return SimpleNamespace(items=[])

@@ -16,7 +16,7 @@ from gitops_ctl.api.base import Model
 from gitops_ctl.api.cisco.iosxe_config_status import DriftStatus, Grant, Outcome, PublishedPlan
 from gitops_ctl.api.cisco.network_checks import UndoStatus
 from gitops_ctl.api.fields import ConditionEntry
-from gitops_ctl.api.names import REQUEST_FOR_SECRET
+from gitops_ctl.api.names import REQUEST_FOR_SECRET, RETRY_FOR_SECRET
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.conditions import get_condition
@@ -36,8 +36,8 @@ def is_present(part: Model | None) -> bool:
 
 
 def has_secret_request(config: JsonObject) -> bool:
-    """Return True if a configuration's reconcile request annotation was set by `gitops-ctl secret`."""
-    return get_reconcile_request(config).startswith(REQUEST_FOR_SECRET)
+    """Return True if a configuration's reconcile request annotation has the mark of `gitops-ctl secret`."""
+    return get_reconcile_request(config).startswith((REQUEST_FOR_SECRET, RETRY_FOR_SECRET))
 
 
 class LiveConfig:

@@ -452,7 +452,7 @@ class ConfigPipeline:
     async def _access_device(self) -> AsyncIterator[DeviceAccess]:
         store = self._store
         async with access_device(self._deps, self._device_key, driver_name=store.driver) as device:
-            if store.is_requested and store.request.endswith(REQUEST_WITH_LOGIN):
+            if store.is_retry_requested and store.request.endswith(REQUEST_WITH_LOGIN):
                 device.context.allow_one_login(device.endpoint, store.request)
             yield device
 

@@ -11,6 +11,7 @@ from contextlib import ExitStack, closing
 from typing import Final
 
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.worker.decision import (
     describe_grant,
@@ -100,6 +101,9 @@ class ConfigReconciler:
         schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
         delay_s = await ConfigPipeline(self._deps, store, schedule, self._executor, self._recorder).run()
         schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
+
+        if context and context.device and (chassis := get_str(context.device.spec, "physicalIdentity")):
+            self._deps.takeovers.keep_copy(key.name, store.uid, store.status, chassis=chassis)
         return delay_s
 
 

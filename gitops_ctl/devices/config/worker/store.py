@@ -17,7 +17,9 @@ from gitops_ctl.api.names import (
     ANNOTATION_TAKES_OVER,
     FIELD_MANAGER_DEVICE_WORKER,
     REQUEST_FOR_SECRET,
+    REQUEST_NOT_COMPARED,
     REQUEST_WITHOUT_RETRY,
+    RETRY_FOR_SECRET,
 )
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.view import get_json
@@ -102,6 +104,8 @@ class ConfigStore:
     @property
     def is_retry_requested(self) -> bool:
         """True if an unhandled `requested-at` annotation also asks to send a failed write again."""
+        if self._handled_request == self._first_request + REQUEST_NOT_COMPARED:
+            return False
         return self.is_requested and not self._first_request.startswith(REQUEST_WITHOUT_RETRY)
 
     @property
@@ -146,6 +150,8 @@ class ConfigStore:
             former, deps = NamespacedName(self.key.namespace, name), self._deps
             device = self.spec.device_ref.name
             await self.update(await deps.takeovers.fetch_status(self._client, former, uid, self.status, device=device))
+            if self.status.ownership:
+                deps.takeovers.remove_copy(name, uid)
             await deps.remember_secrets(device, await deps.remember_secrets(name, ()))
 
     async def fetch_hold(self) -> WriteHold | None:
@@ -185,6 +191,9 @@ class ConfigStore:
         """
         if self._first_request.startswith(REQUEST_FOR_SECRET):
             await self.update(self.apply_readiness(status, readiness))
+        elif self._first_request.startswith(RETRY_FOR_SECRET) and self.is_requested and not self.is_request_postponed:
+            answer = {"last_handled_reconcile_at": self._first_request + REQUEST_NOT_COMPARED}
+            await self.update(self.apply_readiness(status.model_copy(update=answer), readiness))
         else:
             await self.report(status, readiness)
 

@@ -5,10 +5,13 @@ values that Git has replaced, and would send each secret and CLI block again.
 
 The Sync creates the new object and then deletes the former one, so the worker may find it gone. The deletion is in the
 foreground, which makes the watch deliver the object once more. `Takeovers` keeps that last status for a while.
+A worker that is down misses that event, so it also keeps a copy of each record on its volume.
 """
 
-from typing import Final
+from pathlib import Path
+from typing import Any, Final
 
+import msgspec
 import structlog
 
 from gitops_ctl.api.base import parse
@@ -16,6 +19,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.lru import LruCache
+from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.objects import fetch_config, view_config
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked
@@ -37,11 +41,46 @@ _KEPT_BYTES: Final = 4 * 2**20
 _WATCH_LAG_S: Final = 2.0
 
 
+class _RecordCopy(msgspec.Struct, frozen=True):
+    """The record of the configuration with this UID, which is valid only for this chassis."""
+
+    uid: str
+    chassis: str
+    record: dict[str, Any]
+
+
 class Takeovers:
     """Keeps the ownership and CLI state of recently deleted configurations, for the objects of renamed devices."""
 
-    def __init__(self) -> None:
+    def __init__(self, directory: Path) -> None:
         self._deleted: LruCache[str, JsonObject] = LruCache(_KEPT_BYTES)
+        self._directory = directory
+        self._copied: dict[str, int] = {}
+
+    def keep_copy(self, name: str, uid: str, status: IOSXEConfigStatus, *, chassis: str) -> None:
+        """Copy the record of a configuration to the volume, if it has changed."""
+        version = hash((uid, chassis, status.ownership, status.last_applied_hash, status.unsaved, str(status.cli)))
+        if self._copied.get(name) == version or not (status.ownership or status.cli or name in self._copied):
+            return
+
+        copy = _RecordCopy(uid, chassis, dict(_select_record({"status": status.to_dict()})))
+        with log_and_suppress(OSError, action="copy the ownership record", device=name):
+            self._directory.mkdir(mode=0o700, exist_ok=True)
+            # In place: after a failed write, an unreadable copy is safer than an outdated one.
+            (self._directory / name).write_bytes(msgspec.json.encode(copy))
+            self._copied[name] = version
+
+    def remove_copy(self, name: str, uid: str) -> None:
+        """Remove a copy that was taken over, because it is outdated from now on."""
+        if self._read_copy(name, uid) is not None:
+            with log_and_suppress(OSError, action="remove the ownership record", device=name):
+                (self._directory / name).unlink()
+
+    def _read_copy(self, name: str, uid: str) -> _RecordCopy | None:
+        with log_and_suppress(OSError, msgspec.DecodeError, action="read the ownership record", device=name):
+            copy = msgspec.json.decode((self._directory / name).read_bytes(), type=_RecordCopy)
+            return copy if copy.uid == uid else None
+        return None
 
     def note_event(self, obj: JsonObject) -> None:
         """If a watched configuration is being deleted, keep the ownership and CLI state from its status, by its UID."""
@@ -74,7 +113,12 @@ class Takeovers:
             self._deleted.put(uid, record := _select_record(obj), weight=len(str(record)))
         elif self._deleted.get(uid) is None:
             await client.clock.sleep(_WATCH_LAG_S)
-        if (found := self._deleted.get(uid)) is None:
+
+        found = self._deleted.get(uid)
+        if found is None and (copy := self._read_copy(former.name, uid)):
+            declared = await _fetch_device(client, former._replace(name=device))
+            found = copy.record if get_str(declared, "spec", "physicalIdentity") == copy.chassis else EMPTY
+        if found is None:
             log.warning("the record under the former name is lost", former=former.name)
             found = self._deleted.put(uid, EMPTY)
         return parse(IOSXEConfigStatus, {**status.to_dict(), **found})
@@ -82,13 +126,17 @@ class Takeovers:
 
 async def _is_other_chassis(client: KubeClient, former: NamespacedName, device: str) -> bool:
     """Return True if the former device exists, and is another chassis than `device`."""
-    before, after = [await client.find(DEVICE.path(former.namespace, name)) for name in (former.name, device)]
-    if after is None:
-        raise ConfigBlocked(
-            ConfigReason.DEVICE_NOT_FOUND, f"the device {device} does not exist yet", retry_s=CLUSTER_RETRY_S
-        )
+    before = await client.find(DEVICE.path(*former))
+    after = await _fetch_device(client, former._replace(name=device))
     field = "physicalIdentity" if get_str(after, "spec", "physicalIdentity") else "address"
     return before is not None and get_str(before, "spec", field) != get_str(after, "spec", field)
+
+
+async def _fetch_device(client: KubeClient, key: NamespacedName) -> JsonObject:
+    if (device := await client.find(DEVICE.path(*key))) is None:
+        message = f"the device {key.name} does not exist yet"
+        raise ConfigBlocked(ConfigReason.DEVICE_NOT_FOUND, message, retry_s=CLUSTER_RETRY_S)
+    return device
 
 
 def _select_record(obj: JsonObject) -> JsonObject:

@@ -16,7 +16,7 @@ import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.api.cisco.network_checks import NetworkChecks
-from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.names import REQUEST_NOT_COMPARED, REQUEST_WITHOUT_RETRY, RETRY_FOR_SECRET
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, NotFound
 from gitops_ctl.core.json_value import get_str
@@ -469,6 +469,8 @@ class DeviceWriter:
         # One that asks for no retry stays open, because this write may not have had the secret that it announces.
         is_open = store.request.startswith(REQUEST_WITHOUT_RETRY) and store.has_newer_request
         update = {} if is_open else {"last_handled_reconcile_at": store.request or None}
+        if store.has_newer_request and store.request.startswith(RETRY_FOR_SECRET):
+            update = {"last_handled_reconcile_at": store.request + REQUEST_NOT_COMPARED}
         if is_retry_postponed(write, status):
             store.is_request_postponed, update = True, {"last_handled_reconcile_at": None}
         # A save that failed is tried again through `status.unsaved`, which does not hold up later changes.

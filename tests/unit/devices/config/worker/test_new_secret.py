@@ -1,12 +1,17 @@
 """The value that `gitops-ctl secret` stores is sent at once, and no status passes before the device has it."""
 
+from contextlib import nullcontext
+
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
 from gitops_ctl.app.status.configs import summarize_config
+from gitops_ctl.cli.commands import control
+from gitops_ctl.cli.kinds import IOSXE_CONFIG, ObjectRef
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.progress import CommitStage, assess_secret_progress
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
-from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
+from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
 
 USER = {"aaa": {"usernames": [{"name": "backup", "secret": SECRET_PLACEHOLDER}]}}
 REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "backup"}]
@@ -100,5 +105,25 @@ def test_a_value_that_a_commit_has_waited_for_is_pending_until_that_commit_is_wr
             assert (await observe(rig))[0] == "False" or "tulip-two" in rig.read_xml()
             await rig.clock.sleep(0.2)
         assert (await observe(rig))[0] == "True"
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_reconcile_reports_a_device_that_is_away_and_leaves_its_secret_pending(tmp_path, monkeypatch):
+    async def scenario(rig):
+        await prepare(rig)
+        rig.is_away = True
+        await rotate(rig)
+        monkeypatch.setattr(control, "connect", lambda _target: nullcontext(rig.admin))
+        ref = ObjectRef(IOSXE_CONFIG, NAMESPACE, DEVICE)
+        for _ in range(2):
+            assert await control._request_reconcile(None, ref=ref, limit_s=10, clock=rig.clock) == 1
+            assert LiveConfig(await rig.admin.get(ref.path)).has_unsent_secret
+
+        rig.is_away = False
+        rig.switch.inject(Fault("refuse", "edit-config", tag="bad-element"))
+        await rig.wait_for_reason("EditRefused", within_s=400)
+        assert await control._request_reconcile(None, ref=ref, limit_s=30, clock=rig.clock) == 0
+        assert (await observe(rig), "tulip-two" in rig.read_xml()) == (("True", CommitStage.APPLIED), True)
 
     run_with_worker(tmp_path, scenario)

@@ -48,6 +48,24 @@ def test_a_renamed_object_sends_nothing_again_and_removes_what_the_former_one_wr
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.parametrize("device", [DEVICE, "other"])
+def test_a_rename_while_the_worker_is_down_keeps_the_record_for_the_same_chassis(tmp_path, device):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10, 20))
+        await rig.wait_for_reason("InSync")
+        await rig.stop()
+        await rig.add_switch("other")
+        old = await rig.admin.get(f"{rig.configs}/{DEVICE}")
+        await rig.admin.delete(f"{rig.configs}/{DEVICE}")
+        new = a_config("new", metadata={"annotations": {ANNOTATION_TAKES_OVER: f"{DEVICE}/{old['metadata']['uid']}"}})
+        await rig.admin.create(rig.configs, {**new, "spec": {**new["spec"], "deviceRef": {"name": device}}})
+        rig.start()
+        status = await rig.wait_for(lambda status: "lastDeviceCheck" in status, name="new")
+        assert (status.get("ownership") == old["status"]["ownership"]) == (device == DEVICE)
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_another_object_with_the_former_name_is_not_taken_over(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10))
