@@ -148,7 +148,9 @@ def _format_device_state(explanation: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def _format_verdict(state: str, part: JsonObject) -> str:
-    return ": ".join(filter(None, (f"{state} {get_str(part, 'reason')}".strip(), get_str(part, "message"))))
+    if (reason := get_str(part, "reason")) != state:
+        state = f"{state} {reason}".strip()
+    return ": ".join(filter(None, (state, get_str(part, "message"))))
 
 
 def _format_counts(part: JsonObject) -> str:

@@ -13,6 +13,7 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.app.status.configs import is_config_pending, summarize_config
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import explain, status
+from gitops_ctl.cli.config_status import format_config_explanation
 from gitops_ctl.cli.main import cli, run
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.next_step import FILE
@@ -146,3 +147,8 @@ def test_explain_of_an_unknown_word_still_suggests_a_reason(run_explain):
 def test_explain_suggests_the_device_after_a_typo(run_explain, name):
     code, out = run_explain(name)
     assert (code, "access-1" in out) == (1, True)
+
+
+def test_explain_names_a_reason_that_equals_the_result_once():
+    rows = format_config_explanation({"outcome": {"result": "Applied", "reason": "Applied", "message": "done"}})
+    assert dict(rows)["outcome"] == "Applied: done"
