@@ -23,7 +23,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, TerminalError
 from gitops_ctl.core.host_key import HostKey, find_pinned_keys
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
-from gitops_ctl.devices.access.accounts.turns import LoginTurns
+from gitops_ctl.devices.access.accounts.model import LoginTurns
 
 NETCONF_PORT: Final = 830
 SSH_PORT: Final = 22

@@ -2,9 +2,10 @@
 
 import asyncio
 import math
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Coroutine
+from concurrent.futures import Future
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Any, Final, TypeVar
 from weakref import WeakValueDictionary
 
 from gitops_ctl.core.clock import Clock
@@ -12,11 +13,14 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.periodic import wait_for_event
+from gitops_ctl.devices.access.accounts.model import LoginAnswer, LoginTurn
 from gitops_ctl.devices.access.accounts.plan import LoginAction, LoginRequest, list_holding_failures, plan_login
 from gitops_ctl.devices.access.accounts.record import Rejection, Trial, fingerprint_password
 from gitops_ctl.devices.access.accounts.store import REFRESH_S, AccountStore
-from gitops_ctl.devices.access.accounts.turns import LoginAnswer, LoginHeld, LoginTurn
+from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.credentials import Login
+
+T = TypeVar("T")
 
 _PROOF_S: Final = 1.0
 """For this long after a success, logins do not wait for each other. The next group starts with one login again."""
@@ -55,7 +59,7 @@ class AccountMember:
     """The stored login of one device, as a user of its account. `server` is that device or its jump host."""
 
     def __init__(self, account: Account, login: Login, *, device: str, server: str) -> None:
-        self.loop = asyncio.get_running_loop()
+        self._loop = asyncio.get_running_loop()
         self.account = account
         self.device = device
         self.server = server
@@ -74,6 +78,10 @@ class AccountMember:
     @property
     def is_held(self) -> bool:
         return all(self._list_holding_failures(password) for password in self.passwords)
+
+    def submit(self, call: Coroutine[Any, Any, T]) -> Future[T]:
+        """Start `begin` or `finish` from another thread."""
+        return asyncio.run_coroutine_threadsafe(call, self._loop)
 
     def require_try_left(self) -> None:
         """Raise LoginHeld if this process knows that the account has no try left."""

@@ -3,18 +3,15 @@
 It asks when it is connected and has verified the server. So a device that is unreachable delays no other.
 """
 
-import asyncio
-import enum
 import threading
 from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import wait
 from contextlib import asynccontextmanager, contextmanager
-from dataclasses import dataclass
-from typing import Final, Protocol
+from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Unavailable
-from gitops_ctl.devices.access.accounts.record import Trial
+from gitops_ctl.devices.access.accounts.model import LoginAnswer, LoginTurn, LoginTurns
 
 _ABORT_POLL_S: Final = 0.2
 _REPORT_S: Final = 5.0
@@ -24,43 +21,6 @@ class LoginHeld(BlockedError):
     """The password was not sent, because one more failure could lock the account."""
 
     code = ErrorCode.DEVICE_CREDENTIAL_REFUSED
-
-
-class LoginAnswer(enum.Enum):
-    """What a login showed about its password."""
-
-    UNKNOWN = enum.auto()
-    ACCEPTED = enum.auto()
-    REJECTED = enum.auto()
-
-
-@dataclass(slots=True)
-class LoginTurn:
-    """The permission to send the password with this fingerprint once. The transport sets `answer`."""
-
-    password: str = ""
-    sent_at: float = 0.0
-    trial: Trial | None = None
-    is_announced: bool = False
-    answer: LoginAnswer = LoginAnswer.UNKNOWN
-
-
-class LoginTurns(Protocol):
-    """Gives one device its turns. `AccountMember` implements and documents it."""
-
-    loop: asyncio.AbstractEventLoop
-
-    async def begin(self) -> LoginTurn: ...
-
-    async def finish(self, turn: LoginTurn) -> None: ...
-
-    async def count_rejection(self) -> None: ...
-
-    def require_try_left(self) -> None: ...
-
-    def allow_one_try(self) -> None: ...
-
-    def expect_password_change(self) -> None: ...
 
 
 @asynccontextmanager
@@ -84,7 +44,7 @@ def take_turn_in_thread(turns: LoginTurns | None, aborted: threading.Event) -> I
         yield LoginTurn()
         return
 
-    begun = asyncio.run_coroutine_threadsafe(turns.begin(), turns.loop)
+    begun = turns.submit(turns.begin())
     while not wait([begun], _ABORT_POLL_S).done:
         if aborted.is_set() and begun.cancel():
             raise Unavailable("the connection attempt was aborted", code=ErrorCode.NETCONF_UNAVAILABLE)
@@ -93,6 +53,6 @@ def take_turn_in_thread(turns: LoginTurns | None, aborted: threading.Event) -> I
     try:
         yield turn
     finally:
-        finished = asyncio.run_coroutine_threadsafe(turns.finish(turn), turns.loop)
+        finished = turns.submit(turns.finish(turn))
         if turn.is_announced or turn.answer is LoginAnswer.REJECTED:
             wait([finished], _REPORT_S)  # a command may exit next

@@ -16,7 +16,8 @@ from typing import TYPE_CHECKING, Final, Protocol, TypeVar
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import InternalError
-from gitops_ctl.devices.access.accounts.turns import LoginAnswer, take_turn
+from gitops_ctl.devices.access.accounts.model import LoginAnswer
+from gitops_ctl.devices.access.accounts.turns import take_turn
 from gitops_ctl.devices.access.gnoi.channel import CONNECT_S, PROBE_S, GnoiUnavailable, open_gnoi_channel
 from gitops_ctl.devices.access.gnoi.errors import (
     UNAUTHENTICATED,

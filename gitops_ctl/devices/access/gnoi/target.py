@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat,
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.devices.access.accounts.turns import LoginTurns
+from gitops_ctl.devices.access.accounts.model import LoginTurns
 from gitops_ctl.devices.access.credentials import Login
 
 TLS_PORT: Final = 9339

@@ -18,7 +18,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Unavailable, caused_by
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.devices.access.accounts.turns import LoginAnswer, take_turn_in_thread
+from gitops_ctl.devices.access.accounts.model import LoginAnswer
+from gitops_ctl.devices.access.accounts.turns import take_turn_in_thread
 from gitops_ctl.devices.access.credentials import LoginRejected, SshEndpoint
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered
 from gitops_ctl.devices.access.netconf.ssh_login import LoginDenied, PasswordRejected, log_in

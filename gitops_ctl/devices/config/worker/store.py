@@ -149,8 +149,9 @@ class ConfigStore:
         if is_subdomain(name) and uid and self.status.last_device_check is None and not self.status.ownership:
             former, deps = NamespacedName(self.key.namespace, name), self._deps
             device = self.spec.device_ref.name
-            await self.update(await deps.takeovers.fetch_status(self._client, former, uid, self.status, device=device))
-            if self.status.ownership:
+            status = await deps.takeovers.fetch_status(self._client, former, uid, self.status, device=device)
+            await self.update(status)
+            if status.ownership:
                 deps.takeovers.remove_copy(name, uid)
             await deps.remember_secrets(device, await deps.remember_secrets(name, ()))
 

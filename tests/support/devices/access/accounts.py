@@ -6,7 +6,8 @@ from contextlib import asynccontextmanager
 from gitops_ctl.api.names import LOGIN_RECORD_SECRET
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
-from gitops_ctl.devices.access.accounts.turns import LoginAnswer, take_turn
+from gitops_ctl.devices.access.accounts.model import LoginAnswer
+from gitops_ctl.devices.access.accounts.turns import take_turn
 from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
 from gitops_ctl.devices.access.netconf.client import open_with_either_login
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered

@@ -1,0 +1,48 @@
+"""What a transport and an account exchange about one login."""
+
+import enum
+from collections.abc import Coroutine
+from concurrent.futures import Future
+from dataclasses import dataclass
+from typing import Any, Protocol, TypeVar
+
+from gitops_ctl.devices.access.accounts.record import Trial
+
+T = TypeVar("T")
+
+
+class LoginAnswer(enum.Enum):
+    """What a login showed about its password."""
+
+    UNKNOWN = enum.auto()
+    ACCEPTED = enum.auto()
+    REJECTED = enum.auto()
+
+
+@dataclass(slots=True)
+class LoginTurn:
+    """The permission to send the password with this fingerprint once. The transport sets `answer`."""
+
+    password: str = ""
+    sent_at: float = 0.0
+    trial: Trial | None = None
+    is_announced: bool = False
+    answer: LoginAnswer = LoginAnswer.UNKNOWN
+
+
+class LoginTurns(Protocol):
+    """Gives one device its turns. `AccountMember` implements and documents it."""
+
+    def submit(self, call: Coroutine[Any, Any, T]) -> Future[T]: ...
+
+    async def begin(self) -> LoginTurn: ...
+
+    async def finish(self, turn: LoginTurn) -> None: ...
+
+    async def count_rejection(self) -> None: ...
+
+    def require_try_left(self) -> None: ...
+
+    def allow_one_try(self) -> None: ...
+
+    def expect_password_change(self) -> None: ...
