@@ -104,7 +104,7 @@ def _read_records(log: Path) -> Iterator[bytes]:
 def _parse_message(message: bytes) -> tuple[dict[int, int], bytes]:
     """Return the numbers at the start of a protobuf message by field, and the bytes of the field after them."""
     stream = io.BytesIO(message)
-    numbers = {}
+    numbers: dict[int, int] = {}
     while tag := stream.read(1):
         value = _read_varint(stream)
         if tag[0] & 7:
