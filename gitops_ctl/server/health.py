@@ -13,6 +13,7 @@ from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.server.backup_schedule import read_last_backup
 from gitops_ctl.server.certificates import read_validity
 from gitops_ctl.server.cluster.damage import find_damage, format_recovery_hint
 from gitops_ctl.server.cluster.store import QUOTA_BYTES, open_store
@@ -23,7 +24,7 @@ from gitops_ctl.server.processes import ProcessStatus
 from gitops_ctl.server.replacements import read_replacements
 from gitops_ctl.server.service.systemd import JOURNAL_HINT, SERVICE, read_service_state
 from gitops_ctl.server.state import SystemDirectory, SystemState
-from gitops_ctl.server.trouble import find_disk_trouble, find_replaced_processes
+from gitops_ctl.server.trouble import find_backup_trouble, find_disk_trouble, find_replaced_processes
 
 _MIB: Final = 1024**2
 _EXPIRY_WARNING: Final = timedelta(days=90)
@@ -76,6 +77,9 @@ async def run_checks(directory: SystemDirectory, *, clock: Clock) -> AsyncIterat
         yield "certificates", list(_check_certificates(directory, clock.wall())) if has_store else []
         yield "encryption", list(_check_encryption(directory)) if has_store else []
         yield "disk", _build_problems("disk", find_disk_trouble(directory))
+        # A system that needs no backup yet gets no row, since OK would suggest that it has one.
+        if (old := find_backup_trouble(directory, now=clock.wall())) or read_last_backup(directory):
+            yield "backup", _build_problems("backup", old)
         if damaged := list_damaged_devices(directory):
             message = f"the history of {format_list(damaged)} is damaged"
             yield "history", [SystemProblem("history", True, message, format_repair_hint(directory))]

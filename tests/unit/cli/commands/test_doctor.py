@@ -2,6 +2,7 @@
 
 import json
 import ssl
+from datetime import timedelta
 from unittest.mock import Mock
 
 import aiohttp
@@ -10,11 +11,14 @@ import pytest
 from gitops_ctl.app.doctor.product import diagnose_pod
 from gitops_ctl.cli.commands import doctor as command
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.kube.request import translate_client_error
 from gitops_ctl.server import health, state
+from gitops_ctl.server.backup_schedule import LastBackup
 from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.replacements import ReplacementRecord
 
 OOM = {"lastState": {"terminated": {"reason": "OOMKilled"}}}
 
@@ -91,3 +95,18 @@ def test_the_kubeconfig_of_an_earlier_installation_is_told_from_a_stopped_server
     monkeypatch.setattr(command, "check_cluster", refuse_certificate)
     assert run(["doctor", "--kubeconfig", write_kubeconfig(tmp_path, "https://gitops.example.net"), "-o", "json"]) == 1
     assert "server grant" in json.loads(capsys.readouterr().out)["checks"][-1]["findings"][0]["fix"]
+
+
+@pytest.mark.parametrize(("age_days", "outcome"), [(None, None), (1, "OK"), (30, "Warning")])
+def test_an_old_backup_and_a_replaced_process_are_shown_without_the_database(tmp_path, capsys, age_days, outcome):
+    directory = state.SystemDirectory(tmp_path)
+    record = ReplacementRecord(directory, clock=SystemClock())
+    record.add_hang("manager", "hung")
+    record.save()
+    if age_days:
+        LastBackup(SystemClock().wall() - timedelta(days=age_days), "file").save(directory)
+
+    assert run(["doctor", "--directory", str(tmp_path), "-o", "json"]) == 1
+    checks = {check["name"]: check for check in json.loads(capsys.readouterr().out)["checks"]}
+    assert checks.get("backup", {}).get("outcome") == outcome
+    assert [finding["outcome"] for finding in checks["processes"]["findings"]] == ["Problem", "Warning"]
