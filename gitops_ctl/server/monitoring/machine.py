@@ -1,7 +1,7 @@
 """Announce the trouble of a server's machine from the supervisor, which runs when the manager and the database do not."""
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from datetime import timedelta
 from functools import partial
@@ -78,7 +78,7 @@ class MachineWatch:
         await self._notifier.resume(RecordFile(self._directory.notifications / "record.json"))
         self._is_resumed.set()
 
-        duties = {
+        duties: dict[str, Callable[[], Awaitable[float | None]]] = {
             "check the machine": self._check_machine,
             "check the database": self._check_database,
             "check what expires": self._check_expiry,
