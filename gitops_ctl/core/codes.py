@@ -255,7 +255,7 @@ class ErrorCode(enum.Enum):
     IMAGE_SOURCE_REFUSED = ErrorSpec(4133, "image-source-refused", "SourceUnreachable", "correct the URL, the server or the credential")
     IMAGE_CREDENTIAL_INVALID = ErrorSpec(4134, "image-credential-invalid", "SourceUnreachable", "correct the Secret that urlSecretRef names")
     IMAGE_DIGEST_MISMATCH = ErrorSpec(4135, "image-digest-mismatch", "SourceDigestMismatch", "correct the digest in the plan, or the image on the server")
-    SPOOL_FULL = ErrorSpec(4136, "spool-full", "SpoolFull", "raise --spool-limit, or free disk space under --spool-dir")
+    SPOOL_FULL = ErrorSpec(4136, "spool-full", "SpoolFull", "free disk space for the worker, or let other upgrades end")
     IMAGE_FILE_INVALID = ErrorSpec(4137, "image-file-invalid", "Usage", "pass the whole image for these switches")
     WORKER_WITHOUT_POD = ErrorSpec(4140, "worker-without-pod", "WorkerWithoutPod", "start the worker as a Pod, or with a token that is bound to one")
     ROTATION_PENDING = ErrorSpec(4150, "rotation-pending", "RotationPending", "let the operation finish, or recover it")

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
@@ -96,7 +96,7 @@ class ConfigWorkerDependencies:
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
     history: HistoryDependencies | None = None
-    takeovers: Takeovers = field(default_factory=Takeovers)
+    takeovers: Takeovers
 
     @property
     def worker(self) -> NetworkWorkerDependencies:
