@@ -15,6 +15,8 @@ from gitops_ctl.server.state import SystemDirectory
 
 _ACCOUNT: Final = "gitops-ctl-worker"
 _KINDS: Final = ("talosclusters", "talosmachines", "talosoperations")
+_LABELS: Final = {"app.kubernetes.io/part-of": "gitops-ctl"}
+"""Keeps the objects out of backups, as those of the chart."""
 
 
 def get_worker_user(namespace: str) -> str:
@@ -31,7 +33,8 @@ def issue_worker_kubeconfig(directory: SystemDirectory, namespace: str, *, url: 
 
 def build_worker_objects(namespace: str) -> tuple[JsonObject, ...]:
     """Return the worker's ServiceAccount and RBAC objects in apply order."""
-    metadata: JsonObject = {"name": _ACCOUNT, "namespace": namespace}
+    metadata: JsonObject = {"name": _ACCOUNT, "namespace": namespace, "labels": _LABELS}
+    shared: JsonObject = {"name": _ACCOUNT, "labels": _LABELS}
     in_namespace: list[JsonObject] = [
         {"apiGroups": [ICHOR_GROUP], "resources": list(_KINDS), "verbs": ["get", "list", "watch"]},
         {"apiGroups": [ICHOR_GROUP], "resources": [f"{kind}/status" for kind in _KINDS], "verbs": ["patch"]},
@@ -46,8 +49,8 @@ def build_worker_objects(namespace: str) -> tuple[JsonObject, ...]:
         {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata},
         {"apiVersion": version, "kind": "Role", "metadata": metadata, "rules": in_namespace},
         _build_binding("Role", metadata, namespace),
-        {"apiVersion": version, "kind": "ClusterRole", "metadata": {"name": _ACCOUNT}, "rules": cluster_wide},
-        _build_binding("ClusterRole", {"name": f"{_ACCOUNT}:{namespace}"}, namespace),
+        {"apiVersion": version, "kind": "ClusterRole", "metadata": shared, "rules": cluster_wide},
+        _build_binding("ClusterRole", {**shared, "name": f"{_ACCOUNT}:{namespace}"}, namespace),
     )
 
 
