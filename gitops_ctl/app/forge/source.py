@@ -116,7 +116,7 @@ class SourceUpdate:
         request = client.clock.wall().isoformat()
         patch: JsonObject = {
             "metadata": {"annotations": {ANNOTATION_REQUESTED_AT: request}},
-            "spec": self._build_spec(),
+            "spec": self.build_spec(),
         }
         await client.patch_merge(path, patch, manager=TENANT_MANAGER)
 
@@ -151,7 +151,8 @@ class SourceUpdate:
         metadata = {"name": name, "namespace": self.source.metadata.namespace}
         return {"apiVersion": "v1", "kind": kind, "metadata": metadata, "data": data}
 
-    def _build_spec(self) -> JsonObject:
+    def build_spec(self) -> JsonObject:
+        """Return the merge patch of the GitSource's spec."""
         address = self.access.address
         reference = {"name": self._name}
         spec: dict[str, JsonValue] = {}

@@ -1,6 +1,6 @@
 """`gitops-ctl cni`: prepare a kube-proxy migration and show the Cilium values that it needs.
 
-Both subcommands work offline: they open no connection and start no process.
+All subcommands but `import` work offline.
 """
 
 from collections.abc import Iterator
@@ -12,6 +12,8 @@ import click
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.app.checkout.files import read_checkout_files, require_checkout
+from gitops_ctl.app.cni_import.repository import find_deployed_checkout, get_default_checkout
+from gitops_ctl.cli.cni_import.command import import_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.prepare_change import (
     EXIT_CHANGED,
@@ -30,6 +32,7 @@ from gitops_ctl.clusters.kube_proxy.values.locate import (
     ValuesRefused,
     plan_values,
 )
+from gitops_ctl.clusters.kube_proxy.values.notes import list_repository_notes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
@@ -45,7 +48,10 @@ _DEFAULT_MODE: Final = "enabled"
 
 @click.group()
 def cni() -> None:
-    """Prepare a migration between kube-proxy and Cilium. Works offline."""
+    """Prepare a migration between kube-proxy and Cilium."""
+
+
+cni.add_command(import_cluster)
 
 
 @cni.command()
@@ -65,7 +71,7 @@ def cni() -> None:
     type=click.Choice(FEATURE_NAMES),
     metavar="VALUE",
     multiple=True,
-    help="Helm value of a feature that may break without kube-proxy replacement, such as bpf.masquerade. Repeatable.",
+    help="A feature that may break, such as bpf.masquerade or istio. Repeatable.",
 )
 @output_option
 def values(  # noqa: PLR0913 - one parameter per option
@@ -94,6 +100,7 @@ def values(  # noqa: PLR0913 - one parameter per option
     try:
         plan = _plan(files, locator, DesiredValues(target, kube_prism_port=port, ignored_features=ignored))
     except ValuesRefused as error:
+        echo(*(f"note: {finding}" for finding in error.findings), err=True)
         message = "\n".join([f"{error.reason}: {error.message}", *(f"- {item}" for item in error.candidates)])
         raise ValuesRefused(error.reason, message, manual_steps=error.manual_steps, subject=error.subject) from None
     diff = list(_build_diff(files, plan))
@@ -117,7 +124,6 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
     root = find_repository_root(Path())
     require_checkout(root)
     document = _find_cluster(root, cluster)
-    before = document.get_value(_FIELD)
     edits = (
         *_build_field_edits(document, mode),
         *build_annotation_edits(document, name=ANNOTATION_CONFIRM_SWITCH, value=mode),
@@ -133,12 +139,23 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
         raise SpliceRefused(error.splice_reason, error.message, subject=str(shown), hint=hint) from None
     replace_file(document.file, updated, before=document.text)
     print_change(shown, before=document.text, after=updated)
-    old = str(before) if before is not ABSENT else _DEFAULT_MODE
-    other = old if old != mode else {"enabled": "replaced", "replaced": "enabled"}[mode]
+    _print_consequences(root, document, mode)
+    return EXIT_CHANGED
+
+
+def _print_consequences(root: Path, document: DocumentLocation, mode: Mode) -> None:
+    """Print what the migration will do, what else in the repository it concerns, and how to sign it."""
+    other = "enabled" if mode == "replaced" else "replaced"
     machines = _list_machines(root, document)
     announcement_text = describe_migration(document.id.name, before=other, after=mode, machines=machines)
-    print_signing_steps(shown, meaning=f"{announcement_text}\n", root=root)
-    return EXIT_CHANGED
+
+    deployed = find_deployed_checkout(root)
+    notes = list_repository_notes(read_checkout_files(deployed or root), target=mode, cluster=document.obj)
+    echo(*(f"note: {note}" for note in notes))
+    if deployed:
+        echo("", *announcement_text.splitlines(), "", "Next: `gitops-ctl commit --push`, then `gitops-ctl follow`.")
+    else:
+        print_signing_steps(document.file.relative_to(root), meaning=f"{announcement_text}\n", root=root)
 
 
 def _plan(files: dict[str, bytes], locator: ValuesLocator, desired: DesiredValues) -> ValuesPlan:
@@ -167,7 +184,9 @@ def _find_cluster(root: Path, name: str) -> DocumentLocation:
         return matches[0]
     names = ", ".join(sorted(f"{_format_name(document)} in {document.file.relative_to(root)}" for document in matches))
     message = f"the checkout declares no TalosCluster {name}".rstrip()
-    hint = "run the command in the checkout that declares the cluster"
+    hint = "run the command in the checkout that declares the cluster; `gitops-ctl cni import` makes one"
+    if find_deployed_checkout(get_default_checkout(root)) == root:
+        hint = f"run the command in {get_default_checkout(root)}"
     if matches:
         message = f"the checkout declares several TalosClusters: {names}"
         hint = "choose one with --cluster NAME or NAMESPACE/NAME"

@@ -95,11 +95,9 @@ def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float
 
 
 def _build_request(options: dict[str, Any]) -> ConnectRequest:
-    token = os.environ.get(TOKEN_VARIABLE, "")
-    if options["token_file"]:
-        token = validate_token(options["token_file"].read_text(errors="replace"))
+    token = read_token(options["token_file"])
     if options["ca_file"]:
-        _require_certificates(options["ca_file"])
+        require_certificates(options["ca_file"])
 
     accounts = {}
     for text in options["accounts"]:
@@ -113,7 +111,7 @@ def _build_request(options: dict[str, Any]) -> ConnectRequest:
         provider=options["provider"] or "",
         base_url=options["base_url"],
         token=token,
-        ask_token=_ask_token,
+        ask_token=ask_token,
         ca_file=options["ca_file"],
         forge_key=options["forge_key"].read_text(errors="replace") if options["forge_key"] else "",
         accounts=accounts,
@@ -121,7 +119,13 @@ def _build_request(options: dict[str, Any]) -> ConnectRequest:
     )
 
 
-def _require_certificates(file: Path) -> None:
+def read_token(file: Path | None) -> str:
+    """Return the token of `--token-file`, else that of the environment, else ""."""
+    return validate_token(file.read_text(errors="replace")) if file else os.environ.get(TOKEN_VARIABLE, "")
+
+
+def require_certificates(file: Path) -> None:
+    """Refuse a `--ca-file` that has a private key, or no certificate."""
     data = file.read_bytes()
     if b"PRIVATE KEY" in data:
         raise click.UsageError(f"--ca-file {file} has a private key; pass only the certificates")
@@ -131,7 +135,8 @@ def _require_certificates(file: Path) -> None:
         raise click.UsageError(f"--ca-file {file} has no certificate in PEM") from error
 
 
-def _ask_token() -> str:
+def ask_token() -> str:
+    """Prompt for the token. Without a terminal, that is a usage error."""
     if not sys.stdin.isatty():
         raise click.UsageError(f"the controller needs a token: pass --token-file, or set {TOKEN_VARIABLE}")
     return str(click.prompt("Token of the controller's account", hide_input=True, err=True))

@@ -6,6 +6,7 @@ which TLS libraries do not recognize, so the key is relabelled. Errors never sho
 
 import base64
 import binascii
+import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -16,6 +17,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.x509.oid import ExtensionOID, NameOID
 
 from gitops_ctl.clusters.talos.errors import TalosconfigInvalid
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_fields import (
     get_strings,
 )
@@ -33,12 +35,13 @@ class TalosConfig:
 
     Attributes:
         context: its name.
-        endpoints: the addresses listed in the context; informational, since machines are contacted directly.
+        endpoints: the addresses that talosctl connects to. They can be names, load balancers or a shared address.
         ca: the CA of the machines, as PEM.
         certificate: the client certificate, as PEM.
         key: its private key, as PEM.
         roles: the roles of the certificate, such as `os:admin`.
         not_after: when the certificate expires.
+        nodes: the machines that talosctl addresses by default.
     """
 
     context: str
@@ -48,6 +51,14 @@ class TalosConfig:
     key: bytes = field(repr=False)
     roles: tuple[str, ...]
     not_after: datetime
+    nodes: tuple[str, ...] = ()
+
+    def encode(self) -> bytes:
+        """Return a talosconfig with only this context, and so without the keys of other clusters."""
+        parts = {"ca": self.ca, "crt": self.certificate, "key": self.key}
+        section = {name: base64.b64encode(pem).decode() for name, pem in parts.items()}
+        contexts = {self.context: {"endpoints": self.endpoints, **section}}
+        return json.dumps({"context": self.context, "contexts": contexts}).encode()
 
 
 def parse_talosconfig(text: bytes, *, context: str = "") -> TalosConfig:
@@ -63,11 +74,7 @@ def parse_talosconfig(text: bytes, *, context: str = "") -> TalosConfig:
         raise TalosconfigInvalid(f"the talosconfig cannot be read: {error.code.slug} in line {error.line}")
     root: JsonObject = parsed.value if isinstance(parsed.value, Mapping) else {}
     name = context or get_str(root, "context")
-    section = get_object(root, "contexts", name)
-    if not name or not section:
-        raise TalosconfigInvalid(
-            f"the talosconfig has no context {name!r}" if name else "the talosconfig has no current context"
-        )
+    section = _get_context(root, name)
     ca, crt, key = (_decode_pem(section, field_name) for field_name in ("ca", "crt", "key"))
     certificate = _load_certificate(crt, field_name="crt")
     _load_certificate(ca, field_name="ca")
@@ -80,7 +87,24 @@ def parse_talosconfig(text: bytes, *, context: str = "") -> TalosConfig:
         key=key,
         roles=tuple(str(item.value) for item in certificate.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME)),
         not_after=certificate.not_valid_after_utc,
+        nodes=get_strings(section, "nodes"),
     )
+
+
+def _get_context(root: JsonObject, name: str) -> JsonObject:
+    if "sops" in root:
+        raise TalosconfigInvalid("the talosconfig is encrypted with SOPS", hint="decrypt it outside of the repository")
+
+    section = get_object(root, "contexts", name)
+    if not name or not section:
+        missing = f"context {name!r}" if name else "current context"
+        known = sorted(get_object(root, "contexts"))
+        hint = f"choose one of its contexts: {format_list(known)}" if known else ""
+        raise TalosconfigInvalid(f"the talosconfig has no {missing}", hint=hint)
+    if get_object(section, "auth", "siderov1"):
+        hint = "Omni owns the configuration of these machines; disable kube-proxy with a config patch there"
+        raise TalosconfigInvalid(f"the context {name!r} logs in through Omni, which is not supported", hint=hint)
+    return section
 
 
 def _decode_pem(section: JsonObject, field_name: str) -> bytes:

@@ -143,6 +143,7 @@ def start_machine(
     config: bytes,
     kubeconfig: Path | None = None,
     version: str = "v1.14.0",
+    host: str = "",
 ) -> TalosPeer:
     """A machine, not yet started (`with`, or `start()`).
 
@@ -154,12 +155,16 @@ def start_machine(
         config: its configuration.
         kubeconfig: administrator of the target cluster, for its manifest controller and its Kubeconfig call.
         version: of Talos.
+        host: a loopback address of its own, where it has the default port. Its certificate then names localhost too.
     """
     directory.mkdir(parents=True, exist_ok=True)
     state = {"nodename": name, "type": role, "version": version, "persistent": base64.b64encode(config).decode()}
     (directory / f"{name}.json").write_text(json.dumps(state))
     certificate, key = pki.server(name)
     address, admin = (f"127.0.0.1:{port}" for port in pick_ports(2))
+    if host:
+        certificate, key = pki.server(name, host=host, aliases=("localhost",))
+        address = f"{host}:50000"
     arguments = [f"--state={directory / f'{name}.json'}"]
     arguments += [f"--listen={address}", f"--admin={admin}", f"--ca={pki.ca_path}"]
     arguments += [f"--certificate={certificate}", f"--key={key}"]

@@ -37,10 +37,12 @@ class TalosPki:
     def ca(self) -> bytes:
         return _pem(self._certificate)
 
-    def server(self, name: str) -> tuple[Path, Path]:
-        """Certificate and key files of a machine on 127.0.0.1."""
+    def server(self, name: str, *, host: str = "127.0.0.1", aliases: tuple[str, ...] = ()) -> tuple[Path, Path]:
+        """Certificate and key files of a machine on `host`, with further DNS names."""
         key = self._new_key()
-        alternative = x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1")), x509.DNSName(name)])
+        alternative = x509.SubjectAlternativeName(
+            [x509.IPAddress(ip_address(host)), *map(x509.DNSName, (name, *aliases))]
+        )
         certificate = self._signed(key, (name,), usages=(ExtendedKeyUsageOID.SERVER_AUTH,), names=alternative)
         paths = self._folder / f"{name}.crt", self._folder / f"{name}.key"
         paths[0].write_bytes(_pem(certificate))

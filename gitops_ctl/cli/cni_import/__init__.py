@@ -1,0 +1,1 @@
+"""`gitops-ctl cni import`: its options, and the order of its steps."""

@@ -1,0 +1,64 @@
+"""The options of `gitops-ctl cni import`."""
+
+from pathlib import Path
+from typing import Any, Final
+
+import click
+
+from gitops_ctl.core.name_formats import is_dns_label
+
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_DIRECTORY: Final = click.Path(exists=True, file_okay=False, path_type=Path)
+
+
+def _validate_name(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
+    if value is not None and not is_dns_label(value):
+        raise click.BadParameter("use up to 63 lower-case letters, digits and inner '-'")
+    return value or ""
+
+
+@click.command("import")
+@click.option("--talosconfig", type=_FILE, envvar="TALOSCONFIG", help="Default: TALOSCONFIG, or ~/.talos/config.")
+@click.option("--talos-context", default="", help="Context in the talosconfig. Default: its current one.")
+@click.option(
+    "-e", "--endpoint", "endpoints", metavar="HOST", multiple=True, help="Replaces its endpoints. Repeatable."
+)
+@click.option("--kubeconfig", type=_FILE, help="Kubeconfig of the Talos cluster. Default: Talos provides one.")
+@click.option("--context", help="Context in that kubeconfig.")
+@click.option("--name", callback=_validate_name, help="Name of the TalosCluster. Default: that of the Talos context.")
+@click.option("--values", metavar="PATH", default="", help="Where the repository has Cilium's values, from its root.")
+@click.option("--print", "prints", is_flag=True, help="Only print the documents. Nothing is set up.")
+@click.option("--url", default="", help="HTTPS address of the project. Default: derived from the Git remote.")
+@click.option("--token-file", type=_FILE, help="Token for pull requests. Default: GITOPS_CTL_FORGE_TOKEN, or a prompt.")
+@click.option("--ca-file", type=_FILE, help="CA certificates of the forge, in PEM. Default: those of the system.")
+@click.option("--no-forge", is_flag=True, help="Keep the new branch on this machine, and open no pull request.")
+@click.option("-C", "directory", type=_DIRECTORY, default=Path(), help="Directory of the repository.")
+@click.option(
+    "--checkout",
+    type=click.Path(file_okay=False, path_type=Path),
+    help="Directory for the new branch. Default: beside the repository, ending in -talos.",
+)
+@click.option("--server-kubeconfig", type=_FILE, help="Use this gitops-ctl server instead of the local system.")
+@click.option("-n", "--namespace", callback=_validate_name, help="Namespace there. Default: the one in use, or talos.")
+@click.option("--key", type=_FILE, help="SSH key to sign commits with. Default: that of Git, or else a new one.")
+@click.option("-y", "--yes", "confirmed", is_flag=True, help="Do not ask.")
+@click.option(
+    "--timeout", "timeout_s", type=click.FloatRange(1), default=180.0, show_default=True, help="Seconds to wait."
+)
+def import_cluster(**options: Any) -> None:
+    """Declare a running Talos cluster in Git, ready for a migration. The cluster is only read.
+
+    Run it in the repository from which Flux or Argo CD deploys Cilium. The documents go to a branch of their own, which
+    those tools do not read. The command shows its plan, signs a commit, and starts the local system. Credentials stay
+    out of Git. Run it again to add machines or a cluster, or to renew the talosconfig or the token.
+
+    Exit code: 0 if the worker has read every machine, 1 otherwise.
+    """
+    if options["context"] and not options["kubeconfig"]:
+        raise click.UsageError("--context needs --kubeconfig; for the talosconfig, use --talos-context")
+    if options["no_forge"] and options["url"]:
+        raise click.UsageError("--no-forge excludes --url")
+
+    from gitops_ctl.cli.cni_import.steps import ClusterImport, ImportRequest  # noqa: PLC0415 - it loads gRPC
+
+    ClusterImport(ImportRequest(**options)).run()

@@ -1,0 +1,245 @@
+"""The steps of `gitops-ctl cni import`. Start at `ClusterImport.run`.
+
+Each step skips what is done already, so running the command again completes an interrupted run.
+"""
+
+import os
+import shlex
+import sys
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+import click
+
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
+from gitops_ctl.app.checkout.files import normalize_repository_path
+from gitops_ctl.app.cni_import import documents, repository, values_source
+from gitops_ctl.app.cni_import.cluster import read_cluster
+from gitops_ctl.app.cni_import.credentials import read_kubeconfig, read_talosconfig
+from gitops_ctl.app.cni_import.documents import ImportedCluster
+from gitops_ctl.app.cni_import.readiness import wait_until_observed
+from gitops_ctl.app.forge.access import ForgeAccess
+from gitops_ctl.cli.commands.forge import ask_token, read_token, require_certificates
+from gitops_ctl.cli.connection import run_async, run_with_client
+from gitops_ctl.cli.onboard.system import choose_system
+from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.setup.options import SetupRequest
+from gitops_ctl.cli.setup.repository import RepositorySetup
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.progress import open_progress
+from gitops_ctl.documents.edit.location import scan_documents
+from gitops_ctl.git.forge.address import parse_project_url
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.system import Provider, bring_up
+
+_NAME: Final = "talos"
+"""The name of the GitSource and the Sync, and their default namespace."""
+_KINDS: Final = ("TalosCluster", "TalosMachine")
+_NO_GIT_ACCESS: Final = dict.fromkeys(
+    ("username", "password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
+)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ImportRequest:
+    """The options of `cni import`."""
+
+    talosconfig: Path | None
+    talos_context: str
+    endpoints: tuple[str, ...]
+    kubeconfig: Path | None
+    context: str | None
+    name: str
+    values: str
+    prints: bool
+    url: str
+    token_file: Path | None
+    ca_file: Path | None
+    no_forge: bool
+    directory: Path
+    checkout: Path | None
+    server_kubeconfig: Path | None
+    namespace: str
+    key: Path | None
+    confirmed: bool
+    timeout_s: float
+
+
+class ClusterImport:
+    """One run of `cni import`. The constructor finds the checkouts and the system, and contacts nothing."""
+
+    def __init__(self, request: ImportRequest) -> None:
+        self._request = request
+        self._clock = SystemClock()
+        self._deployed, self._verified = repository.find_checkouts(request.directory, verified=request.checkout)
+        self._is_new = not (self._verified / ".git").exists()
+        self._system = choose_system(self._verified, kubeconfig=request.server_kubeconfig, context=None)
+        self._access: ForgeAccess | None = None
+
+        recorded = None if self._is_new else read_checkout_cluster(self._verified)
+        self._namespace = request.namespace or (recorded.namespace if recorded else _NAME)
+        if recorded and (recorded.namespace, recorded.kubeconfig) != (self._namespace, self._system.kubeconfig):
+            raise click.UsageError(
+                f"{self._verified} belongs to the namespace {recorded.namespace} of {recorded.kubeconfig}; "
+                "omit --namespace and --server-kubeconfig"
+            )
+
+    def run(self) -> None:
+        # 1. Read the repository and the cluster.
+        cluster = self._read_cluster()
+        if self._request.prints:
+            echo(*documents.format_documents(documents.build_documents(cluster).values()).splitlines())
+            return
+
+        # 2. Try the forge. A system that has never run is not started yet.
+        if self._system.has_stored_state():
+            self._start_system()
+        url, push_url = self._choose_urls()
+
+        # 3. Show the plan, sign the commit, and push it.
+        with repository.open_verified_checkout(self._verified, self._deployed, push_url=push_url):
+            setup = self._plan(cluster, url)
+            setup.confirm(self._describe_steps(setup, cluster))
+            self._start_system()
+            repository.link_checkouts(self._verified, self._deployed.checkout, url=url, push_url=push_url)
+            record = replace(self._system.build_record(self._namespace), is_pinned=True)
+            setup.commit(f"Import the Talos cluster {cluster.name}", cluster=record)
+
+        # 4. Have the system follow both branches, and wait for its worker.
+        run_with_client(self._system.target, partial(self._install, setup, cluster))
+        self._print_next_steps(cluster)
+
+    def _read_cluster(self) -> ImportedCluster:
+        request = self._request
+        file = request.talosconfig or Path.home() / ".talos/config"
+        talosconfig = read_talosconfig(
+            file, context=request.talos_context, endpoints=request.endpoints, now=self._clock.wall()
+        )
+        credentials = {"talosconfig": talosconfig.encode()}
+        if request.kubeconfig:
+            credentials["kubeconfig"] = read_kubeconfig(request.kubeconfig, context=request.context)
+
+        files = repository.read_tracked_files(self._deployed.checkout)
+        given = normalize_repository_path(request.values) if request.values else ""
+        values_path = documents.locate_values(files, given, warn=_warn)
+
+        echo(f"reading the cluster of the context {talosconfig.context} in {file}", err=True)
+        found = run_async(read_cluster(talosconfig, credentials.get("kubeconfig"), clock=self._clock, warn=_warn))
+        name = request.name or documents.derive_name(talosconfig.context)
+        cluster = ImportedCluster(name, self._namespace, found, values_path, credentials)
+        echo(*_describe_cluster(cluster), err=True)
+        return cluster
+
+    def _start_system(self) -> None:
+        local = self._system.local
+        if local is not None:
+            request = replace(SystemOptions.load(local).build_request(local.path), provider=Provider.PROCESSES)
+            with open_progress(sys.stderr) as progress:
+                run_async(bring_up(request, progress=progress, clock=self._clock))
+
+    def _choose_urls(self) -> tuple[str, str]:
+        """Return the URL at which the controller reads the repository, and that at which the user pushes to it."""
+        request = self._request
+        stored = None
+        if self._system.has_stored_state():
+            fetch = partial(values_source.fetch_stored_access, namespace=self._namespace, branch=self._deployed.branch)
+            stored = run_with_client(self._system.target, fetch)
+
+        remote = repository.read_push_url(self._deployed)
+        derived = repository.derive_project_url(remote)
+        earlier = stored.address.clone_url if stored and not self._is_new else ""
+        project = request.url or earlier or derived
+        if project and not request.no_forge:
+            self._access = self._verify_access(parse_project_url(project), stored)
+            url = self._access.address.clone_url
+            return url, remote if derived else url
+
+        if request.token_file or request.ca_file or self._system.local is None:
+            raise click.UsageError("--token-file, --ca-file and --server-kubeconfig need a forge; name it with --url")
+        _warn("without a forge there is no pull request; you change Cilium's values when the migration waits for them")
+        url = self._deployed.checkout.as_uri()
+        return url, url
+
+    def _verify_access(self, url: str, stored: ForgeAccess | None) -> ForgeAccess:
+        if self._request.ca_file:
+            require_certificates(self._request.ca_file)
+        echo(f"reading the project {url}", err=True)
+        request = values_source.ForgeRequest(
+            url=url,
+            branch=self._deployed.branch,
+            ca_file=self._request.ca_file,
+            token=read_token(self._request.token_file),
+            ask_token=ask_token,
+        )
+        return run_async(values_source.verify_access(request, stored, clock=self._clock, warn=_warn))
+
+    def _plan(self, cluster: ImportedCluster, url: str) -> RepositorySetup:
+        request = SetupRequest(
+            directory=self._verified,
+            path=documents.DIRECTORY,
+            namespace=self._namespace,
+            key=self._request.key,
+            confirmed=self._request.confirmed,
+            timeout_s=self._request.timeout_s,
+            url=url,
+            git_access=_NO_GIT_ACCESS,
+        )
+        setup = RepositorySetup(request, name=_NAME, rules=documents.TALOS_RULES)
+        if self._access:
+            setup.tenant = values_source.add_login(setup.tenant, self._access)
+        if self._system.has_stored_state():
+            run_with_client(self._system.target, setup.inspect)
+
+        declared = [(str(item.file), item.obj) for kind in _KINDS for item in scan_documents(self._verified, kind)]
+        setup.plan_files(documents.plan_new_files(cluster, declared, warn=_warn))
+        return setup
+
+    def _describe_steps(self, setup: RepositorySetup, cluster: ImportedCluster) -> Iterator[str]:
+        local = self._system.local
+        where = "the local system" if local else f"the server of {self._system.kubeconfig}"
+        branch = self._deployed.branch
+        if local and self._system.get_running_state() is None:
+            yield f"start the local system in {local.path}"
+        if self._is_new:
+            yield f"create the branch {repository.BRANCH} in {self._verified}; {branch} stays as it is"
+        yield from setup.describe(where)
+        yield f"store the {' and the '.join(cluster.credentials)} of {cluster.name} in {where}, not in Git"
+        yield f"have {where} read Cilium's values from {branch}, and apply nothing of that branch"
+        if self._access:
+            yield f"let it open pull requests for {branch}, with the token and a signing key of its own"
+
+    async def _install(self, setup: RepositorySetup, cluster: ImportedCluster, client: KubeClient) -> None:
+        await setup.follow(client, secrets=documents.build_secrets(cluster), kinds=_KINDS)
+        await values_source.apply_values_source(client, setup.tenant, branch=self._deployed.branch, access=self._access)
+        echo("waiting for the cluster worker to read the machines", err=True)
+        await wait_until_observed(client, cluster, timeout_s=self._request.timeout_s)
+
+    def _print_next_steps(self, cluster: ImportedCluster) -> None:
+        machines = pluralize(len(cluster.found.machines), "machine")
+        echo(f"Imported {cluster.name} with {machines} into {self._verified}. The cluster was not changed.")
+        if cluster.found.mode == "replaced":
+            echo("Cilium has replaced its kube-proxy already.")
+            return
+        echo("To migrate it:")
+        if self._verified != Path.cwd():
+            echo(f"  cd {shlex.quote(os.path.relpath(self._verified))}")
+        echo(f"  gitops-ctl cni kube-proxy replaced --cluster {cluster.name}")
+
+
+def _describe_cluster(cluster: ImportedCluster) -> Iterator[str]:
+    found = cluster.found
+    width = max(len(machine.node) for machine in found.machines)
+    yield f"{cluster.name} at {found.host}: kube-proxy is {found.mode}, Cilium runs in {found.cilium_namespace}"
+    for machine in found.machines:
+        yield f"  {machine.node:{width}}  {machine.role:12}  {machine.version}  {machine.route}"
+    if cluster.values_path:
+        yield f"Cilium's values: {cluster.values_path}"
+
+
+def _warn(text: str) -> None:
+    echo(f"note: {text}", err=True)
