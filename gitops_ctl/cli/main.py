@@ -72,6 +72,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "server": (".commands.server:server", "Run the controller as a service, and give people access."),
     "status": (".commands.status:status", "Show the state of repositories, switches and rollouts."),
     "suspend": (".commands.control:suspend", "Suspend a GitSource or Sync."),
+    "topology": (".scheduling.import_command:topology", "Import the racks of a cluster, and create its job queues."),
     "trust": (".commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
     "ui": (".commands.ui:ui", "Serve a live, read-only web view, to you or to a team."),
     "up": (".commands.up:up", "Run the controller on this machine, without a cluster."),
@@ -99,7 +100,7 @@ SECTIONS: Mapping[str, tuple[str, ...]] = {
     ),
     "Decide who may change what": ("review", "forge", "trust", "verify", "recover"),
     "Upgrade switch software": ("upgrade", "plan", "approve", "rollout"),
-    "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni"),
+    "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni", "topology"),
     "Operate": ("backup", "restore", "reconcile", "suspend", "propose", "notify-test", "manager", "worker"),
     "Set up your tools": ("schema", "completion", "version"),
 }

@@ -1,0 +1,186 @@
+"""The steps of `gitops-ctl topology import`. Start at `run_import`. Nothing changes before the user has confirmed."""
+
+import os
+import shlex
+import tempfile
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api import patterns
+from gitops_ctl.app.bootstrap.install import fetch_installed_image
+from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster, require_no_rehearsal
+from gitops_ctl.app.checkout.repository import find_user_repository
+from gitops_ctl.cli.connection import (
+    ClusterTarget,
+    load_cluster_config,
+    run_async,
+    run_with_client,
+)
+from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.scheduling.import_report import format_effect, format_racks, format_usage
+from gitops_ctl.cli.scheduling.options import SchedulingOverrides, read_manager_options
+from gitops_ctl.cli.setup.manager import ManagerSetup, plan_manager
+from gitops_ctl.cli.setup.options import SetupRequest
+from gitops_ctl.cli.setup.repository import RepositorySetup
+from gitops_ctl.clusters.scheduling.explain.checkout import load_checkout_documents
+from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, LiveCluster, ProposedDocuments, forecast
+from gitops_ctl.clusters.scheduling.explain.live_cluster import by_name, read_live_cluster
+from gitops_ctl.clusters.scheduling.importing.cluster import (
+    require_no_takeover,
+    require_prerequisites,
+    require_same_cluster,
+    wait_for_queues,
+)
+from gitops_ctl.clusters.scheduling.importing.documents import SOURCE_NAME, TopologyFiles
+from gitops_ctl.clusters.scheduling.importing.planner import ImportChoices, ImportPlan, plan_import
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
+from gitops_ctl.documents.kubectl_output import load_objects
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.kubeconfig import load_context_from_files, read_current_context
+
+_SYNC: Final = "topology"
+_KINDS: Final = ("TopologySource", "ConfigMap", "ClusterQueue", "LocalQueue")
+
+
+@dataclass(frozen=True, slots=True)
+class _Draft:
+    """The files that an import would commit, and their effect on the cluster."""
+
+    files: TopologyFiles
+    plan: ImportPlan
+    expected: Forecast
+
+
+def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTarget, *, image: str) -> None:
+    """Plan the documents, ask, commit them, and wait until the cluster's queues admit jobs."""
+    require_no_rehearsal(request.directory)
+    setup = RepositorySetup(request, name=_SYNC)
+    cluster = _pin_cluster(target, request.directory)
+    target = ClusterTarget(cluster.kubeconfig, cluster.context, "")
+    host = run_async(load_cluster_config(target, with_credentials=False)).host
+
+    async def prepare(client: KubeClient) -> tuple[_Draft, ManagerSetup]:
+        await setup.inspect(client)
+        draft = _draft_files(request, choices, *await _read_cluster(client))
+        await require_prerequisites(client, draft.plan, draft.files)
+        return draft, await plan_manager(client, cluster, host=host, image=image, url=setup.tenant.url)
+
+    draft, manager = run_with_client(target, prepare)
+    setup.plan_files(draft.files.contents)
+    steps = [*manager.describe(f"the cluster {host}"), *setup.describe(f"the cluster {host}")]
+    nodes = pluralize(len(draft.plan.nodes), "Node")
+    if setup.files:
+        steps.append(f"have the manager of {host} label {nodes}, and write the flavors and quotas of the queues")
+    setup.confirm(steps)
+    setup.commit(f"Import the racks of {nodes}", cluster=cluster)
+
+    async def apply(client: KubeClient) -> None:
+        await manager.apply(client, cluster)
+        if manager.directory.is_locked():
+            echo(f"The manager runs on this machine. To stop it: {manager.directory.format_command('down')}", err=True)
+        await setup.follow(client, kinds=_KINDS)
+        _require_consents(draft)
+        await wait_for_queues(client, draft.expected, draft.files, timeout_s=request.timeout_s)
+
+    run_with_client(target, apply)
+    echo(*format_usage(draft.plan, draft.files))
+
+
+def preview_import(request: SetupRequest, choices: ImportChoices, nodes: Path | ClusterTarget) -> None:
+    """Print the documents as they would be after an import. `nodes` is a cluster, or a file with its Nodes."""
+    if isinstance(nodes, Path):
+        live = LiveCluster(by_name(load_objects(nodes, kind="Node")))
+        options = SchedulingOptions()
+    else:
+        cluster = _pin_cluster(nodes, request.directory)
+        live, options = run_with_client(ClusterTarget(cluster.kubeconfig, cluster.context, ""), _read_cluster)
+
+    for name, data in _draft_files(request, choices, live, options).files.contents.items():
+        echo("---", f"# {name}", *data.decode().splitlines())
+
+
+def _pin_cluster(target: ClusterTarget, directory: Path) -> CheckoutCluster:
+    """Return the file and the name of the chosen context, so that switching contexts later redirects nothing."""
+    named = str(target.kubeconfig or os.environ.get("KUBECONFIG", ""))
+    if not (named or target.context) and (recorded := read_checkout_cluster(directory)):
+        return recorded
+
+    names = map(os.path.expanduser, (named or "~/.kube/config").split(os.pathsep))
+    files = [Path(name).absolute() for name in names if os.path.isfile(name)]
+    if not files:
+        hint = "pass --kubeconfig or set KUBECONFIG; to work without a cluster, pass --nodes FILE"
+        raise Refused(f"no kubeconfig at {named or '~/.kube/config'}", code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint)
+
+    context = target.context or next(filter(None, map(read_current_context, files)), "")
+    merged = load_context_from_files(files, context=context)
+    for file in files:
+        with suppress(Refused):  # the context is in another file
+            if load_context_from_files([file], context=context) == merged:
+                return CheckoutCluster(file, context, "")
+    hint = "save the output of `kubectl config view --minify --flatten`, and pass it with --kubeconfig"
+    raise Refused(
+        "no single kubeconfig file has the context, its cluster and its user", code=ErrorCode.USAGE, hint=hint
+    )
+
+
+async def _read_cluster(client: KubeClient) -> tuple[LiveCluster, SchedulingOptions]:
+    options = SchedulingOptions()
+    if await fetch_installed_image(client):
+        options = await read_manager_options(client, SchedulingOverrides({}))
+    return await read_live_cluster(client, options=options), options
+
+
+def _draft_files(
+    request: SetupRequest, choices: ImportChoices, live: LiveCluster, options: SchedulingOptions
+) -> _Draft:
+    """Plan the files on top of the committed ones, check them, and print the racks and the effect."""
+    path = patterns.normalize_directory(request.path)
+    if ".." in Path(path).parts:
+        raise Refused("--path leads out of the repository", code=ErrorCode.USAGE, hint="choose the repository with -C")
+    committed = find_user_repository(request.directory).read_documents(path)
+    files = TopologyFiles(committed, path=path, worker_namespace=options.worker_namespace)
+    _load_valid(files, options)
+    require_same_cluster(live, files)
+
+    sync = (request.namespace, _SYNC)
+    plan = plan_import(live.nodes, choices, files)
+    require_no_takeover(live, plan, files, sync=sync)
+    proposed = replace(_load_valid(files, options), syncs=frozenset({sync}))
+    expected = forecast(live, proposed, now=SystemClock().wall(), options=options)
+
+    echo(*format_racks(plan), *format_effect(expected, live, files), err=True)
+    for source in expected.sources:
+        if source.name == SOURCE_NAME and source.fails:
+            echo(f"warning: the source would not be Ready: {source.message}", err=True)
+    return _Draft(files, plan, expected)
+
+
+def _load_valid(files: TopologyFiles, options: SchedulingOptions) -> ProposedDocuments:
+    """Load the files as `plan topology` does, which refuses those that a Sync would not apply."""
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-import-") as temporary:
+        Path(temporary, CONTROL_DIRECTORY).mkdir()  # marks the top of the repository
+        for name, data in files.contents.items():
+            file = Path(temporary, name)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(data)
+        return load_checkout_documents(Path(temporary), options=options).proposed
+
+
+def _require_consents(draft: _Draft) -> None:
+    """End the command if a queue waits for a consent to evict, since an import never gives one."""
+    files = {item.id.name: item.file for item in draft.files.list_documents("ClusterQueue")}
+    for change in draft.expected.preview.drained:
+        if change.workloads and not change.is_consented and change.queue in files:
+            command = shlex.join(["gitops-ctl", "consent", "drain", change.digest, files[change.queue]])
+            raise BlockedError(
+                f"the commit is applied, but the queue {change.queue} still has jobs on its old flavors",
+                code=ErrorCode.BLOCKED,
+                hint=f"wait for them to end; or evict them with `{command}` and `gitops-ctl commit`",
+            )

@@ -1,0 +1,128 @@
+"""What an import needs of the cluster before it commits, and what it waits for afterwards."""
+
+from collections.abc import Iterator, Mapping
+
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, Key, LiveCluster
+from gitops_ctl.clusters.scheduling.explain.live_cluster import NODES, SOURCES, by_name, kueue_path, list_objects
+from gitops_ctl.clusters.scheduling.health import queue_pending_reason, source_pending_reason
+from gitops_ctl.clusters.scheduling.importing.documents import SOURCE_NAME, TopologyFiles
+from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
+from gitops_ctl.clusters.scheduling.importing.planner import ImportPlan
+from gitops_ctl.clusters.scheduling.names import PROFILE
+from gitops_ctl.clusters.scheduling.selectors import get_labels
+from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
+from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.label_selector import matches_selector
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import NAMESPACE
+
+_POLL_S = 1.0
+
+
+async def require_prerequisites(client: KubeClient, plan: ImportPlan, files: TopologyFiles) -> None:
+    """Refuse a cluster that lacks Kueue, a namespace for jobs or, for a snapshot, Node Feature Discovery."""
+    if await client.find(f"/apis/{KUEUE_API_VERSION}") is None:
+        raise Refused(f"the cluster does not serve {KUEUE_API_VERSION}", code=ErrorCode.KUEUE_VERSION_UNSUPPORTED)
+    if plan.layout.needs_snapshot and await client.find(f"/apis/{NODE_FEATURE_API_VERSION}") is None:
+        message = "the cluster lacks Node Feature Discovery, which puts the racks of a snapshot on the Nodes"
+        raise Refused(message, code=ErrorCode.USAGE, hint="install it, alone or with NVIDIA's GPU Operator")
+    for item in map(ObjectId.from_object, files.added):
+        if item.kind == "LocalQueue" and await client.find(NAMESPACE.path(name=item.namespace)) is None:
+            hint = f"run `kubectl create namespace {item.namespace}`, or correct --job-namespace"
+            raise Refused(f"there is no namespace {item.namespace}", code=ErrorCode.USAGE, hint=hint)
+
+
+def require_same_cluster(live: LiveCluster, files: TopologyFiles) -> None:
+    """Refuse to rewrite the snapshot of one cluster with the Nodes of another, as after a switch of the context."""
+    earlier = files.read_layout()
+    if (
+        earlier
+        and earlier.nodes
+        and earlier.nodes.keys().isdisjoint(live.nodes)
+        and SOURCE_NAME not in by_name(live.sources)
+    ):
+        hint = "choose that cluster with --context, or give this one its own directory with --path"
+        raise Refused("the committed snapshot is that of another cluster", code=ErrorCode.USAGE, hint=hint)
+
+
+def require_no_takeover(live: LiveCluster, plan: ImportPlan, files: TopologyFiles, *, sync: Key) -> None:
+    """Refuse to replace a queue or a source that the Sync `sync` does not own, or to share Nodes with a source."""
+    added = {(item.kind, item.namespace, item.name) for item in map(ObjectId.from_object, files.added)}
+    hints = {"TopologySource": "edit that source where it is declared, or delete it"}
+    for kind, objects in (
+        ("ClusterQueue", live.queues),
+        ("LocalQueue", live.local_queues),
+        ("TopologySource", live.sources),
+    ):
+        for obj in objects:
+            name = get_str(obj, "metadata", "name")
+            # An owner has the form cluster/namespace/source/sync.
+            owner = tuple(get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID).split("/")[1::2])
+            if (kind, get_str(obj, "metadata", "namespace"), name) in added and owner != sync:
+                hint = hints.get(kind, "give the new queues other names, such as with --queue-prefix racks-")
+                raise Refused(f"the cluster already has a {kind} {name}", code=ErrorCode.USAGE, hint=hint)
+
+    for name, source in by_name(live.sources).items():
+        selector = get_object(source, "spec", "nodeSelector")
+        shared = [node for node, item in plan.nodes.items() if matches_selector(selector, item.labels)]
+        if shared and name != SOURCE_NAME:
+            message = f"the TopologySource {name} already describes {format_hostlist(shared)}"
+            raise Refused(message, code=ErrorCode.USAGE, hint="edit that source, or choose other Nodes with --selector")
+
+
+async def wait_for_queues(client: KubeClient, expected: Forecast, files: TopologyFiles, *, timeout_s: float) -> None:
+    """Wait until the source has applied its snapshot, and the queues of `files` admit jobs."""
+    names = {
+        item.id.name
+        for item in files.list_documents("ClusterQueue")
+        if get_str(item.tree, "spec", "stopPolicy") in ("", "None")
+    }
+    deadline_s = client.clock.boot_s() + timeout_s
+    while True:
+        source = await client.find(f"{SOURCES}/{SOURCE_NAME}") or EMPTY
+        queues = by_name(await list_objects(client, kueue_path("clusterqueues")))
+        pending = next(_list_pending(source, {name: queues.get(name, EMPTY) for name in names}, expected), "")
+        pending = pending or await _find_unlabeled(client, get_object(source, "spec", "nodeSelector"), expected)
+        if not pending:
+            return
+        if client.clock.boot_s() >= deadline_s:
+            hint = "the commit is applied and stays; correct this, and watch with `gitops-ctl status --watch`"
+            raise BlockedError(pending, code=ErrorCode.BLOCKED, hint=hint)
+        await client.clock.sleep(_POLL_S)
+
+
+async def _find_unlabeled(client: KubeClient, selector: JsonObject, expected: Forecast) -> str:
+    """Name the selected Nodes that lack their new profile, or return "". A queue is Ready before they join it."""
+    nodes = by_name(node for node in await list_objects(client, NODES) if matches_selector(selector, get_labels(node)))
+    waiting = [
+        name
+        for name, _, profile in expected.preview.profiles
+        if name in nodes and get_str(nodes[name], "metadata", "labels", PROFILE) != profile
+    ]
+    return f"the manager has not labeled {format_hostlist(waiting)}" if waiting else ""
+
+
+def _list_pending(source: JsonObject, queues: Mapping[str, JsonObject], expected: Forecast) -> Iterator[str]:
+    revision = next(item.revision for item in expected.sources if item.name == SOURCE_NAME)
+    if reason := source_pending_reason(source):
+        yield f"TopologySource {SOURCE_NAME}: {reason}"
+    if "configMap" in get_object(source, "spec") and get_str(source, "status", "lastSuccessfulRevision") != revision:
+        yield f"TopologySource {SOURCE_NAME} has not applied the new snapshot"
+
+    for change in (change for change in expected.preview.queues if change.queue in queues and change.after):
+        queue = queues[change.queue]
+        groups = get_objects(queue, "spec", "resourceGroups")
+        flavors = {get_str(flavor, "name") for group in groups for flavor in get_objects(group, "flavors")}
+        active = get_condition(get_object(queue, "status"), "Active") or EMPTY
+        if reason := queue_pending_reason(queue):
+            yield f"ClusterQueue {change.queue}: {reason}"
+        if missing := change.after.keys() - flavors:
+            yield f"ClusterQueue {change.queue} lacks the flavor {min(missing)}"
+        if get_str(active, "status") != "True":
+            yield f"ClusterQueue {change.queue}: {get_str(active, 'message') or 'Kueue has not answered'}"

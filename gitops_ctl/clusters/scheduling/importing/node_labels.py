@@ -1,0 +1,88 @@
+"""Finds racks in the labels that Topograph, a cloud or an administrator has set on the Nodes. No I/O."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.importing.layout import plan_layout
+from gitops_ctl.clusters.scheduling.importing.model import ListedHost, Location, RackLayout, RackList
+from gitops_ctl.clusters.scheduling.names import REGION, ZONE
+from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.clusters.scheduling.sources.snapshot_rules import find_parent_conflicts
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+
+_FABRICS: Final = (
+    ("fabric.topograph.run/tier-", tuple("76543210")),
+    # Topograph before 1.0 had two sets of names.
+    ("network.topology.nvidia.com/", ("datacenter", "core", "spine", "block", "leaf")),
+    ("cloud.google.com/gce-topology-", ("block", "subblock", "host")),
+    ("topology.k8s.aws/network-node-layer-", tuple("1234")),
+    ("oci.oraclecloud.com/rdma.", ("hpc_island_id", "network_block_id", "local_block_id")),
+)
+"""The common start of a hierarchy's label keys, and their ends, coarsest first."""
+_OWN_LEVELS: Final = ("datacenter", "hall", "room", "block", "row", "rack")
+_NVLINK_DOMAINS: Final = (
+    "accelerator.topograph.run/domain",
+    "network.topology.nvidia.com/accelerator",
+    "nvidia.com/gpu.clique",
+)
+_UNKNOWN: Final = "no-topology"
+"""Topograph's value for a Node that it could not place."""
+
+
+def plan_label_layout(nodes: Mapping[str, Labels], chosen: Sequence[str], earlier: RackLayout | None) -> RackLayout:
+    """Return the layout that the labels `chosen` give, or by default the known labels that most Nodes have.
+
+    If one value has two parents, a source cannot read the labels directly. They are then copied into a snapshot.
+    """
+    levels = tuple(chosen) or _detect_levels(nodes)
+    located = _locate_nodes(nodes, levels)
+    if not located:
+        message = "the Nodes have no known labels for racks or zones"
+        if levels:
+            message = f"no selected Node has all of these labels: {', '.join(levels)}"
+        hint = "pass --slurm FILE or --csv FILE, or name each label with --level, coarsest first"
+        raise Refused(message, code=ErrorCode.USAGE, hint=hint)
+
+    conflict = next(find_parent_conflicts({name: nodes[name] for name in located}, levels), None)
+    if conflict is None:
+        return RackLayout(levels, located, needs_snapshot=False)
+
+    names = tuple(key.rpartition("/")[2] for key in levels)
+    hosts = tuple(ListedHost(name, location, f"Node/{name}") for name, location in located.items())
+    options = " ".join(f"--level {key}" for key in levels)
+    note = f"{conflict.message}. The labels are copied into a snapshot; after they change, import with {options}"
+    return plan_layout(RackList(names, hosts, (note,)), nodes, nodes.keys(), earlier)
+
+
+def read_location(labels: Labels, levels: Sequence[str]) -> Location:
+    """Return a Node's values for the levels, up to the first that it lacks."""
+    return tuple(takewhile(lambda value: value not in ("", _UNKNOWN), (labels.get(key, "") for key in levels)))
+
+
+def _locate_nodes(nodes: Mapping[str, Labels], levels: Sequence[str]) -> dict[str, Location]:
+    locations = {name: read_location(labels, levels) for name, labels in sorted(nodes.items())}
+    return {name: location for name, location in locations.items() if levels and len(location) == len(levels)}
+
+
+def _detect_levels(nodes: Mapping[str, Labels]) -> tuple[str, ...]:
+    """Return the hierarchy that locates the most Nodes. NVLink domains, and then zones, count only if there is none."""
+    keys = {key for labels in nodes.values() for key, value in labels.items() if value not in ("", _UNKNOWN)}
+    for candidates in (list(_list_hierarchies(keys)), [(key,) for key in _NVLINK_DOMAINS], [(REGION, ZONE)]):
+        present = [tuple(key for key in levels if key in keys) for levels in candidates]
+        best = max(present, key=lambda levels: len(_locate_nodes(nodes, levels)))
+        if _locate_nodes(nodes, best):
+            return best
+    return ()
+
+
+def _list_hierarchies(keys: set[str]) -> Iterator[tuple[str, ...]]:
+    for prefix, names in _FABRICS:
+        yield tuple(f"{prefix}{name}" for name in names)
+    for key in sorted(keys):
+        if key == "rack" or key.endswith(("/rack", "-rack", ".rack")):
+            levels = tuple(key.removesuffix("rack") + name for name in _OWN_LEVELS)
+            # Racks of the same name in two zones are different racks.
+            yield (ZONE, *levels)
+            yield levels

@@ -1,0 +1,176 @@
+"""Decides which Nodes an import covers, where they are, and which queues they get. No I/O."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.flavors.detection import detect_hardware
+from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS, is_tolerated, parse_tolerations
+from gitops_ctl.clusters.scheduling.importing.documents import TopologyFiles
+from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
+from gitops_ctl.clusters.scheduling.importing.layout import match_nodes, plan_layout
+from gitops_ctl.clusters.scheduling.importing.model import RackLayout, RackList
+from gitops_ctl.clusters.scheduling.importing.node_labels import plan_label_layout
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, MANAGED
+from gitops_ctl.clusters.scheduling.node_resources import NVIDIA_GPU, NodeResources
+from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
+from gitops_ctl.clusters.scheduling.validation.queues import is_managed_queue
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.label_selector import matches_selector
+from gitops_ctl.documents.loader import Document
+
+_SELECTORS: Final[tuple[JsonObject, ...]] = (
+    {"matchLabels": {f"{NVIDIA_GPU}.present": "true"}},
+    {"matchExpressions": [{"key": "cloud.google.com/gke-accelerator", "operator": "Exists"}]},
+    {"matchExpressions": [{"key": "node-role.kubernetes.io/control-plane", "operator": "DoesNotExist"}]},
+)
+"""From narrow to wide. A narrow one keeps a GPU Node out of the CPU queue while its driver starts."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ImportChoices:
+    """What the user asks for. Without `racks`, `levels` are label keys. What is not given stays as it was."""
+
+    racks: RackList | None = None
+    levels: Sequence[str] = ()
+    selector: JsonObject | None = None
+    queue_prefix: str = ""
+    job_namespaces: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedNode:
+    """A Node. `pool` is `gpu` or `cpu`, or empty if it would get no flavor."""
+
+    labels: Labels
+    resources: NodeResources
+    pool: str
+
+
+@dataclass(frozen=True, slots=True)
+class ImportPlan:
+    """The selected Nodes, their racks, and what the user should know about them."""
+
+    nodes: Mapping[str, ImportedNode]
+    layout: RackLayout
+    notes: tuple[str, ...]
+
+
+def plan_import(objects: Mapping[str, JsonObject], choices: ImportChoices, files: TopologyFiles) -> ImportPlan:
+    """Edit `files` so that they describe the Nodes `objects`."""
+    nodes = {name: _parse_node(obj) for name, obj in objects.items()}
+    earlier = files.read_layout()
+    selector = choices.selector
+    if selector is None:
+        selector = get_object(files.get_source_spec(), "nodeSelector") if earlier else _choose_selector(nodes, choices)
+    selected = {name: node for name, node in nodes.items() if matches_selector(selector, node.labels)}
+    if not any(node.pool for node in selected.values()):
+        message = f"{len(selected)} of {len(nodes)} Nodes are selected, and none of them reports its CPUs and GPUs"
+        raise Refused(
+            message, code=ErrorCode.USAGE, hint="check --context and --selector, and that the GPU Operator runs"
+        )
+
+    layout = _choose_layout({name: node.labels for name, node in nodes.items()}, list(selected), choices, earlier)
+    files.write_source(layout, selector)
+    if layout.needs_snapshot:
+        files.write_snapshot(layout)
+    _add_queues(files, list(selected.values()), choices, is_first=earlier is None)
+
+    findings = {
+        "No rack is known, so only jobs that require none can run on": selected.keys() - layout.nodes.keys(),
+        "In no queue until they report their hardware": {name for name, node in selected.items() if not node.pool},
+        "GPU Nodes outside the source's selector": {
+            name for name in nodes.keys() - selected if nodes[name].pool == "gpu"
+        },
+    }
+    notes = [f"{text}: {format_hostlist(names)}" for text, names in findings.items() if names]
+    if choices.queue_prefix and not any(
+        queue.id.name.startswith(choices.queue_prefix) for queue in _list_queues(files)
+    ):
+        notes.append("--queue-prefix has no effect, because the queues exist")
+    return ImportPlan(selected, layout, (*layout.notes, *notes, *_describe_taints(selected, _list_queues(files))))
+
+
+def _parse_node(obj: JsonObject) -> ImportedNode:
+    labels = get_labels(obj)
+    resources = NodeResources.from_json(obj)
+    future = {**labels, **detect_hardware(labels, resources)}
+    return ImportedNode(labels, resources, _get_pool(future) if future.get(MANAGED) == "true" else "")
+
+
+def _get_pool(labels: Labels) -> str:
+    return "gpu" if labels.get(ACCELERATABLE) == "true" else "cpu"
+
+
+def _choose_selector(nodes: Mapping[str, ImportedNode], choices: ImportChoices) -> JsonObject:
+    """Return the narrowest selector that covers the GPU Nodes and the listed ones, or any Node if there are none."""
+    wanted = {name for name, node in nodes.items() if node.pool == "gpu"}
+    if choices.racks:
+        listed, _ = match_nodes(choices.racks.hosts, {name: node.labels for name, node in nodes.items()})
+        wanted.update(listed)
+    for selector in _SELECTORS:
+        covered = {name for name, node in nodes.items() if matches_selector(selector, node.labels)}
+        if covered and wanted <= covered:
+            return selector
+    return {}
+
+
+def _choose_layout(
+    nodes: Mapping[str, Labels], selected: Sequence[str], choices: ImportChoices, earlier: RackLayout | None
+) -> RackLayout:
+    if choices.racks:
+        return plan_layout(choices.racks, nodes, set(selected), earlier)
+
+    if earlier and earlier.needs_snapshot:
+        if set(choices.levels) & set(earlier.levels):
+            message = "--level names a label that the snapshot itself sets"
+            raise Refused(message, code=ErrorCode.USAGE, hint="pass --csv or --slurm to change its levels")
+        if not choices.levels:
+            gone = earlier.nodes.keys() - set(selected)
+            notes = (f"Removed from the snapshot, because they are gone or not selected: {format_hostlist(gone)}",)
+            kept = {name: location for name, location in earlier.nodes.items() if name not in gone}
+            return replace(earlier, nodes=kept, notes=notes if gone else ())
+
+    levels = choices.levels or (earlier.levels if earlier else ())
+    return plan_label_layout({name: nodes[name] for name in selected}, levels, earlier)
+
+
+def _list_queues(files: TopologyFiles) -> list[Document]:
+    return [item for item in files.list_documents("ClusterQueue") if is_managed_queue(item.tree)]
+
+
+def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: ImportChoices, *, is_first: bool) -> None:
+    served = {_get_pool(get_labels(queue.tree)) for queue in _list_queues(files)}
+    for pool in sorted({node.pool for node in nodes} - served - {""}):
+        members = [node for node in nodes if node.pool == pool]
+        if not is_first and any(MANAGED in node.labels for node in members):
+            continue  # the pool is not new, so the user has removed its queue
+        name = f"{choices.queue_prefix}{pool}"
+        # Clouds put this taint on GPU Nodes to keep other Pods away. Any other may mark a broken Node.
+        taints = {f"{taint.key}:{taint.effect}" for node in members for taint in node.resources.taints}
+        files.add_cluster_queue(name, has_gpus=pool == "gpu", taints=taints & {f"{NVIDIA_GPU}:NoSchedule"})
+        if not choices.job_namespaces:
+            files.add_local_queue(name, "default")
+
+    for queue in _list_queues(files):
+        for namespace in choices.job_namespaces:
+            files.add_local_queue(queue.id.name, namespace)
+
+
+def _describe_taints(nodes: Mapping[str, ImportedNode], queues: Sequence[Document]) -> Iterator[str]:
+    for queue in queues:
+        pool = _get_pool(get_labels(queue.tree))
+        tolerated = parse_tolerations(get_str(queue.tree, "metadata", "annotations", TOLERATE_TAINTS))
+        tainted: dict[str, list[str]] = {}
+        for name, node in nodes.items():
+            for taint in node.resources.taints:
+                if node.pool == pool and not is_tolerated(taint, tolerated):
+                    tainted.setdefault(str(taint), []).append(name)
+
+        for text, names in sorted(tainted.items()):
+            yield (
+                f"The taint {text} keeps jobs off {format_hostlist(names)}. If it should not, add it to the "
+                f"annotation {TOLERATE_TAINTS} in {queue.file}"
+            )
