@@ -122,6 +122,7 @@ nav:
       - howto/model-deployments.md
       - explanation/kube-proxy-switch.md
       - reference/scheduling.md
+      - reference/rack-lists.md
   - Reference:
       - Command line: reference/cli.md
       - Kinds: reference/kinds.md
