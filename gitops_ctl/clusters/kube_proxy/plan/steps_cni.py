@@ -128,7 +128,7 @@ def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOut
     missing = check_cilium(observed, inputs.target, inputs.state.baseline)
     problems = check_preconditions(inputs.cluster, observed) if inputs.target is Mode.REPLACED else []
     if not missing:
-        return _wait_for_preconditions(problems) if problems else None
+        return _wait_for_preconditions(inputs, problems) if problems else None
 
     # An unmet precondition may be why the rollout does not finish.
     missing = (*missing, *(problem.message for problem in problems))
@@ -139,9 +139,12 @@ def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOut
     )
 
 
-def _wait_for_preconditions(problems: list[ClusterProblem]) -> StepOutcome:
+def _wait_for_preconditions(inputs: StepInputs, problems: list[ClusterProblem]) -> StepOutcome:
     reason = problems[0].reason
     message = messages.describe_problems(problems)
+    if inputs.cluster.helm is not None:
+        message += "; a change of spec.cni.helm is deployed only after spec.cni.operation.breakLock ends this operation"
+
     # KubePrism recovers after an API server has restarted, and a worker is upgraded soon after the manager.
     seconds = WORKER_S if reason in (PRISM_NOT_HEALTHY, UNKNOWN) else SETTLE_S
     return wait_step(message, Timeout("preconditions", seconds, reason, message), reason=reason)

@@ -67,7 +67,7 @@ def describe_generators(repository: RepositoryFiles, *, target: str) -> list[str
 
     disabling = _find_disabling(repository) if inputs else []
     return [
-        f"{name} takes the machine configuration from {format_list(files)}, which the migration does not edit; "
+        f"{name} takes the machine configuration from {_format_files(files)}, which the migration does not edit; "
         f"{_describe_action(place, _select_nearby(disabling, files), target=target)}"
         for (name, place), files in inputs.items()
     ]
@@ -92,13 +92,18 @@ def _select_nearby(places: list[str], inputs: list[str]) -> list[str]:
 
 def _describe_action(place: str, disabling: list[str], *, target: str) -> str:
     if target == "enabled":
-        return f"stop disabling kube-proxy in {format_list(disabling) or place}, or its next apply disables it again"
+        return f"stop disabling kube-proxy in {_format_files(disabling) or place}, or its next apply disables it again"
     if disabling:
         return (
-            f"kube-proxy is disabled in {format_list(disabling)}; make sure that each control plane gets "
+            f"kube-proxy is disabled in {_format_files(disabling)}; make sure that each control plane gets "
             "that setting, or the next apply brings kube-proxy back"
         )
     return (
         f"its next apply brings kube-proxy back, unless you set cluster.proxy.disabled: true in {place} "
         "(enabled: false if the machines have a KubeProxyConfig); apply that only after the migration"
     )
+
+
+def _format_files(files: list[str]) -> str:
+    # A pull request cuts long lines, and the action comes last.
+    return format_list(files, limit=2)

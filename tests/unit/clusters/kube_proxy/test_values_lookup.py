@@ -150,6 +150,25 @@ async def test_the_proposal_does_not_move_agents_from_their_live_host_to_kube_pr
     assert await repository.desk.desired_proposal(cluster, unread, bench.authority) is None
 
 
+async def test_the_proposal_protects_what_only_the_cluster_has_and_says_why(repository: Repository) -> None:
+    await repository.source()
+    health = "kubeProxyReplacementHealthzBindAddr"
+    repository.push({"net/cni.yaml": f"{VALUES}{health}: 0.0.0.0:10256\n", "talconfig.yaml": "clusterName: north\n"})
+    bench, cluster, _ = waiting()
+    bench.live.survey = {"controlPlanesKnown": True, "signs": [{"name": "istio", "evidence": "mesh/istiod"}]}
+    bench.run()
+    [operation] = bench.inputs().operations
+
+    desired: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    stored: Any = await repository.client.create(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/proposals", desired)
+    changes = {change["pointer"]: change["to"] for change in stored["spec"]["changes"]}
+    assert changes["/socketLB"] == {"hostNamespaceOnly": True}
+    assert changes[f"/{health}"] == ""
+    [why] = stored["metadata"]["annotations"].values()
+    assert "mesh/istiod" in why
+    assert "talconfig.yaml" in why
+
+
 async def test_values_that_are_right_already_ask_for_nothing(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": "kubeProxyReplacement: true\nk8sServiceHost: localhost\nk8sServicePort: 7445\n"})
