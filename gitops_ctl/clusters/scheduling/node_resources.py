@@ -49,7 +49,7 @@ class NodeResources:
         """Parse a Node."""
         allocatable = _parse_amounts(get_object(node, "status", "allocatable"))
         capacity = _parse_amounts(get_object(node, "status", "capacity"))
-        gpus = int(capacity.get(NVIDIA_GPU) or allocatable.get(NVIDIA_GPU, 0))
+        gpus = int(capacity.get(NVIDIA_GPU) or allocatable.get(NVIDIA_GPU) or 0)
         taints = map(Taint.from_json, get_objects(node, "spec", "taints"))
         return cls(allocatable, gpus, tuple(taint for taint in taints if taint.effect != "PreferNoSchedule"))
 

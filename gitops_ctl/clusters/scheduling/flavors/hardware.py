@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.names import (
@@ -27,6 +28,7 @@ MANUFACTURERS: Final = frozenset(
 )
 COUNT: Final = ".count"
 CAPACITY: Final = ".capacity"
+_FLAVOR_LABELS: Final = (OS, ARCH, PROFILE, ACCELERATABLE, GENERAL, ACCELERATOR)
 _COUNT: Final = re.compile(r"[1-9][0-9]{0,8}")
 
 
@@ -108,6 +110,13 @@ def compute_node_flavors(labels: Labels, *, options: SchedulingOptions) -> NodeF
     """
     if labels.get(MANAGED) != "true" or not labels.get(PROFILE):
         return NodeFlavors()
+    hardware = tuple(item for item in labels.items() if item[0].startswith(_FLAVOR_LABELS))
+    return _compute_hardware_flavors(hardware, options)
+
+
+@lru_cache(maxsize=1024)  # Thousands of Nodes have the same few kinds of hardware.
+def _compute_hardware_flavors(hardware: tuple[tuple[str, str], ...], options: SchedulingOptions) -> NodeFlavors:
+    labels = dict(hardware)
     warnings: list[str] = []
     general = _general_key(labels, warnings)
     if general is None or not labels.get(OS) or not labels.get(ARCH):

@@ -5,7 +5,7 @@ because a Pod can be placed in only one topology-aware flavor.
 """
 
 import math
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import Final
@@ -33,10 +33,11 @@ def is_accelerator_resource(resource: str) -> bool:
 
 def sum_allocatable(nodes: Iterable[NodeResources]) -> dict[str, Fraction]:
     """Return the total of each resource. It is rounded up, which is safe because Kueue also checks each Node."""
+    # Adding fractions is slow, and most Nodes have the same amounts.
+    counts = Counter((name, amount.as_integer_ratio()) for node in nodes for name, amount in node.allocatable.items())
     totals: defaultdict[str, Fraction] = defaultdict(Fraction)
-    for node in nodes:
-        for resource, amount in node.allocatable.items():
-            totals[resource] += amount
+    for (resource, ratio), count in counts.items():
+        totals[resource] += Fraction(*ratio) * count
     return {resource: Fraction(math.ceil(total)) for resource, total in totals.items() if is_requestable(resource)}
 
 
