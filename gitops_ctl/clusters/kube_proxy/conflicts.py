@@ -14,6 +14,8 @@ AGENT_OPTIONS: Final = {
     "socketLB.hostNamespaceOnly": "bpf-lb-sock-hostns-only",
     "bpf.masquerade": "enable-bpf-masquerade",
     "bpf.hostLegacyRouting": "enable-host-legacy-routing",
+    "bpf.datapathMode": "datapath-mode",
+    "bandwidthManager.bbr": "enable-bbr",
     "kubeProxyReplacementHealthzBindAddr": "kube-proxy-replacement-healthz-bind-address",
     "loadBalancer.mode": "bpf-lb-mode",
     "loadBalancer.dsrDispatch": "bpf-lb-dsr-dispatch",
@@ -73,6 +75,10 @@ def _uses_bpf_host_routing(settings: Settings) -> bool:
     return settings["bpf.masquerade"] not in ("", "false") and settings["bpf.hostLegacyRouting"] != "true"
 
 
+def _needs_bpf_host_routing(settings: Settings) -> bool:
+    return settings["bpf.datapathMode"].startswith("netkit") or settings["bandwidthManager.bbr"] == "true"
+
+
 def _binds_health_port(settings: Settings) -> bool:
     return settings["kubeProxyReplacementHealthzBindAddr"].endswith(":10256")
 
@@ -90,7 +96,8 @@ def _has_unsupported_dsr(settings: Settings) -> bool:
 
 
 _HOST_SOCKETS_ONLY: Final = ("socketLB.hostNamespaceOnly", True)
-HOST_DNS: Final = "hostDNS"
+HOST_DNS: Final = ("hostDNS", "hostRouting")
+"""The conflicts whose sign is `forwardKubeDNSToHost` in the machine configuration."""
 
 CONFLICTS: Final = (
     ReplacementConflict(
@@ -130,13 +137,21 @@ CONFLICTS: Final = (
         fix=_HOST_SOCKETS_ONLY,
     ),
     ReplacementConflict(
-        name=HOST_DNS,
+        name="hostDNS",
         effect="with bpf.masquerade, the replacement turns on BPF host routing, and CoreDNS loses Talos's host DNS",
         source="https://github.com/cilium/cilium/pull/36852",
-        is_possible=_uses_bpf_host_routing,
-        signs=Signs(),  # its sign is in the machine configuration
+        is_possible=lambda settings: _uses_bpf_host_routing(settings) and not _needs_bpf_host_routing(settings),
+        signs=Signs(),
         fix=("bpf.hostLegacyRouting", True),
         advice="or set forwardKubeDNSToHost: false on the machines",
+    ),
+    ReplacementConflict(
+        name="hostRouting",
+        effect="netkit and BBR need BPF host routing, with which CoreDNS loses Talos's host DNS",
+        source="https://github.com/cilium/cilium/issues/35153",
+        is_possible=lambda settings: _uses_bpf_host_routing(settings) and _needs_bpf_host_routing(settings),
+        signs=Signs(),
+        advice="set forwardKubeDNSToHost: false on the machines",
     ),
     ReplacementConflict(
         name="healthPort",

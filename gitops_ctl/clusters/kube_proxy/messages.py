@@ -244,5 +244,7 @@ def describe_success(target: Mode, *, note: str = "") -> str:
         if target is Mode.REPLACED
         else "kube-proxy serves Services"
     )
+    if target is Mode.REPLACED:
+        text += "; if anything checks port 10256, set or restore kubeProxyReplacementHealthzBindAddr now"
     text += "; give a tool that generates the machine configuration the same kube-proxy setting"
     return f"{text}; {note}" if note else text

@@ -18,7 +18,7 @@ UNKNOWN: Final = "PreconditionsUnknown"
 PRISM_NOT_HEALTHY: Final = "KubePrismNotHealthy"
 
 _HOST: Final = "k8sServiceHost"
-_SET_ADDRESS: Final = "set k8sServiceHost and k8sServicePort to KubePrism on localhost, or to the cluster's endpoint"
+_SET_ADDRESS: Final = "set k8sServiceHost: localhost, and k8sServicePort to the port of KubePrism"
 _ROUTE_PROBLEMS: Final = {
     "Unset": f"no address of the API server is set, so Cilium cannot start without kube-proxy; {_SET_ADDRESS}",
     "Invalid": f"{{address}} is not a host with a port; {_SET_ADDRESS}",
@@ -26,7 +26,8 @@ _ROUTE_PROBLEMS: Final = {
     "ClusterDNS": f"{{address}} needs the cluster's DNS, which nothing serves before Cilium has started; {_SET_ADDRESS}",
     "PodLoopback": "{address} is the Pod itself; set operator.hostNetwork: true, or another k8sServiceHost",
     "Unknown": (
-        "the worker cannot read the address of the API server, or the Services to compare it with; "
+        "the address of the API server may be a Service: it cannot be read, the worker may not list Services, or a "
+        "LoadBalancer Service serves the API on that port; "
         f"{_SET_ADDRESS}, or verify it yourself and add {_HOST} to spec.cni.ignoredFeatures"
     ),
 }
@@ -38,7 +39,7 @@ def check_preconditions(cluster: Cluster, observed: ClusterObservation) -> list[
     if cilium is None:
         return []  # `check_cilium` reports it
 
-    problems = [*check_survey(observed)]
+    problems = [*check_survey(observed), *_check_containers(observed, cilium)]
     problems += check_api_address(cilium, tolerated=_list_accepted_routes(cluster))
     ports = {client.port for client in cilium.api_clients if client.route == "Loopback"}
     for machine in observed.machines.values():
@@ -54,6 +55,7 @@ def check_before_change(cluster: Cluster, observed: ClusterObservation) -> Itera
     if cilium is None:
         return
     yield from check_survey(observed)
+    yield from _check_containers(observed, cilium)
 
     helm = cluster.helm
     is_change_due = not is_configured_for(cilium, Mode.REPLACED)
@@ -84,6 +86,16 @@ def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:
             f"these control plane Nodes have no TalosMachine, and would keep their kube-proxy setting: "
             f"{format_list(survey.undeclared_control_planes)}; declare them, or delete a Node whose machine is gone",
         )
+
+
+def _check_containers(observed: ClusterObservation, cilium: ObservedCilium) -> Iterator[ClusterProblem]:
+    """Yield a problem for each workload whose container was not found, and therefore not checked."""
+    if observed.survey is None:
+        return  # an old worker, which `check_survey` reports
+    found = {client.container for client in cilium.api_clients}
+    for name, workload in (("cilium-agent", cilium.agents), ("cilium-operator", cilium.operator)):
+        if workload is not None and name not in found:
+            yield ClusterProblem(UNKNOWN, f"Cilium has no container {name} to check; keep the names of its chart")
 
 
 def check_api_address(cilium: ObservedCilium, *, tolerated: Collection[str]) -> Iterator[ClusterProblem]:

@@ -80,8 +80,12 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
 
     message = messages.describe_awaiting(observed, target=inputs.target, location=inputs.location)
-    if inputs.target is Mode.REPLACED:
-        message = "; ".join((message, *(found.describe() for found in find_live_conflicts(inputs.cluster, observed))))
+    timeouts = []
+    if inputs.target is Mode.REPLACED and (conflicts := find_live_conflicts(inputs.cluster, observed)):
+        message = "; ".join((*(found.describe() for found in conflicts), message))
+        if inputs.location.problem:  # the preflight counted on a pull request, and there is none
+            timeouts.append(Timeout("conflicts", REACHABLE_S, "ReplacementBreaksFeature", message))
+
     impact = "no node was changed" if inputs.target is Mode.REPLACED else "kube-proxy and Cilium both serve Services"
     if inputs.target is Mode.ENABLED and (missing := check_kube_proxy(observed.proxy)):
         # kube-proxy was verified before this step, but the step may last a day.
@@ -90,7 +94,7 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
             f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}",
         )
     expired = f"the CNI was not changed in time, {impact}; {message}"
-    return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired))
+    return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired), *timeouts)
 
 
 def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.clusters.kube_proxy.api_address import is_loopback, is_service_name
@@ -47,8 +47,7 @@ def find_needs(repository: RepositoryFiles, layers: LayerStack, desired: Desired
 
     # Offline, values that have the replacement usually belong to a cluster that has migrated. They only get notes.
     is_migrated = desired.live_signs is None and is_equivalent(layers.lookup(KEY), True)
-    for candidate in _find_conflicts(repository, layers, desired):
-        found = _keep_host_routing(candidate, layers)
+    for found in _find_conflicts(repository, layers, desired):
         fix = found.conflict.fix
         if is_migrated:
             needs.notes.append(f"if kube-proxy still runs, check {found.describe()}")
@@ -76,8 +75,8 @@ def _find_conflicts(
         if file := _find_file(repository, conflict.name, conflict.signs):
             evidence.setdefault(conflict.name, f"found in {file}")
 
-    if desired.live_signs is None and HOST_DNS in possible and (sign := _find_dns_forwarding(repository)):
-        evidence[HOST_DNS] = sign
+    if desired.live_signs is None and (sign := _find_dns_forwarding(repository)):
+        evidence |= dict.fromkeys(HOST_DNS, sign)
     return find_conflicts(possible, evidence, ignored=desired.ignored_features)
 
 
@@ -121,15 +120,6 @@ def _find_dns_forwarding(repository: RepositoryFiles) -> str:
             return f"{file} has forwardKubeDNSToHost"
         is_turned_off = is_turned_off or bool(values)
     return "" if is_turned_off else "forwardKubeDNSToHost is Talos's default since 1.8"
-
-
-def _keep_host_routing(found: FoundConflict, layers: LayerStack) -> FoundConflict:
-    """Return the conflict without its fix if that would turn off the BPF host routing that netkit and BBR need."""
-    is_netkit = str(layers.lookup("bpf.datapathMode")).startswith("netkit")
-    if found.conflict.name != HOST_DNS or not (is_netkit or is_equivalent(layers.lookup("bandwidthManager.bbr"), True)):
-        return found
-    advice = "netkit and BBR need that routing, so set forwardKubeDNSToHost: false on the machines"
-    return replace(found, conflict=replace(found.conflict, fix=None, advice=advice))
 
 
 def _check_address(needs: ReplacementNeeds, layers: LayerStack, desired: DesiredValues) -> None:

@@ -153,6 +153,7 @@ class Live:
             "lagging": [] if self.agents_ready else ["cilium-x1"],
             "overrides": self.overrides,
             "version": self.cilium_version,
+            "apiClients": build_clients("Direct" if self.service_host or self.value in ("true", "strict") else "Unset"),
         }
         moments = {
             "configWrittenAt": self.written,
@@ -241,6 +242,10 @@ class Live:
         if machine.refuses:
             return machine.refuses
         return "" if machine.hash() == request["hashBefore"] else "HashChanged: somebody else changed it"
+
+
+def build_clients(route: str, **address: str) -> list[Tree]:
+    return [{"container": name, "route": route, **address} for name in ("cilium-agent", "cilium-operator")]
 
 
 def roll_out(count: int, *, ready: bool = True, generation: int = 1) -> Tree:

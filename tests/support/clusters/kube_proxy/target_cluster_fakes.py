@@ -401,6 +401,7 @@ class WorkerHarness:
         }
         made = self.put(f"{APPS}/daemonsets/cilium", agents)
         self.put(f"{APPS}/daemonsets/cilium", agents, status=rolled_out(generation=made["metadata"]["generation"]))
+        containers[0]["name"] = "cilium-operator"
         operator = {
             "apiVersion": "apps/v1",
             "kind": "Deployment",

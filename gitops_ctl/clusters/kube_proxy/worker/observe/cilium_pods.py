@@ -23,6 +23,7 @@ PORT: Final = "KUBERNETES_SERVICE_PORT"
 _INIT: Final = "config"
 _CLIENTS: Final = (_INIT, AGENT, "cilium-operator")
 _NODE_ADDRESS: Final = "status.hostIP"
+_EXTERNAL_DNS: Final = "external-dns.alpha.kubernetes.io/hostname"
 _URL: Final = re.compile(r"(?:https?://)?(?:[^@/\s]*@)?(\[[^\]]+\]|[^\s:/,]+)(?::(\d+))?[^\s,]*")
 
 
@@ -124,23 +125,47 @@ def _find_route(
         return "Unknown"
     if host == "auto" or "${" in host or not port.isdecimal():
         return "Invalid"
+    if host == _NODE_ADDRESS:
+        return "Direct"
+
+    aliases = (item for item in get_objects(spec, "hostAliases") if host in get_strings(item, "hostnames"))
+    return _find_host_route(get_str(next(aliases, EMPTY), "ip") or host, int(port), spec, services)
+
+
+def _find_host_route(host: str, port: int, spec: JsonObject, services: Sequence[JsonObject] | None) -> ApiRoute:
     if is_loopback(host):
         return "Loopback" if get_bool(spec, "hostNetwork") else "PodLoopback"
-    if parse_address(host) is None:
-        return "ClusterDNS" if _needs_cluster_dns(host, spec) else "Direct"
-    return _find_address_route(host.strip("[]"), int(port), services)
 
-
-def _needs_cluster_dns(host: str, spec: JsonObject) -> bool:
-    aliases = [name for alias in get_objects(spec, "hostAliases") for name in get_strings(alias, "hostnames")]
-    if host == _NODE_ADDRESS or host in aliases:
-        return False
-    return is_service_name(host) or get_str(spec, "dnsPolicy") == "ClusterFirstWithHostNet"
-
-
-def _find_address_route(address: str, port: int, services: Sequence[JsonObject] | None) -> ApiRoute:
+    address = parse_address(host)
+    if address is None and (is_service_name(host) or get_str(spec, "dnsPolicy") == "ClusterFirstWithHostNet"):
+        return "ClusterDNS"
     if services is None:
         return "Unknown"
+    if address is None:
+        return _find_name_route(host.lower().rstrip("."), port, services)
+    return _find_address_route(str(address), port, services)
+
+
+def _find_name_route(name: str, port: int, services: Sequence[JsonObject]) -> ApiRoute:
+    """Judge a name without resolving it, because the nodes may get another answer than the worker."""
+    route: ApiRoute = "Direct"
+    for service in services:
+        if get_str(service, "spec", "type") != "LoadBalancer" or not _has_port(service, port):
+            continue
+        names = get_str(service, "metadata", "annotations", _EXTERNAL_DNS).split(",")
+        names += [get_str(item, "hostname") for item in get_objects(service, "status", "loadBalancer", "ingress")]
+        if name in (item.strip(" .").lower() for item in names):
+            return "Service"
+        if "kube-apiserver" in get_object(service, "spec", "selector").values():
+            route = "Unknown"
+    return route
+
+
+def _has_port(service: JsonObject, port: int) -> bool:
+    return any(get_int(item, "port") == port for item in get_objects(service, "spec", "ports"))
+
+
+def _find_address_route(address: str, port: int, services: Sequence[JsonObject]) -> ApiRoute:
     for service in services:
         spec = get_object(service, "spec")
         if address in (get_str(spec, "clusterIP"), *get_strings(spec, "clusterIPs")):
@@ -148,7 +173,6 @@ def _find_address_route(address: str, port: int, services: Sequence[JsonObject] 
 
         # An external address may also be a node's, so the port must match too.
         balanced = [get_str(item, "ip") for item in get_objects(service, "status", "loadBalancer", "ingress")]
-        ports = [get_int(item, "port") for item in get_objects(spec, "ports")]
-        if address in (*balanced, *get_strings(spec, "externalIPs")) and port in ports:
+        if address in (*balanced, *get_strings(spec, "externalIPs")) and _has_port(service, port):
             return "Service"
     return "Direct"

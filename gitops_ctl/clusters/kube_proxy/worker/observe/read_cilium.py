@@ -92,15 +92,11 @@ async def _read_namespace(client: KubeClient, namespace: str) -> CiliumObjects:
 
 
 async def _list_services(client: KubeClient) -> Sequence[JsonObject] | None:
-    """Return all Services, or only `kubernetes` if the worker may read no more, or else None."""
+    """Return all Services, or None if the worker may not list them."""
     try:
         return (await client.list_all("/api/v1/services")).items
     except Forbidden as error:
         log.debug("Services not listed", error=error.message)
-    try:
-        return (await client.get("/api/v1/namespaces/default/services/kubernetes"),)
-    except Forbidden as error:
-        log.debug("Service kubernetes not read", error=error.message)
         return None
 
 

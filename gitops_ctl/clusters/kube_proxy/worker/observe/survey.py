@@ -61,7 +61,7 @@ def observe_survey(
     evidence = {item.name: next(_find_signs(item.signs, survey, nodes), "") for item in CONFLICTS if item.signs}
     forwarding = [item.spec.name for item in machines if item.configuration and item.configuration.forwards_dns]
     if forwarding:
-        evidence[HOST_DNS] = f"{forwarding[0]} has forwardKubeDNSToHost"
+        evidence |= dict.fromkeys(HOST_DNS, f"{forwarding[0]} has forwardKubeDNSToHost")
 
     return SurveyObservation(
         control_planes_known=survey.undeclared is not None,

@@ -1,14 +1,17 @@
 """kube-proxy stays unless the live cluster is known to work, and to start again, without it."""
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
+from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
+from tests.support.clusters.kube_proxy.live_cluster import build_clients
 from tests.support.clusters.kube_proxy.plan_harness import PlanHarness, make_bench
 
 
 def set_route(bench: PlanHarness, route: str, *, port: str = "7445") -> None:
-    bench.live.cilium_fields["apiClients"] = [{"container": "config", "route": route, "host": "a", "port": port}]
+    bench.live.cilium_fields["apiClients"] = build_clients(route, host="a", port=port)
 
 
 def add_conflict(bench: PlanHarness, name: str = "istio") -> None:
@@ -30,6 +33,7 @@ FAULTS: dict[str, tuple[Any, str]] = {
     "no address": (lambda bench: set_route(bench, "Unset"), "APIAddressNotUsable"),
     "unreadable address": (lambda bench: set_route(bench, "Unknown"), "PreconditionsUnknown"),
     "other port": (lambda bench: set_route(bench, "Loopback", port="7446"), "KubePrismNotHealthy"),
+    "renamed containers": (lambda bench: bench.live.cilium_fields.update(apiClients=[]), "PreconditionsUnknown"),
     "Istio": (add_conflict, "ReplacementBreaksFeature"),
     "control plane": (forget_control_plane, "ControlPlaneNotDeclared"),
     "old worker": (lambda bench: setattr(bench.live, "survey", None), "PreconditionsUnknown"),
@@ -117,6 +121,7 @@ IN_GIT = {"handover": "git", "values": {"sourceRef": {"name": "values"}}}
         ("istio", {}, "Paused"),
         ("istio", IN_GIT, "AwaitingCNIChange"),
         ("istio", {"ignoredFeatures": ["istio"]}, "AwaitingCNIChange"),
+        ("hostRouting", IN_GIT, "Paused"),
         ("dsr", IN_GIT, "Paused"),
     ],
 )
@@ -126,6 +131,16 @@ def test_the_preflight_stops_unless_the_pull_request_sets_the_value(name: str, c
     bench.cluster["spec"]["cni"] |= cni
     bench.run()
     assert bench.phase == phase
+
+
+def test_a_conflict_pauses_if_no_pull_request_can_be_made(monkeypatch: pytest.MonkeyPatch) -> None:
+    bench = make_bench()
+    add_conflict(bench)
+    bench.cluster["spec"]["cni"] |= IN_GIT
+    read_inputs = bench.inputs
+    monkeypatch.setattr(bench, "inputs", lambda: replace(read_inputs(), location=ValuesStatus("Git", "Generated")))
+    wait_out(bench)
+    assert bench.paused[0] == "ReplacementBreaksFeature"
 
 
 def test_an_operator_that_fails_outside_the_host_network_is_explained() -> None:

@@ -9,6 +9,10 @@ from tests.support.clusters.kube_proxy.target_cluster_fakes import build_address
 
 PRISM = build_address("localhost", "7445")
 SERVICES = [
+    {
+        "metadata": {"annotations": {"external-dns.alpha.kubernetes.io/hostname": "lb.example.net"}},
+        "spec": {"type": "LoadBalancer", "selector": {"k8s-app": "kube-apiserver"}, "ports": [{"port": 8443}]},
+    },
     {"spec": {"clusterIP": "10.43.0.1", "clusterIPs": ["10.43.0.1", "fd00::1"]}},
     {"spec": {"ports": [{"port": 443}]}, "status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.20"}]}}},
 ]
@@ -42,6 +46,9 @@ def list_routes(objects: CiliumObjects) -> set[tuple[str, str]]:
         (build_pod(build_address("kubernetes.default.svc", "443")), "ClusterDNS"),
         (build_pod(build_address("api.svc.example.net", "6443")), "Direct"),
         (build_pod(build_address("api.example.net", "6443"), dnsPolicy="ClusterFirstWithHostNet"), "ClusterDNS"),
+        (build_pod(build_address("lb.example.net", "8443")), "Service"),
+        (build_pod(build_address("api.example.net", "8443")), "Unknown"),
+        (build_pod(build_address("api", "443"), hostAliases=[{"ip": "10.43.0.1", "hostnames": ["api"]}]), "Service"),
         (build_pod(refer_to(configMapKeyRef={"name": "api", "key": "host"})), "Direct"),
         (build_pod(refer_to(configMapKeyRef={"name": "gone", "key": "host"})), "Unknown"),
         (build_pod(refer_to(secretKeyRef={"name": "api", "key": "host"})), "Unknown"),

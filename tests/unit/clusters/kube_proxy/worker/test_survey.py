@@ -12,7 +12,13 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.read_cilium import read_ciliu
 from gitops_ctl.clusters.kube_proxy.worker.observe.survey import ClusterSurvey, observe_survey, read_survey
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.lab.simulators.target_cluster import CiliumValues, build_cilium_objects
-from tests.support.clusters.kube_proxy.target_cluster_fakes import APPS, OPERATION_PATH, WorkerHarness, path_of
+from tests.support.clusters.kube_proxy.target_cluster_fakes import (
+    APPS,
+    OPERATION_PATH,
+    WorkerHarness,
+    build_address,
+    path_of,
+)
 
 
 @pytest.fixture
@@ -72,6 +78,13 @@ async def test_a_worker_that_may_not_list_nodes_uses_the_static_pods(harness: Wo
     assert (await read_survey(harness.on_target, declared=["a"], mirrors=[])).undeclared is None
 
 
+async def test_an_address_is_unknown_to_a_worker_that_may_not_list_services(harness: WorkerHarness) -> None:
+    harness.cilium(env=build_address("192.0.2.10", "6443"))
+    assert {client.route for client in (await read_cilium(harness.on_target)).list_api_clients()} == {"Direct"}
+    forbid(harness, "/v1/services")
+    assert {client.route for client in (await read_cilium(harness.on_target)).list_api_clients()} == {"Unknown"}
+
+
 async def test_each_kind_of_sign_is_reported(harness: WorkerHarness) -> None:
     resolver = (
         b"---\napiVersion: v1alpha1\nkind: ResolverConfig\nhostDNS: {enabled: true, forwardKubeDNSToHost: true}\n"
@@ -81,7 +94,13 @@ async def test_each_kind_of_sign_is_reported(harness: WorkerHarness) -> None:
     seen = observe_survey(
         survey, nodes=[{"spec": {"providerID": "gce://a/b/c"}}], machines=[await harness.watches["cp-1"].observe()]
     )
-    assert {sign.name for sign in seen.signs} == {"kubevirt", "tailscale", "hostDNS", "cloudHealthChecks"}
+    assert {sign.name for sign in seen.signs} == {
+        "kubevirt",
+        "tailscale",
+        "hostDNS",
+        "hostRouting",
+        "cloudHealthChecks",
+    }
 
 
 @pytest.mark.parametrize(
