@@ -1,8 +1,8 @@
 """The second checkout, and the address of the project."""
 
 import pytest
-from gitops_ctl.app.checkout.repository import find_user_repository
 
+from gitops_ctl.app.checkout.repository import find_user_repository
 from gitops_ctl.app.cni_import.repository import (
     BRANCH,
     derive_project_url,
