@@ -175,7 +175,7 @@ def _commit_draft(
     move_head(checkout, signed, draft, updates)
     echo("", f"Committed {signed[:12]}: {request.message.splitlines()[0]}")
     if push:
-        push_head(checkout, push, policy_path=request.policy_path)
+        push_head(checkout, push, policy_path=request.policy_path, sources=view.sources)
     echo(describe_next_step(checkout, view.sources, is_pushed=bool(push)))
     return signed
 

@@ -13,8 +13,10 @@ from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ReviewBranches, find_remote, get_branch
 
 
-def push_head(checkout: Checkout, arguments: Sequence[str], *, policy_path: str) -> None:
-    """Run `git push` with `arguments`, and print the forge's link for the pull request.
+def push_head(
+    checkout: Checkout, arguments: Sequence[str], *, policy_path: str, sources: Sequence[JsonObject] = ()
+) -> None:
+    """Run `git push` with `arguments`, and print the forge's link for a pull request, unless `sources` follow the branch.
 
     A failure raises Refused. Its hint depends on whether the trust policy at `policy_path` now requires review.
     """
@@ -30,7 +32,7 @@ def push_head(checkout: Checkout, arguments: Sequence[str], *, policy_path: str)
                 f"review is on now; run `git rebase {shared}`, `git reset --soft {shared}` and `gitops-ctl commit`"
             )
         raise
-    if link:
+    if link and get_branch(checkout) not in map(get_followed_branch, sources):
         echo(f"Pull request: {link}")
 
 
