@@ -10,7 +10,9 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.state import SystemDirectory
-from gitops_ctl.server.workers.cluster_rights import issue_worker_kubeconfig
+from gitops_ctl.server.workers.cluster_rights import build_worker_objects, issue_worker_kubeconfig
+
+__all__ = ["build_worker_objects", "build_worker_process", "mount_credentials"]
 
 
 def mount_credentials(mounts: Path, *, cluster: str, talosconfig: bytes, kubeconfig: bytes | None = None) -> None:
