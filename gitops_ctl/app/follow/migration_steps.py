@@ -89,6 +89,8 @@ def is_requested(cluster: JsonObject, operation: JsonObject) -> bool:
     mode = _get_mode(cluster)
     has_consent = get_str(cluster, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH) == mode
     is_set = get_str(cluster, "status", "cni", "kubeProxy") == mode
+    if is_set and get_str(cluster, "status", "lock", "kind", default="cni") != "cni":
+        return is_unfinished(operation)  # maintenance runs, and has the same controls
     return is_unfinished(operation) or (has_consent and (bool(operation) or not is_set))
 
 

@@ -1,8 +1,10 @@
 """Poll kube-proxy migrations until each has ended or needs a person, and report each step."""
 
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.app.follow.follower import FollowRequest
 from gitops_ctl.app.follow.migration_steps import (
     MigrationProgress,
@@ -11,12 +13,14 @@ from gitops_ctl.app.follow.migration_steps import (
     is_requested,
     is_unfinished,
 )
-from gitops_ctl.app.follow.rollouts import select_changed
 from gitops_ctl.app.follow.steps import FollowResult
 from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.core.errors import NotFound, TransientError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
+from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_OPERATION
 
 if TYPE_CHECKING:
@@ -29,7 +33,7 @@ _OUTAGE_S: Final = 120.0
 async def select_migrations(
     client: "KubeClient", request: FollowRequest, *, any_commit: bool, warn: Callable[[str], None]
 ) -> list[NamespacedName]:
-    """Return the clusters that the commit changes and that have a migration. Name the other unfinished migrations.
+    """Return the clusters whose migration the commit starts or controls. Name the other unfinished migrations.
 
     With `any_commit`, return the clusters with an unfinished migration, or else all that have had or await one.
     """
@@ -45,12 +49,44 @@ async def select_migrations(
         if not followed:
             raise NotFound("there is no migration to follow", hint="start one with `gitops-ctl cni kube-proxy`")
     else:
-        store = request.checkout.store
-        followed = select_changed(store, request.base, request.commit, requested, kinds=("TalosCluster",))
+        followed = select_steered(request.checkout.store, request.base, request.commit, requested)
 
     for name in (get_str(obj, "metadata", "name") for obj in unfinished if obj not in followed):
         warn(f"note: the migration of {name} has not finished; see `gitops-ctl follow --migration`")
     return list(map(NamespacedName.from_object, followed))
+
+
+def select_steered(store: ObjectStore, base: str, commit: str, clusters: Sequence[JsonObject]) -> list[JsonObject]:
+    """Return the clusters whose mode, consent or controls changed from `base`, by default the first parent.
+
+    A used consent can stay in Git, so another edit of the document is not about its migration.
+    """
+    base = base or next(iter(store.links(commit).parents), "")
+    old: dict[tuple[str, str], object] = {}
+    new: dict[tuple[str, str], object] = {}
+    for change in diff_trees(store, store.links(base).tree if base else EMPTY_TREE, store.links(commit).tree):
+        for steering, entry in ((old, change.old), (new, change.new)):
+            if entry and change.path.endswith((".yaml", ".yml", ".json")):
+                steering.update(_read_steering(change.path, store.blob(entry.id)))
+
+    changed = {key for key, value in new.items() if value != old.get(key)}
+    keyed = ((NamespacedName.from_object(obj), obj) for obj in clusters)
+    return [obj for key, obj in keyed if key in changed or ("", key.name) in changed]
+
+
+def _read_steering(path: str, data: bytes) -> dict[tuple[str, str], object]:
+    """Return the mode, consent and controls of each TalosCluster in a file."""
+    if b"TalosCluster" not in data:
+        return {}
+    return {
+        (document.id.namespace, document.id.name): (
+            get_str(document.obj, "spec", "cni", "kubeProxy"),
+            get_str(document.obj, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH),
+            get_object(document.obj, "spec", "cni", "operation"),
+        )
+        for document in list_documents(Path(path), data)
+        if document.id.kind == "TalosCluster"
+    }
 
 
 class MigrationFollower:

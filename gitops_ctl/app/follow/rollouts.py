@@ -40,23 +40,15 @@ _RESULTS: Final = {
 _WORST_FIRST: Final = ("Stopped", "Stale", "NotApproved", "TimedOut", "NotWritten", "Landed")
 
 
-def select_changed(
-    store: ObjectStore,
-    base: str,
-    commit: str,
-    live: Iterable[JsonObject],
-    *,
-    kinds: Collection[str] = (ROLLOUT_KIND, UPGRADE_KIND),
-) -> list[JsonObject]:
-    """Return the live objects of `kinds` whose file changed from `base`, by default the first parent, to `commit`."""
+def select_changed(store: ObjectStore, base: str, commit: str, live: Iterable[JsonObject]) -> list[JsonObject]:
+    """Return the live rollouts whose file changed from `base`, by default the first parent, to `commit`."""
     base = base or next(iter(store.links(commit).parents), "")
     declared = set()
     for change in diff_trees(store, store.links(base).tree if base else EMPTY_TREE, store.links(commit).tree):
         is_manifest = change.path.endswith((".yaml", ".yml", ".json"))
-        data = store.blob(change.new.id) if change.new and is_manifest else b""
-        if any(kind.encode() in data for kind in kinds):
+        if change.new and is_manifest and b"IOSXESoftware" in (data := store.blob(change.new.id)):
             ids = (document.id for document in list_documents(Path(change.path), data))
-            declared |= {(item.namespace, item.name) for item in ids if item.kind in kinds}
+            declared |= {(item.namespace, item.name) for item in ids if item.kind in (ROLLOUT_KIND, UPGRADE_KIND)}
     keyed = ((NamespacedName.from_object(obj), obj) for obj in live)
     return [obj for key, obj in keyed if key in declared or ("", key.name) in declared]
 

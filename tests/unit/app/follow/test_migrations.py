@@ -1,5 +1,6 @@
 """What `follow` reports of a kube-proxy migration, and with which exit code."""
 
+import json
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
@@ -7,8 +8,10 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.app.follow.migration_steps import assess_migration, find_migration, is_requested
-from gitops_ctl.app.follow.migrations import MigrationFollower
+from gitops_ctl.app.follow.migrations import MigrationFollower, select_steered
 from gitops_ctl.core.errors import TransientError
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.trust.checkout import open_checkout
 
 URL = "https://git.example.net/team/home-ops/pulls/1"
 
@@ -52,6 +55,21 @@ def test_only_a_consent_or_an_unfinished_migration_of_this_cluster_is_followed()
     assert is_requested(build_cluster(), {})
     assert is_requested(build_cluster(consent=""), build_operation("Paused"))
     assert not is_requested(build_cluster(consent=""), build_operation("Cancelled"))
+
+
+@pytest.mark.parametrize(("edit", "count"), [({"maxParallelWorkers": 2}, 0), ({"operation": {"resume": 1}}, 1)])
+def test_a_later_edit_is_about_the_migration_only_if_it_controls_it(tmp_path, edit, count):
+    cluster = {"apiVersion": "ichor.maesh.dev/v1alpha1", "kind": "TalosCluster", **build_cluster()}
+    run_git("init", directory=tmp_path)
+    for fields in ({}, edit):
+        cluster["spec"]["cni"].update(fields)
+        (tmp_path / "cluster.yaml").write_text(json.dumps(cluster))
+        run_git("add", ".", directory=tmp_path)
+        run_git("-c", "user.name=lead", "-c", "user.email=lead@example.net", "commit", "-mEdit", directory=tmp_path)
+
+    with open_checkout(tmp_path) as checkout:
+        assert select_steered(checkout.store, "", checkout.commit("HEAD~"), [cluster]) == [cluster]
+        assert len(select_steered(checkout.store, "", checkout.commit("HEAD"), [cluster])) == count
 
 
 def test_the_cause_is_shown_if_no_pull_request_can_be_opened():
