@@ -1,7 +1,7 @@
 """Read the user's talosconfig and kubeconfig, and reduce each to what the worker needs for one cluster."""
 
 import json
-from base64 import b64encode
+from base64 import b64decode, b64encode
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -11,8 +11,10 @@ from typing import Final
 from gitops_ctl.clusters.talos.errors import TalosconfigInvalid
 from gitops_ctl.clusters.talos.talosconfig import TalosConfig, parse_talosconfig
 from gitops_ctl.clusters.talos.tunnel import split_address
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.kubeconfig import DATA_FIELDS, kubeconfig_error, load_context_from_files
 
 _ROLE: Final = "os:admin"
@@ -53,6 +55,15 @@ def _parse_addresses(entries: Sequence[str]) -> tuple[str, ...]:
             hint = "correct it, or pass --endpoint HOST"
             raise TalosconfigInvalid(f"{address!r} is not a host with an optional port", hint=hint) from None
     return addresses
+
+
+def require_same_ca(secret: JsonObject, talosconfig: bytes) -> None:
+    """Refuse to replace the talosconfig in `secret` with that of another cluster. Two sites can share addresses."""
+    stored = b64decode(get_str(secret, "data", "talosconfig"))
+    if stored and parse_talosconfig(stored).ca.split() != parse_talosconfig(talosconfig).ca.split():
+        message = "the stored talosconfig of this name has another CA, so it is of another cluster"
+        hint = "choose another --name; after `talosctl rotate-ca`, pass --new-ca"
+        raise Refused(message, code=ErrorCode.USAGE, subject=f"Secret/{get_str(secret, 'metadata', 'name')}", hint=hint)
 
 
 def read_kubeconfig(file: Path, *, context: str | None) -> bytes:

@@ -3,15 +3,16 @@
 import posixpath
 import re
 from base64 import b64encode
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
 import yaml
 
 from gitops_ctl.api.names import ICHOR_API_VERSION, ICHOR_GROUP
+from gitops_ctl.api.talos.labels import LABEL_LOCAL_WORKER
 from gitops_ctl.app.cni_import.cluster import FoundCluster
-from gitops_ctl.app.cni_import.machines import FoundMachine
+from gitops_ctl.app.cni_import.machines import FoundMachine, MachineRoute
 from gitops_ctl.clusters.kube_proxy.values.locate import DesiredValues, ValuesLocator, ValuesRefused, plan_values
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
@@ -120,7 +121,11 @@ def build_secrets(cluster: ImportedCluster) -> list[JsonObject]:
         {
             "apiVersion": "v1",
             "kind": "Secret",
-            "metadata": {"name": f"{cluster.name}-{key}", "namespace": cluster.namespace},
+            "metadata": {
+                "name": f"{cluster.name}-{key}",
+                "namespace": cluster.namespace,
+                "labels": {LABEL_LOCAL_WORKER: "true"},
+            },
             "type": "Opaque",
             "data": {key: b64encode(value).decode()},
         }
@@ -134,12 +139,13 @@ def format_documents(documents: Iterable[JsonObject]) -> str:
 
 
 def plan_new_files(
-    cluster: ImportedCluster, declared: Iterable[tuple[str, JsonObject]], *, warn: Callable[[str], None]
+    cluster: ImportedCluster, declared: Collection[tuple[str, JsonObject]], *, warn: Callable[[str], None]
 ) -> dict[str, bytes]:
     """Return the files of the documents that Git lacks. `declared` has the file and content of those that it has.
 
     An existing document is the user's, and can hold a consent. So a difference is only reported.
     """
+    _require_one_owner(cluster, [obj for _, obj in declared])
     known = {_get_key(obj): (file, obj) for file, obj in declared if _get_cluster_name(obj) == cluster.name}
     _require_same_cluster(cluster, [obj for _, obj in known.values()])
 
@@ -154,6 +160,17 @@ def plan_new_files(
     for file, obj in known.values():
         warn(f"{file} declares {get_str(obj, 'metadata', 'name')}, which has no Node; remove it before a migration")
     return files
+
+
+def _require_one_owner(cluster: ImportedCluster, declared: Iterable[JsonObject]) -> None:
+    """Refuse machines that Git declares for another cluster, since each cluster has a lock of its own."""
+    routes = {machine.route for machine in cluster.found.machines}
+    for obj in declared:
+        owner = _get_cluster_name(obj)
+        route = MachineRoute(get_str(obj, "spec", "address"), get_str(obj, "spec", "endpoint"))
+        if owner != cluster.name and route in routes:
+            message = f"Git already declares the machine at {route} for the cluster {owner}"
+            raise Refused(message, code=ErrorCode.USAGE, hint=f"if this is that cluster, pass --name {owner}")
 
 
 def _require_same_cluster(cluster: ImportedCluster, declared: Iterable[JsonObject]) -> None:

@@ -26,6 +26,7 @@ def _validate_name(_context: click.Context, _option: click.Parameter, value: str
 @click.option("--kubeconfig", type=_FILE, help="Kubeconfig of the Talos cluster. Default: Talos provides one.")
 @click.option("--context", help="Context in that kubeconfig.")
 @click.option("--name", callback=_validate_name, help="Name of the TalosCluster. Default: that of the Talos context.")
+@click.option("--new-ca", is_flag=True, help="Replace the stored talosconfig, although the cluster's CA has changed.")
 @click.option("--values", metavar="PATH", default="", help="Where the repository has Cilium's values, from its root.")
 @click.option("--print", "prints", is_flag=True, help="Only print the documents. Nothing is set up.")
 @click.option("--url", default="", help="HTTPS address of the project. Default: derived from the Git remote.")

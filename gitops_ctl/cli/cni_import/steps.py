@@ -18,7 +18,7 @@ from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.app.cni_import import documents, repository, values_source
 from gitops_ctl.app.cni_import.cluster import read_cluster
-from gitops_ctl.app.cni_import.credentials import read_kubeconfig, read_talosconfig
+from gitops_ctl.app.cni_import.credentials import read_kubeconfig, read_talosconfig, require_same_ca
 from gitops_ctl.app.cni_import.documents import ImportedCluster
 from gitops_ctl.app.cni_import.readiness import wait_until_observed
 from gitops_ctl.app.forge.access import ForgeAccess
@@ -34,6 +34,7 @@ from gitops_ctl.core.progress import open_progress
 from gitops_ctl.documents.edit.location import scan_documents
 from gitops_ctl.git.forge.address import parse_project_url
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.system import Provider, bring_up
 
@@ -55,6 +56,7 @@ class ImportRequest:
     kubeconfig: Path | None
     context: str | None
     name: str
+    new_ca: bool
     values: str
     prints: bool
     url: str
@@ -193,11 +195,17 @@ class ClusterImport:
         if self._access:
             setup.tenant = values_source.add_login(setup.tenant, self._access)
         if self._system.has_stored_state():
-            run_with_client(self._system.target, setup.inspect)
+            run_with_client(self._system.target, partial(self._inspect, setup, cluster))
 
         declared = [(str(item.file), item.obj) for kind in _KINDS for item in scan_documents(self._verified, kind)]
         setup.plan_files(documents.plan_new_files(cluster, declared, warn=_warn))
         return setup
+
+    async def _inspect(self, setup: RepositorySetup, cluster: ImportedCluster, client: KubeClient) -> None:
+        await setup.inspect(client)
+        secret = await client.find(SECRET.path(cluster.namespace, f"{cluster.name}-talosconfig"))
+        if secret and not self._request.new_ca:
+            require_same_ca(secret, cluster.credentials["talosconfig"])
 
     def _describe_steps(self, setup: RepositorySetup, cluster: ImportedCluster) -> Iterator[str]:
         local = self._system.local

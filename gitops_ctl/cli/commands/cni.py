@@ -12,7 +12,7 @@ import click
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.app.checkout.files import read_checkout_files, require_checkout
-from gitops_ctl.app.cni_import.repository import find_deployed_checkout, get_default_checkout
+from gitops_ctl.app.cni_import.repository import find_deployed_checkout, get_default_checkout, read_tracked_files
 from gitops_ctl.cli.cni_import.command import import_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.prepare_change import (
@@ -44,6 +44,10 @@ Mode = Literal["enabled", "replaced"]
 _MODE: Final = click.Choice(("enabled", "replaced"))
 _FIELD: Final = "/spec/cni/kubeProxy"
 _DEFAULT_MODE: Final = "enabled"
+_RETRY_NOTE: Final = (
+    f"note: a consent counts once; to migrate again, remove the annotation {ANNOTATION_CONFIRM_SWITCH} and any "
+    "cancel or breakLock, commit that, and run this command again"
+)
 
 
 @click.group()
@@ -131,28 +135,33 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
     shown = document.file.relative_to(root)
     if not edits:
         echo(f"nothing to do: {document.id} in {shown} already has the mode {mode} and its consent")
+        echo(_RETRY_NOTE, err=True)
         return EXIT_UNCHANGED
     try:
         updated = splice(document.text, edits)
     except SpliceRefused as error:
         hint = f'set spec.cni.kubeProxy to {mode} and the annotation {ANNOTATION_CONFIRM_SWITCH} to "{mode}" by hand'
         raise SpliceRefused(error.splice_reason, error.message, subject=str(shown), hint=hint) from None
+
+    # This can fail, so it comes before the write.
+    deployed = find_deployed_checkout(root)
+    files = read_tracked_files(deployed) if deployed else read_checkout_files(root)
+    notes = list_repository_notes(files, target=mode, cluster=document.obj)
+
     replace_file(document.file, updated, before=document.text)
     print_change(shown, before=document.text, after=updated)
+    echo(*(f"note: {note}" for note in notes))
     _print_consequences(root, document, mode)
     return EXIT_CHANGED
 
 
 def _print_consequences(root: Path, document: DocumentLocation, mode: Mode) -> None:
-    """Print what the migration will do, what else in the repository it concerns, and how to sign it."""
+    """Print what the migration will do, and how to sign it."""
     other = "enabled" if mode == "replaced" else "replaced"
     machines = _list_machines(root, document)
     announcement_text = describe_migration(document.id.name, before=other, after=mode, machines=machines)
 
-    deployed = find_deployed_checkout(root)
-    notes = list_repository_notes(read_checkout_files(deployed or root), target=mode, cluster=document.obj)
-    echo(*(f"note: {note}" for note in notes))
-    if deployed:
+    if find_deployed_checkout(root):
         echo("", *announcement_text.splitlines(), "", "Next: `gitops-ctl commit --push`, then `gitops-ctl follow`.")
     else:
         print_signing_steps(document.file.relative_to(root), meaning=f"{announcement_text}\n", root=root)

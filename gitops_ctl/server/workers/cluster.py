@@ -1,7 +1,9 @@
 """Run cluster workers as local processes, in place of the chart's Deployments.
 
-A namespace has a worker while the talosconfig Secret of one of its TalosClusters exists. As in a Pod, the worker may
-not read Secrets. It gets those that the TalosClusters and TalosMachines name as files.
+A namespace has a worker while the talosconfig Secret of one of its TalosClusters has `LABEL_LOCAL_WORKER`. Without the
+label, an upgrade could start a worker that nobody asked for.
+
+As in a Pod, the worker may not read Secrets. It gets those that the TalosClusters and TalosMachines name as files.
 """
 
 import asyncio
@@ -13,6 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.talos.labels import LABEL_LOCAL_WORKER
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, get_str
@@ -51,6 +54,8 @@ async def fetch_credentials(client: KubeClient, namespace: str) -> dict[str, byt
                 if not (name := get_str(obj, "spec", reference, "name")):
                     continue
                 secret = await client.find(SECRET.path(namespace, name)) or EMPTY
+                if key == "talosconfig" and get_str(secret, "metadata", "labels", LABEL_LOCAL_WORKER) != "true":
+                    break  # its kubeconfig alone would let the worker run a Helm Job
                 if value := get_str(secret, "data", key):
                     files[f"{directory}/{get_str(obj, 'metadata', 'name')}/{key}"] = b64decode(value)
     return files

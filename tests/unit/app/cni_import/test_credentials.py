@@ -1,11 +1,12 @@
 """What is stored of a talosconfig and a kubeconfig."""
 
+from base64 import b64encode
 from datetime import UTC, datetime
 
 import pytest
 import yaml
 
-from gitops_ctl.app.cni_import.credentials import read_kubeconfig, read_talosconfig
+from gitops_ctl.app.cni_import.credentials import read_kubeconfig, read_talosconfig, require_same_ca
 from gitops_ctl.clusters.talos.errors import TalosconfigInvalid
 from gitops_ctl.clusters.talos.talosconfig import parse_talosconfig
 from gitops_ctl.core.errors import Refused
@@ -42,6 +43,14 @@ def test_an_unusable_talosconfig_is_refused_with_its_file(tmp_path, options, nam
         read(tmp_path, **options)
     assert caught.value.subject == str(tmp_path / "config")
     assert named in caught.value.message + caught.value.hint
+
+
+def test_only_a_talosconfig_of_the_same_ca_renews_the_stored_one(tmp_path):
+    pki = TalosPki(tmp_path / "north")
+    secret = {"data": {"talosconfig": b64encode(pki.talosconfig()).decode()}}
+    require_same_ca(secret, pki.talosconfig())
+    with pytest.raises(Refused):
+        require_same_ca(secret, TalosPki(tmp_path / "south").talosconfig())
 
 
 def test_a_kubeconfig_is_stored_with_one_login_and_no_reference_to_this_machine(tmp_path):

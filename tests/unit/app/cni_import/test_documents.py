@@ -28,6 +28,13 @@ def test_a_later_import_adds_new_nodes_and_only_names_other_differences():
     assert [text.split()[0].rpartition("/")[2] for text in warnings] == ["moved.yaml", "gone.yaml"]
 
 
+def test_a_renamed_context_does_not_import_the_machines_twice():
+    declared = build_documents(build_cluster(cp="192.0.2.1")).items()
+    with pytest.raises(Refused) as caught:
+        plan_new_files(build_cluster("north-1", cp="192.0.2.1"), declared, warn=pytest.fail)
+    assert caught.value.hint.endswith("--name north")
+
+
 def test_another_cluster_with_the_same_node_names_needs_a_name_of_its_own():
     declared = build_documents(build_cluster(cp="192.0.2.1")).items()
     with pytest.raises(Refused):

@@ -20,6 +20,7 @@ class Bench:
         directory.create()
         self.mounted = directory.controllers / "cluster.credentials/talos/clusters"
         self.secrets = {}
+        self.labels = {"gitops-ctl.dev/local-worker": "true"}
         self.log = []
         self.process = AsyncMock()
         self.runner = module.ClusterWorkerRunner(
@@ -35,7 +36,10 @@ class Bench:
         value = self.secrets.get(path.rpartition("/")[2])
         if isinstance(value, Exception):
             raise value
-        return value and {"data": {"talosconfig": b64encode(value).decode(), "other": "eA=="}}
+        return value and {
+            "metadata": {"labels": self.labels},
+            "data": {"talosconfig": b64encode(value).decode(), "other": "eA=="},
+        }
 
     async def store(self, **secrets):
         """Return how often a worker was started and stopped so far."""
@@ -58,6 +62,11 @@ async def test_a_worker_runs_while_a_talosconfig_is_stored_and_gets_only_that_ke
     assert [(file.name, file.stat().st_mode & 0o777) for file in bench.mounted.glob("*/*")] == [("talosconfig", 0o600)]
     assert await bench.store() == (1, 1)
     assert not bench.mounted.parent.exists()
+
+
+async def test_a_secret_of_an_earlier_release_starts_no_worker(bench):
+    bench.labels = {}
+    assert await bench.store(north=b"first") == (0, 0)
 
 
 async def test_a_new_cluster_replaces_the_worker_and_a_renewed_secret_does_not(bench):
