@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from gitops_ctl.cli.output import Table, format_table
 from gitops_ctl.cli.scheduling.forecast import forecast_result, format_summary
 from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, LiveCluster
+from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
 from gitops_ctl.clusters.scheduling.importing.documents import TopologyFiles
 from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
 from gitops_ctl.clusters.scheduling.importing.model import Location
@@ -42,9 +43,12 @@ def format_effect(expected: Forecast, live: LiveCluster, files: TopologyFiles) -
 
 def format_usage(plan: ImportPlan, files: TopologyFiles) -> Iterator[str]:
     """Yield the label and the annotation with which a Job uses the result."""
-    level = plan.layout.levels[-1]
+    level = plan.layout.find_shared_level()
     yield "The queues are ready. Give a Job one of these labels:"
     for queue in files.list_documents("LocalQueue"):
         yield f"  kueue.x-k8s.io/queue-name: {queue.id.name}  # in the namespace {queue.id.namespace}"
     yield f"To keep it in one {level.rpartition('/')[2]}, annotate its Pod template:"
     yield f"  kueue.x-k8s.io/podset-required-topology: {level}"
+    for queue in files.list_documents("ClusterQueue"):
+        if taints := get_str(queue.tree, "metadata", "annotations", TOLERATE_TAINTS):
+            yield f"In the queue {queue.id.name}, let its Pods tolerate {taints} too, or Kueue may take a Node for failed."

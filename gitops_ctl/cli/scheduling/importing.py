@@ -34,7 +34,12 @@ from gitops_ctl.clusters.scheduling.importing.cluster import (
     wait_for_queues,
 )
 from gitops_ctl.clusters.scheduling.importing.documents import SOURCE_NAME, TopologyFiles
-from gitops_ctl.clusters.scheduling.importing.planner import ImportChoices, ImportPlan, plan_import
+from gitops_ctl.clusters.scheduling.importing.planner import (
+    ImportChoices,
+    ImportPlan,
+    plan_import,
+    require_usable_nodes,
+)
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -68,6 +73,7 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
 
     async def prepare(client: KubeClient) -> tuple[_Draft, ManagerSetup]:
         await setup.inspect(client)
+        setup.require_same_cluster(cluster)
         draft = _draft_files(request, choices, *await _read_cluster(client))
         await require_prerequisites(client, draft.plan, draft.files)
         return draft, await plan_manager(client, cluster, host=host, image=image, url=setup.tenant.url)
@@ -87,6 +93,7 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
             echo(f"The manager runs on this machine. To stop it: {manager.directory.format_command('down')}", err=True)
         await setup.follow(client, kinds=_KINDS)
         _require_consents(draft)
+        require_usable_nodes(draft.plan, draft.files)
         await wait_for_queues(client, draft.expected, draft.files, timeout_s=request.timeout_s)
 
     run_with_client(target, apply)

@@ -73,6 +73,10 @@ class RepositorySetup:
         """True unless the cluster reads the checkout itself."""
         return self.tenant.url != self.checkout.as_uri()
 
+    @property
+    def _sync_file(self) -> str:
+        return posixpath.join(self.tenant.path, "sync.yaml")
+
     async def inspect(self, client: KubeClient) -> None:
         """Read what an earlier run set up. Refuse a cluster that follows another repository, branch or directory."""
         try:
@@ -108,12 +112,24 @@ class RepositorySetup:
         with open_checkout(self.checkout) as checkout:
             return checkout.store.contains(commit)
 
+    def require_same_cluster(self, cluster: CheckoutCluster) -> None:
+        """Refuse to set up a second cluster from a directory that was set up for another, as after `use-context`."""
+        if self._existing.source or self._repository.read_committed(self._sync_file) is None:
+            return
+        recorded = read_checkout_cluster(self.checkout) or cluster
+        if (recorded.kubeconfig, recorded.context) != (cluster.kubeconfig, cluster.context):
+            raise Refused(
+                f"these documents are for the context {recorded.context!r} of {recorded.kubeconfig}",
+                code=ErrorCode.USAGE,
+                hint="choose it with --kubeconfig and --context, or give this cluster its own --path; "
+                "`git config --remove-section gitops-ctl` forgets the earlier one",
+            )
+
     def plan_files(self, files: Mapping[str, bytes]) -> None:
         """Keep those of `files` that differ from HEAD, and add the Sync's own document if it is missing."""
-        sync_file = posixpath.join(self.tenant.path, "sync.yaml")
-        if not self._existing.source and self._repository.read_committed(sync_file) is None:
+        if not self._existing.source and self._repository.read_committed(self._sync_file) is None:
             text = yaml.dump(build_sync(self.tenant), Dumper=DocumentDumper, sort_keys=False)
-            files = {sync_file: text.encode(), **files}
+            files = {self._sync_file: text.encode(), **files}
 
         self.files = {name: data for name, data in files.items() if data != self._repository.read_committed(name)}
         for name in self.files:

@@ -15,7 +15,7 @@ from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_AP
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.label_selector import matches_selector
@@ -27,15 +27,23 @@ _POLL_S = 1.0
 
 async def require_prerequisites(client: KubeClient, plan: ImportPlan, files: TopologyFiles) -> None:
     """Refuse a cluster that lacks Kueue, a namespace for jobs or, for a snapshot, Node Feature Discovery."""
-    if await client.find(f"/apis/{KUEUE_API_VERSION}") is None:
+    if not await _is_served(client, KUEUE_API_VERSION):
         raise Refused(f"the cluster does not serve {KUEUE_API_VERSION}", code=ErrorCode.KUEUE_VERSION_UNSUPPORTED)
-    if plan.layout.needs_snapshot and await client.find(f"/apis/{NODE_FEATURE_API_VERSION}") is None:
+    if plan.layout.needs_snapshot and not await _is_served(client, NODE_FEATURE_API_VERSION):
         message = "the cluster lacks Node Feature Discovery, which puts the racks of a snapshot on the Nodes"
         raise Refused(message, code=ErrorCode.USAGE, hint="install it, alone or with NVIDIA's GPU Operator")
     for item in map(ObjectId.from_object, files.added):
         if item.kind == "LocalQueue" and await client.find(NAMESPACE.path(name=item.namespace)) is None:
             hint = f"run `kubectl create namespace {item.namespace}`, or correct --job-namespace"
             raise Refused(f"there is no namespace {item.namespace}", code=ErrorCode.USAGE, hint=hint)
+
+
+async def _is_served(client: KubeClient, api_version: str) -> bool:
+    try:
+        await client.get(f"/apis/{api_version}")
+    except NotFound:
+        return False
+    return True
 
 
 def require_same_cluster(live: LiveCluster, files: TopologyFiles) -> None:

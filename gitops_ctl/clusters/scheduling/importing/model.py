@@ -41,6 +41,13 @@ class RackLayout:
     needs_snapshot: bool
     notes: tuple[str, ...] = ()
 
+    def find_shared_level(self) -> str:
+        """Return the finest level at which two Nodes are together, or else the finest. GKE's finest is one machine."""
+        for depth in range(len(self.levels), 0, -1):
+            if len({location[:depth] for location in self.nodes.values()}) < len(self.nodes):
+                return self.levels[depth - 1]
+        return self.levels[-1]
+
 
 def build_refusal(message: str, place: str, hint: str) -> Refused:
     """Build the error for a list of racks that cannot be used."""

@@ -70,11 +70,28 @@ def _detect_levels(nodes: Mapping[str, Labels]) -> tuple[str, ...]:
     """Return the hierarchy that locates the most Nodes. NVLink domains, and then zones, count only if there is none."""
     keys = {key for labels in nodes.values() for key, value in labels.items() if value not in ("", _UNKNOWN)}
     for candidates in (list(_list_hierarchies(keys)), [(key,) for key in _NVLINK_DOMAINS], [(REGION, ZONE)]):
-        present = [tuple(key for key in levels if key in keys) for levels in candidates]
+        present = [_keep_common_levels(nodes, levels) for levels in candidates]
         best = max(present, key=lambda levels: len(_locate_nodes(nodes, levels)))
         if _locate_nodes(nodes, best):
             return best
     return ()
+
+
+def _keep_common_levels(nodes: Mapping[str, Labels], levels: Sequence[str]) -> tuple[str, ...]:
+    """Return the levels that most Nodes of a hierarchy have, and any parent that tells two racks of one name apart."""
+    values = [{key: labels[key] for key in levels if read_location(labels, [key])} for labels in nodes.values()]
+    # Every Node of a cloud has a zone, also outside the hierarchy.
+    members = [item for item in values if item.keys() - {ZONE}] or [item for item in values if item]
+    common = [key for key in levels if 2 * sum(key in item for item in members) > len(members)]
+    if not common:
+        return ()
+    finest = common[-1]
+
+    def separates(key: str) -> bool:
+        pairs = {(item[finest], item[key]) for item in members if finest in item and key in item}
+        return len(pairs) > len(dict(pairs))
+
+    return tuple(key for key in levels[: levels.index(finest) + 1] if key in common or separates(key))
 
 
 def _list_hierarchies(keys: set[str]) -> Iterator[tuple[str, ...]]:
@@ -85,4 +102,3 @@ def _list_hierarchies(keys: set[str]) -> Iterator[tuple[str, ...]]:
             levels = tuple(key.removesuffix("rack") + name for name in _OWN_LEVELS)
             # Racks of the same name in two zones are different racks.
             yield (ZONE, *levels)
-            yield levels

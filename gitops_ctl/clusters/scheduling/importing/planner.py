@@ -12,11 +12,11 @@ from gitops_ctl.clusters.scheduling.importing.layout import match_nodes, plan_la
 from gitops_ctl.clusters.scheduling.importing.model import RackLayout, RackList
 from gitops_ctl.clusters.scheduling.importing.node_labels import plan_label_layout
 from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, MANAGED
-from gitops_ctl.clusters.scheduling.node_resources import NVIDIA_GPU, NodeResources
+from gitops_ctl.clusters.scheduling.node_resources import NVIDIA_GPU, NodeResources, Taint
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.validation.queues import is_managed_queue
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.documents.loader import Document
@@ -159,18 +159,46 @@ def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: Im
             files.add_local_queue(queue.id.name, namespace)
 
 
+def _list_blocking_taints(nodes: Mapping[str, ImportedNode], queue: Document) -> dict[str, list[Taint]]:
+    """Return, for each Node of a queue's pool, the taints that the queue does not tolerate."""
+    pool = _get_pool(get_labels(queue.tree))
+    tolerated = parse_tolerations(get_str(queue.tree, "metadata", "annotations", TOLERATE_TAINTS))
+    return {
+        name: [taint for taint in node.resources.taints if not is_tolerated(taint, tolerated)]
+        for name, node in nodes.items()
+        if node.pool == pool
+    }
+
+
 def _describe_taints(nodes: Mapping[str, ImportedNode], queues: Sequence[Document]) -> Iterator[str]:
     for queue in queues:
-        pool = _get_pool(get_labels(queue.tree))
-        tolerated = parse_tolerations(get_str(queue.tree, "metadata", "annotations", TOLERATE_TAINTS))
-        tainted: dict[str, list[str]] = {}
-        for name, node in nodes.items():
-            for taint in node.resources.taints:
-                if node.pool == pool and not is_tolerated(taint, tolerated):
-                    tainted.setdefault(str(taint), []).append(name)
+        tainted: dict[Taint, list[str]] = {}
+        for name, taints in _list_blocking_taints(nodes, queue).items():
+            for taint in taints:
+                tainted.setdefault(taint, []).append(name)
 
-        for text, names in sorted(tainted.items()):
-            yield (
-                f"The taint {text} keeps jobs off {format_hostlist(names)}. If it should not, add it to the "
-                f"annotation {TOLERATE_TAINTS} in {queue.file}"
-            )
+        for taint, names in sorted(tainted.items()):
+            text = f"The taint {taint} keeps jobs off {format_hostlist(names)}"
+            if not taint.key.startswith("node.kubernetes.io/"):  # those mark a cordoned or broken Node
+                text += f". If it should not, add it to the annotation {TOLERATE_TAINTS} in {queue.file}, and commit"
+            yield text
+
+
+def require_usable_nodes(plan: ImportPlan, files: TopologyFiles) -> None:
+    """Raise BlockedError if a queue has Nodes, but none on which an ordinary job could run."""
+    for queue in _list_queues(files):
+        taints = _list_blocking_taints(plan.nodes, queue)
+        untainted = [plan.nodes[name] for name in taints if not taints[name]]
+        message = f"the commit is applied, but no Node of the queue {queue.id.name} can take a job"
+        if taints and not untainted:
+            raise BlockedError(message, code=ErrorCode.BLOCKED, hint="; ".join(_describe_taints(plan.nodes, [queue])))
+        if untainted and all(map(_lacks_gpus, untainted)):
+            hint = "none has an allocatable GPU; check NVIDIA's device plugin"
+            raise BlockedError(message, code=ErrorCode.BLOCKED, hint=hint)
+
+
+def _lacks_gpus(node: ImportedNode) -> bool:
+    # MIG and time slicing offer a GPU under another name, and so do other makers.
+    return node.pool == "gpu" and not any(
+        "/" in name and not name.startswith("rdma/") for name in node.resources.allocatable
+    )

@@ -56,6 +56,8 @@ def read_rack_csv(path: Path, chosen: Sequence[str] = ()) -> RackList:
     node_column = _find_column(header, _choose_heading(header, _NODE_HEADINGS), place)
     columns = {level: _find_column(header, heading, place) for level, heading in _choose_levels(header, chosen).items()}
     columns = {level: column for level, column in columns.items() if any(_get_value(row, column) for row in rows)}
+    if not chosen and "rack" in columns:
+        columns = {level: column for level, column in columns.items() if not _is_slot(rows, column, columns["rack"])}
     if not columns:
         raise build_refusal("no row gives a rack", place, "add a row for each Node below the header")
 
@@ -134,6 +136,12 @@ def _find_column(header: CsvRow, heading: str, place: str) -> int:
 def _get_value(row: CsvRow, column: int) -> str:
     value = row.get(column)
     return "" if value.lower() in _BLANKS else value
+
+
+def _is_slot(rows: Sequence[CsvRow], column: int, rack_column: int) -> bool:
+    """Return True if a column such as `location` has places within a rack, such as U10 or `r1 U10-12`."""
+    values = list(filter(None, (_get_value(row, column) for row in rows)))
+    return column != rack_column and all(re.search(r"(?i)(\b(r?u|slot) ?[0-9-]+|[0-9]u)$", value) for value in values)
 
 
 def _check_shape(row: CsvRow, header: CsvRow, place: str) -> None:

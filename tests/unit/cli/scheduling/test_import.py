@@ -1,5 +1,6 @@
-"""`topology import` without a cluster. tests/peers/clusters/scheduling/test_topology_page.py covers the rest."""
+"""`topology import` up to its commit. tests/peers/clusters/scheduling/test_topology_page.py covers the rest."""
 
+import asyncio
 import json
 from pathlib import Path
 
@@ -11,6 +12,9 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
 from gitops_ctl.core.errors import Refused
+from tests.doubles.apiserver.request import Request
+from tests.doubles.apiserver.server import FakeApiServer
+from tests.doubles.peer_crds import install, kueue_crds, nfd_crds
 from tests.support.clusters.scheduling.gpu_nodes import build_node
 from tests.support.devices.config.onboarding import become_new_user
 
@@ -56,7 +60,7 @@ def test_bad_input_gets_an_error_that_names_it(capsys, options, named):
     assert named in err
 
 
-def test_an_uncommitted_edit_is_never_overwritten(directory):
+def test_an_uncommitted_edit_and_another_cluster_are_refused(directory):
     access = dict.fromkeys(
         ("username", "password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
     )
@@ -74,3 +78,41 @@ def test_an_uncommitted_edit_is_never_overwritten(directory):
     with pytest.raises(Refused) as caught:
         setup.plan_files({"a.yaml": b"# second\n"})
     assert caught.value.subject == str(directory / "a.yaml")
+
+    setup.require_same_cluster(CheckoutCluster(directory / "kubeconfig", "", ""))
+    with pytest.raises(Refused):
+        setup.require_same_cluster(CheckoutCluster(directory / "kubeconfig", "other", ""))
+
+
+async def test_nothing_is_written_until_the_cluster_fits_and_the_user_agrees(directory, capsys):
+    async def refuse(*options):
+        assert (
+            await asyncio.to_thread(run, ["topology", "import", "--csv=racks.csv", "--kubeconfig=config", *options])
+            == 1
+        )
+        assert not (directory / ".git").exists()
+        return capsys.readouterr().err
+
+    async with FakeApiServer() as server:
+        config = {
+            "clusters": [{"name": "gpu", "cluster": {"server": server.url}}],
+            "contexts": [{"name": "gpu", "context": {"cluster": "gpu"}}],
+            "current-context": "gpu",
+        }
+        (directory / "config").write_text(json.dumps(config))
+        node = json.dumps(build_node("n1")).encode()
+        server.api.handle(Request("POST", "/api/v1/nodes", {}, {"content-type": "application/json"}, node))
+        server.api.handle(
+            Request("PATCH", "/api/v1/nodes/n1/status", {}, {"content-type": "application/merge-patch+json"}, node)
+        )
+
+        assert "GC2120" in await refuse("--yes")
+        install(server.api, kueue_crds())
+        assert "Node Feature Discovery" in await refuse("--yes")
+        install(server.api, nfd_crds())
+        assert "kubectl create namespace ml" in await refuse("--yes", "--job-namespace=ml")
+        assert "--url" in await refuse("--yes", "--image=registry.example.net/gitops-ctl")
+
+        shown = await refuse()
+        for part in (server.url, "topology/snapshot.yaml", "trust.yaml", "CRDs", "--yes"):
+            assert part in shown

@@ -8,9 +8,9 @@ from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
 from gitops_ctl.clusters.scheduling.importing.cluster import require_no_takeover, require_same_cluster
 from gitops_ctl.clusters.scheduling.importing.documents import TopologyFiles
 from gitops_ctl.clusters.scheduling.importing.model import ListedHost, RackList
-from gitops_ctl.clusters.scheduling.importing.planner import ImportChoices, plan_import
+from gitops_ctl.clusters.scheduling.importing.planner import ImportChoices, plan_import, require_usable_nodes
 from gitops_ctl.clusters.scheduling.names import is_label_value
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import BlockedError, Refused
 from tests.support.clusters.scheduling.gpu_nodes import GPU_TAINT, build_node
 
 NODES = [build_node(f"n{number}") for number in range(1, 5)]
@@ -174,3 +174,33 @@ def test_the_snapshot_of_another_cluster_is_not_rewritten(files):
     require_same_cluster(LiveCluster(by_name(NODES)), files)
     with pytest.raises(Refused):
         require_same_cluster(LiveCluster(by_name(NODES[1:])), files)
+
+
+def test_a_label_of_one_odd_node_is_no_level(files):
+    nodes = [build_node(f"n{n}", {"rack": "r1"} | ({} if n else {"row": "a"})) for n in range(4)]
+    assert run(files, nodes=nodes).layout.levels == ("rack",)
+
+
+def test_nodes_without_a_zone_do_not_join_the_racks_of_two_zones(files):
+    zones = [{"topology.kubernetes.io/zone": "a"}, {"topology.kubernetes.io/zone": "b"}, {}, {}]
+    run(files, nodes=[build_node(f"n{n}", {"rack": "r1"} | zone) for n, zone in enumerate(zones)])
+    assert read_racks(files) == {"n0": "a.r1", "n1": "b.r1"}
+
+
+def test_the_suggested_level_has_room_for_two_nodes(files):
+    assert run(files, "n1=b/r1, n2=b/r2").layout.find_shared_level() == "topology.gpustack.ai/block"
+
+
+@pytest.mark.parametrize(
+    ("change", "suggests_toleration"),
+    [
+        ({"spec": {"taints": [{"key": "sku", "effect": "NoSchedule"}]}}, True),
+        ({"spec": {"taints": [{"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"}]}}, False),
+        ({"status": {"allocatable": {"cpu": "8", "nvidia.com/gpu": "0"}}}, False),
+    ],
+)
+def test_a_queue_without_a_usable_node_is_not_called_ready(files, change, suggests_toleration):
+    require_usable_nodes(run(files, "n1=r1", [NODES[0] | change, NODES[1]]), files)
+    with pytest.raises(BlockedError) as caught:
+        require_usable_nodes(run(files, "n1=r1", [NODES[0] | change]), files)
+    assert (TOLERATE_TAINTS in caught.value.hint) == suggests_toleration

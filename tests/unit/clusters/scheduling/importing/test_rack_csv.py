@@ -23,6 +23,7 @@ def read(tmp_path):
     "text",
     [
         PLAIN,
+        "node,block,rack,location\nn1,b1,01,U10\nn2,b1,01,U20-23\n",
         PLAIN.replace(",", "\t").replace("\n", "\r\n"),
         'sep=;\nHall 7;;\n\nRack ID;Host name;Block;Row\n="01"; n1 ;b1\n;;\n\'01;n2;b1;\n',
         "Name,example.net/block,Cabinet\nn[1-2],b1,01\n# n3,b1,01\n",
