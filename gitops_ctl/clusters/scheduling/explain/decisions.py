@@ -131,7 +131,6 @@ def _removal_lines(
         yield ExplanationLine(f"{'dropped' if name in dropped else 'left'} flavor {name}", usage)
     removed = dropped | desired.vacated
     if removed and options.require_drain_approval and would_evict(queue, removed):
-        approved = is_approved(queue, desired.plan.groups, now=now)
-        yield ExplanationLine(
-            "approval", f"{'given' if approved else 'missing'} for {plan_digest(queue, desired.plan.groups)}"
-        )
+        approved = is_approved(queue, desired.plan.groups, desired.moving, now=now)
+        digest = plan_digest(queue, desired.plan.groups, desired.moving)
+        yield ExplanationLine("approval", f"{'given' if approved else 'missing'} for {digest}")

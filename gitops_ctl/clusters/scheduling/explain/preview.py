@@ -16,7 +16,12 @@ from gitops_ctl.clusters.scheduling.profiles.labels import compute_own_labels, m
 from gitops_ctl.clusters.scheduling.profiles.plan import compute_profile
 from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN, dropped_flavors, plan_digest, vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, flavor_quotas
-from gitops_ctl.clusters.scheduling.queues.pending import list_left_flavors, list_outdated_flavors, predict_inputs
+from gitops_ctl.clusters.scheduling.queues.pending import (
+    list_left_flavors,
+    list_outdated_flavors,
+    list_pinned_flavors,
+    predict_inputs,
+)
 from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, QueuePlan, plan_queue
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
@@ -142,7 +147,7 @@ def build_preview(
     old_flavors, new_flavors = compute_flavors(live, options=options), compute_flavors(new, options=options)
     inputs = predict_inputs(QueueInputs((), frozenset(), new, after.resources), new_flavors)
     outdated = list_outdated_flavors(new_flavors, after.live_flavors, queues, options=options)
-    changed = outdated.union(*(list_left_flavors(after.nodes[name], new[name], options=options) for name in new))
+    left = {name: list_left_flavors(after.nodes[name], new[name], options=options) for name in new}
     contributors = {flavor: desired.contributors for flavor, desired in old_flavors.items()}
     known = set(old_flavors if flavors is None else flavors)
     return SchedulingPreview(
@@ -151,7 +156,7 @@ def build_preview(
         tuple(sorted((new_flavors.keys() - known) | outdated)),
         tuple(sorted((known - new_flavors.keys()) | outdated)),
         tuple(
-            _queue_change(queue, inputs, contributors, changed, options)
+            _queue_change(queue, inputs, contributors, left, outdated, options=options)
             for queue in sorted(queues, key=lambda item: item.name)
         ),
         new,
@@ -162,13 +167,15 @@ def _queue_change(
     queue: ManagedQueue,
     inputs: QueueInputs,
     contributors: Mapping[str, tuple[str, ...]],
-    changed: frozenset[str],
+    left: Mapping[str, frozenset[str]],
+    outdated: frozenset[str],
+    *,
     options: SchedulingOptions,
 ) -> QueueChange:
     """Return how a ClusterQueue's quotas would change with the flavors in `inputs`, and whether it needs a drain.
 
-    `contributors` holds the current Nodes of each flavor. `changed` are the flavors that the controller would replace
-    or take a Node from.
+    `contributors` holds the current Nodes of each flavor. `left` holds the flavors that the controller would take each
+    Node from, and `outdated` those that it would replace.
     """
     before = flavor_quotas(queue.managed.groups)
     plan = plan_queue(queue, inputs, options=options)
@@ -180,12 +187,13 @@ def _queue_change(
     removed = dropped_flavors(queue.managed.groups, plan.groups) | vacated_flavors(
         queue.managed.groups, plan.groups, before=members, members=plan.members or {}
     )
-    removed |= changed.intersection(before)
+    removed |= outdated.union(*left.values()).intersection(before)
     busy = tuple(sorted(name for name in removed if not queue.usage.is_idle(name)))
     is_kept = _is_pool_lost(queue, plan) and not options.drain_when_no_flavors and queue.usage.is_anything_reserved
     if is_kept and not is_migrating:
         return QueueChange(queue.name, QueueOutcome.KEPT, before, before, busy=busy, workloads=queue.usage.reserving)
-    digest = plan_digest(queue, plan.groups)
+    pinned = list_pinned_flavors([queue], options=options)
+    digest = plan_digest(queue, plan.groups, (node for node, flavors in left.items() if flavors & pinned))
     return QueueChange(
         queue.name,
         _queue_outcome(queue, plan, busy),

@@ -17,7 +17,7 @@ from gitops_ctl.clusters.scheduling.sources.snapshot_rules import find_parent_co
 
 PROFILES_KEPT: Final = "profiles are kept unless levels or nodeSelector were changed (keep-profile-while-stale)"
 """A stale source still applies with its current spec, so a new level that Nodes lack is a gap."""
-_NO_TOPOLOGY: Final = "no-topology"
+NO_TOPOLOGY: Final = "no-topology"
 """Topograph gives this value to all Nodes that it knows nothing about, so it is no switch."""
 _TIER: Final = re.compile(r"fabric\.topograph\.run/tier-([+-]?[0-9]{1,18})")
 
@@ -77,7 +77,7 @@ def compute_profile(labels: Labels, sources: Iterable[TopologySource], *, option
         return NodeProfile((HOSTNAME,), candidates=candidates)
     levels = normalize_levels(applicable[0].levels, by_number=options.sort_fabric_tiers)
     if options.require_drain_approval:
-        labels = {key: labels[key] for key in levels if labels.get(key, _NO_TOPOLOGY) != _NO_TOPOLOGY}
+        labels = {key: labels[key] for key in levels if labels.get(key, NO_TOPOLOGY) != NO_TOPOLOGY}
     kept = _without_gap(levels, labels)
     gap = levels[len(kept)] if len(kept) < len(levels) else ""
     return NodeProfile((*kept, HOSTNAME), applicable[0].name, gap, candidates)

@@ -1,7 +1,7 @@
 """Determine which flavors a plan removes or shrinks, and whether a drain that evicts is approved."""
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
 from fractions import Fraction
@@ -48,13 +48,15 @@ def vacated_flavors(
     return frozenset(moved & staying)
 
 
-def plan_digest(queue: ManagedQueue, plan: Groups) -> str:
+def plan_digest(queue: ManagedQueue, plan: Groups, nodes: Iterable[str] = ()) -> str:
     """Return the digest by which a user approves a drain. It covers the queue's UID and its old and new quotas.
 
-    It also covers the last consent that was used, so one that stays in Git does not approve the same change again.
+    It also covers the pinned `nodes` that would move, and the last consent that was used. So a consent that stays in
+    Git does not approve a similar change later.
     """
     lines = [f"from/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(queue.managed.groups).items()]
     lines += [f"to/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(plan).items()]
+    lines += [f"node/{name}" for name in nodes]
     if used := queue.managed.annotations.get(USED_CONSENT):
         lines.append(f"after/{used}")
     text = "".join(f"{line}\n" for line in sorted([*lines, f"queue/{queue.uid}"]))
@@ -68,9 +70,9 @@ def use_consent(queue: ManagedQueue, managed: ManagedFields) -> ManagedFields:
     return replace(managed, annotations=managed.annotations_with({USED_CONSENT: queue.annotations[ALLOW_DRAIN]}))
 
 
-def has_consent(queue: ManagedQueue, plan: Groups) -> bool:
+def has_consent(queue: ManagedQueue, plan: Groups, nodes: Iterable[str]) -> bool:
     """Return True if the queue has a consent to the drain for exactly this plan."""
-    return queue.annotations.get(ALLOW_DRAIN) == plan_digest(queue, plan)
+    return queue.annotations.get(ALLOW_DRAIN) == plan_digest(queue, plan, nodes)
 
 
 def would_evict(queue: ManagedQueue, removed: frozenset[str]) -> bool:
@@ -78,14 +80,14 @@ def would_evict(queue: ManagedQueue, removed: frozenset[str]) -> bool:
     return queue.usage.is_anything_reserved or not all(queue.usage.reports(name) for name in removed)
 
 
-def is_approved(queue: ManagedQueue, plan: Groups, *, now: datetime) -> bool:
+def is_approved(queue: ManagedQueue, plan: Groups, nodes: Iterable[str] = (), *, now: datetime) -> bool:
     """Return True if a ClusterQueue's annotations allow the drain for `plan`: by its digest, or by an open window.
 
     A `HoldAndDrain` from Git that has been applied is already evicting, so that commit counts as the approval.
     """
     if queue.desired_policy == queue.applied_policy == queue.managed.policy == HOLD_AND_DRAIN:
         return True
-    if has_consent(queue, plan):
+    if has_consent(queue, plan, nodes):
         return True
     window = parse_window(queue.annotations.get(DRAIN_WINDOW, ""))
     return window is not None and window[0] <= now < window[1]

@@ -55,6 +55,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 
 CONDITION: Final = "TopologyReady"
 AWAITING_APPROVAL: Final = "AwaitingDrainApproval"
+NO_USABLE_NODES: Final = "NoUsableNodes"
 DRAINING: Final = "draining"
 SWITCHED: Final = "switched"
 POLL_S: Final = 5.0
@@ -90,6 +91,7 @@ class DesiredQueue:
         has_nodes: whether the pool contains any managed Node.
         pending: the drain that changes of the queue's pinned flavors wait for.
         notes: what the condition of a Ready queue says.
+        is_usable: whether any Node of the plan can take an ordinary job.
     """
 
     plan: QueuePlan | PlanRejection
@@ -99,6 +101,12 @@ class DesiredQueue:
     has_nodes: bool = True
     pending: PendingDrain | None = None
     notes: tuple[str, ...] = ()
+    is_usable: bool = True
+
+    @property
+    def moving(self) -> tuple[str, ...]:
+        """The Nodes that wait to leave a pinned flavor."""
+        return () if self.pending is None else self.pending.nodes
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,7 +167,9 @@ def plan_migration(
     else:
         decision = _warn_foreign_policy(context, _plan_steady(context))
     if desired.notes and decision.condition == _ready_condition():
-        decision = replace(decision, condition=_ready_condition("; ".join(desired.notes)))
+        notes = "; ".join(desired.notes)
+        condition = _ready_condition(notes) if desired.is_usable else _condition("False", NO_USABLE_NODES, notes)
+        decision = replace(decision, condition=condition)
     return _warn_no_nodes(context, decision)
 
 
@@ -290,10 +300,10 @@ def _plan_pending(context: _QueueContext, pending: PendingDrain) -> QueueDecisio
     if not target.groups and not context.options.drain_when_no_flavors:
         return _plan_empty_pool(context, target)
 
-    if is_approved(queue, target.groups, now=context.now):
+    if is_approved(queue, target.groups, pending.nodes, now=context.now):
         if pending.unapproved:
             message = f"the drain is approved, but these queues use the same Nodes and need a consent too: {format_list(pending.unapproved)}"
-        elif pending.is_recent and not has_consent(queue, target.groups):
+        elif pending.is_recent and not has_consent(queue, target.groups, pending.nodes):
             message = "the drain is approved, and starts once the change has lasted for a minute"
         else:
             return _start_drain(context, target, pending.flavors)
@@ -370,7 +380,7 @@ def _start_drain(context: _QueueContext, plan: QueuePlan, removed: frozenset[str
     if context.options.require_drain_approval:
         if not context.queue.usage.is_current:
             return _awaiting_status()
-        if not is_approved(context.queue, plan.groups, now=context.now):
+        if not is_approved(context.queue, plan.groups, context.desired.moving, now=context.now):
             if would_evict(context.queue, removed):
                 condition = _approval_condition(context, plan, removed)
                 return _decision(context, end_short_hold(context.managed), condition, APPROVAL_S)
@@ -454,11 +464,10 @@ def _describe_usage(context: _QueueContext) -> str:
 
 
 def _approval_condition(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> Condition:
-    digest = plan_digest(context.queue, plan.groups)
-    pending = context.desired.pending
+    digest = plan_digest(context.queue, plan.groups, context.desired.moving)
     change = f"a change of {format_list(sorted(removed), limit=3)}"
-    if pending is not None and pending.nodes:
-        change = f"moving {format_list(pending.nodes)} out of {format_list(sorted(removed), limit=3)}"
+    if context.desired.moving:
+        change = f"moving {format_list(context.desired.moving)} out of {format_list(sorted(removed), limit=3)}"
     # The digest comes first, because the message may be truncated and approving is impossible without it.
     message = (
         f"evicting needs the consent {ALLOW_DRAIN}: {digest}, or a {DRAIN_WINDOW} (require-drain-approval); "

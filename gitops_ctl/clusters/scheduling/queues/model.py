@@ -40,6 +40,7 @@ APPLIED_POLICY: Final = f"{TOPOLOGY}/applied-stop-policy"
 HOLD_RELEASE: Final = f"{TOPOLOGY}/hold-release"
 DESIRED_POLICY: Final = f"{TOPOLOGY}/wanted-stop-policy"
 USED_CONSENT: Final = f"{TOPOLOGY}/used-drain-consent"
+TOLERATES_ALL: Final = f"{TOPOLOGY}/tolerates-every-taint"
 _OWNED_ANNOTATIONS: Final = (
     TAS_QUEUE,
     PHASE,
@@ -49,6 +50,7 @@ _OWNED_ANNOTATIONS: Final = (
     APPLIED_POLICY,
     HOLD_RELEASE,
     USED_CONSENT,
+    TOLERATES_ALL,
 )
 _OWNED_SPEC_FIELDS: Final = ("stopPolicy", "resourceGroups", "admissionChecksStrategy")
 

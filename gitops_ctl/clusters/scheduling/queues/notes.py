@@ -5,15 +5,23 @@ from collections.abc import Iterator, Mapping
 from gitops_ctl.clusters.scheduling.flavors.tolerations import (
     EVERY_TAINT,
     TOLERATE_TAINTS,
+    Tolerations,
     get_tolerations,
     is_tolerated,
     parse_tolerations,
 )
-from gitops_ctl.clusters.scheduling.names import ACCELERATABLE
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, DETECTED
+from gitops_ctl.clusters.scheduling.node_resources import CPU, NVIDIA_GPU, Taint
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
 from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, QueuePlan, pool_nodes
-from gitops_ctl.clusters.scheduling.queues.quotas import CREDITS, CREDITS_PER_DEVICE, MAX_RESOURCES, is_requestable
+from gitops_ctl.clusters.scheduling.queues.quotas import (
+    CREDITS,
+    CREDITS_PER_DEVICE,
+    MAX_RESOURCES,
+    is_accelerator_resource,
+    is_requestable,
+)
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import get_str
 
@@ -35,18 +43,48 @@ def list_notes(
         notes.append(f"{TOLERATE_TAINTS} is ignored: it {error}")
     notes += _describe_taints(plan.members, inputs, options)
     notes += _describe_resources(plan.groups[0].resources, plan.members, inputs)
+    if degraded := [node for node in sorted(plan.members) if _lacks_gpus(node, plan, inputs)]:
+        notes.append(f"not all GPUs of {format_list(degraded)} are allocatable; check NVIDIA's device plugin there")
     return tuple(notes)
 
 
-def _describe_taints(members: Mapping[str, str], inputs: QueueInputs, options: SchedulingOptions) -> Iterator[str]:
-    tolerations = {get_str(obj, "metadata", "name"): get_tolerations(obj) for obj in inputs.flavors}
+def has_usable_node(plan: QueuePlan | PlanRejection, inputs: QueueInputs) -> bool:
+    """Return False if each Node of a plan has a taint that its flavor does not tolerate, or has lost all its GPUs."""
+    if isinstance(plan, PlanRejection) or not plan.members:
+        return True
+    tolerations = _map_tolerations(inputs)
+    return any(
+        all(is_tolerated(taint, tolerations[flavor]) for taint in _list_taints(node, inputs))
+        and (_offers_accelerators(node, inputs) or not _lacks_gpus(node, plan, inputs))
+        for node, flavor in plan.members.items()
+    )
+
+
+def _lacks_gpus(node: str, plan: QueuePlan, inputs: QueueInputs) -> bool:
+    if plan.groups[0].resources[0] == CPU:
+        return False
+    if DETECTED in inputs.nodes[node] and not _offers_accelerators(node, inputs):
+        return True
+    resources = inputs.get_resources(node)
+    return resources.allocatable.get(NVIDIA_GPU, 0) < resources.gpus
+
+
+def _offers_accelerators(node: str, inputs: QueueInputs) -> bool:
+    return any(map(is_accelerator_resource, inputs.get_resources(node).allocatable))
+
+
+def _map_tolerations(inputs: QueueInputs) -> Mapping[str, Tolerations]:
+    return {get_str(obj, "metadata", "name"): get_tolerations(obj) for obj in inputs.flavors}
+
+
+def _list_taints(node: str, inputs: QueueInputs) -> list[Taint]:
     # Kubernetes sets its own taints on Nodes that are cordoned or not ready, and nobody should tolerate those.
-    tainted = [
-        (node, taint)
-        for node in members
-        for taint in inputs.get_resources(node).taints
-        if not taint.key.startswith("node.kubernetes.io/")
-    ]
+    return [taint for taint in inputs.get_resources(node).taints if not taint.key.startswith("node.kubernetes.io/")]
+
+
+def _describe_taints(members: Mapping[str, str], inputs: QueueInputs, options: SchedulingOptions) -> Iterator[str]:
+    tolerations = _map_tolerations(inputs)
+    tainted = [(node, taint) for node in members for taint in _list_taints(node, inputs)]
     if not options.tolerate_every_taint and any(tolerations[flavor] == EVERY_TAINT for flavor in members.values()):
         present = format_list(sorted({str(taint) for _, taint in tainted}))
         yield (
@@ -56,7 +94,10 @@ def _describe_taints(members: Mapping[str, str], inputs: QueueInputs, options: S
     if blocking := [(node, taint) for node, taint in tainted if not is_tolerated(taint, tolerations[members[node]])]:
         nodes = format_list(sorted({node for node, _ in blocking}))
         taints = format_list(sorted({str(taint) for _, taint in blocking}))
-        yield f"only jobs that tolerate {taints} can use {nodes}; to tolerate a taint for all jobs, add it to the queue's annotation {TOLERATE_TAINTS}"
+        yield (
+            f"only jobs that tolerate {taints} can use {nodes}; if a taint is intended, add it to the jobs' "
+            f"tolerations and to the queue's annotation {TOLERATE_TAINTS}"
+        )
 
 
 def _describe_resources(covered: tuple[str, ...], members: Mapping[str, str], inputs: QueueInputs) -> Iterator[str]:

@@ -134,7 +134,10 @@ def find_pending_changes(
         name: drain
         for name, drain in drains.items()
         if name != queue.name
-        and not (isinstance(drain.target, QueuePlan) and is_approved(by_name[name], drain.target.groups, now=now))
+        and not (
+            isinstance(drain.target, QueuePlan)
+            and is_approved(by_name[name], drain.target.groups, drain.nodes, now=now)
+        )
     }
     if is_migrating:
         return target.find_awaited(queue, unapproved.values())

@@ -17,9 +17,11 @@ from gitops_ctl.clusters.scheduling.profiles.convergence import (
     PublishedLabels,
     check_convergence,
 )
-from gitops_ctl.clusters.scheduling.queues.drain import vacated_flavors
+from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN, use_consent, vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.migration import (
+    APPROVAL_S,
     CONDITION,
+    NO_USABLE_NODES,
     SWITCHED,
     DesiredQueue,
     QueueDecision,
@@ -35,7 +37,7 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     build_removal_patch,
     is_managed,
 )
-from gitops_ctl.clusters.scheduling.queues.notes import list_notes
+from gitops_ctl.clusters.scheduling.queues.notes import has_usable_node, list_notes
 from gitops_ctl.clusters.scheduling.queues.pending import PendingChanges, PendingDrain, find_pending_changes
 from gitops_ctl.clusters.scheduling.queues.plan import (
     PlanRejection,
@@ -45,6 +47,7 @@ from gitops_ctl.clusters.scheduling.queues.plan import (
     pool_nodes,
     usable_checks,
 )
+from gitops_ctl.clusters.scheduling.queues.taints import record_old_tolerations
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.core.conditions import (
     LIST_LIMIT,
@@ -66,6 +69,8 @@ _RETRY: Final = ConflictRetry.immediately(attempts=3)
 """How many consecutive conflicts are tried before the queue is requeued."""
 PROGRESS_INTERVAL_S: Final = 10.0
 """Minimum interval between drain messages that differ only in their counts."""
+UNNEEDED_CONSENT_S: Final = 600.0
+"""How long a consent stays valid on a queue that waits for none. Its change may still be on the way."""
 MIGRATING: Final = "Migrating"
 NOT_PROJECTED: Final = "LabelsNotProjected"
 
@@ -78,6 +83,7 @@ class _QueueState:
     members: Mapping[str, str] | None = None
     unsettled_since_s: float | None = None
     pending_since_s: float | None = None
+    unneeded_since_s: dict[str, float] = field(default_factory=dict)
     reported_s: float = 0.0
     events: dict[str, str] = field(default_factory=dict)
     timed_out: frozenset[tuple[str, str]] = frozenset()
@@ -116,6 +122,8 @@ class QueueReconciler:
         queue = replace(queue, is_deletion_handled=queue.is_deletion_handled or state.is_deletion_handled)
         desired = self._compute_desired(queue, state)
         decision = plan_migration(queue, desired, now=deps.clock.wall(), options=deps.options)
+        if not queue.is_deleted:
+            decision = self._record_tolerations(queue, self._expire_consent(queue, decision, state))
         if decision.write is not None:
             obj = await self._write(obj, build_apply(queue, decision.write))
             state.is_deletion_handled = queue.is_deleted
@@ -123,6 +131,25 @@ class QueueReconciler:
         self._record_members(queue, desired, decision, state)
         self._emit_events(obj, decision.events, state)
         return decision.requeue_s
+
+    def _expire_consent(self, queue: ManagedQueue, decision: QueueDecision, state: _QueueState) -> QueueDecision:
+        """Record a consent as used once no change has needed it for a while, or a label change could use it later."""
+        managed = decision.write or queue.managed
+        used = use_consent(queue, managed)
+        if used == managed or not _is_planned(decision):
+            state.unneeded_since_s.clear()
+            return decision
+        now_s = self._deps.clock.boot_s()
+        since_s = state.unneeded_since_s.setdefault(queue.annotations[ALLOW_DRAIN], now_s)
+        if now_s - since_s < UNNEEDED_CONSENT_S:
+            return replace(decision, requeue_s=decision.requeue_s or APPROVAL_S)
+        return replace(decision, write=used)
+
+    def _record_tolerations(self, queue: ManagedQueue, decision: QueueDecision) -> QueueDecision:
+        caches = self._deps.caches
+        managed = decision.write or queue.managed
+        recorded = record_old_tolerations(queue, managed, caches.objects(caches.flavors))
+        return decision if recorded == managed else replace(decision, write=recorded)
 
     async def _write(self, live: JsonObject, desired: JsonObject) -> JsonObject:
         """Update the queue with a resourceVersion precondition. A rejection is also emitted as an Event."""
@@ -173,7 +200,9 @@ class QueueReconciler:
                 queue.managed.groups, plan.groups, before=state.members, members=plan.members or {}
             )
         notes = list_notes(queue, plan, inputs, options=deps.options)
-        return DesiredQueue(plan, None, self._active_checks(), vacated, bool(pool), pending, notes)
+        return DesiredQueue(
+            plan, None, self._active_checks(), vacated, bool(pool), pending, notes, has_usable_node(plan, inputs)
+        )
 
     def _mark_recent(self, drain: PendingDrain | None, state: _QueueState) -> PendingDrain | None:
         if drain is None:
@@ -287,7 +316,14 @@ class QueueReconciler:
         if isinstance(plan, PlanRejection) or desired.unsettled is not None:
             return
         managed = decision.write or queue.managed
-        is_running = decision.condition is not None and decision.condition.status == "True"
         is_interim = desired.pending is not None and all(map(queue.usage.is_idle, desired.vacated))
-        if managed.groups == plan.groups and (is_running or is_interim or managed.annotations.get(PHASE) == SWITCHED):
+        if managed.groups == plan.groups and (
+            _is_planned(decision) or is_interim or managed.annotations.get(PHASE) == SWITCHED
+        ):
             state.members = plan.members
+
+
+def _is_planned(decision: QueueDecision) -> bool:
+    """Return True if the queue has its plan, and no change waits."""
+    condition = decision.condition
+    return condition is not None and (condition.status == "True" or condition.reason == NO_USABLE_NODES)

@@ -193,22 +193,21 @@ def _evaluate_snapshot(
     options: SchedulingOptions,
 ) -> _Evaluation:
     source = TopologySource.from_json(obj)
-    desired = publishable_labels(snapshot, scope)
-    owned = [get_node_name(feature) for feature in cluster.features if is_owned(feature, source.uid)]
-    drop = compute_drop(owned, desired=desired, existing=cluster.nodes)
+    owned = {get_node_name(feature) for feature in cluster.features if is_owned(feature, source.uid)}
+    selected = len(scope.selected or ())
 
-    cause = "tolerate-unknown-nodes"
-    is_known = snapshot.revision == get_str(obj, "status", "lastSuccessfulRevision") and not drop.removed
-    if is_known and options.require_drain_approval and not options.tolerate_unknown_nodes:
-        # The Nodes existed when this revision was applied, and one that left since says nothing about the others.
+    cause = "do not exist (tolerate-unknown-nodes)"
+    labelled = {name: cluster.nodes[name] for name in owned if name in cluster.nodes}
+    if options.require_drain_approval and _is_applied_revision(obj, snapshot, labelled):
+        notes = [*notes, *_note_unselected(labelled, scope)]
+        scope = _widen_scope(scope, labelled)
         options = replace(options, tolerate_unknown_nodes=True)
-        cause = "remove them in the next revision"
+        cause = "are gone or not selected (as with tolerate-unknown-nodes, for this revision)"
 
     content = content_problems(snapshot, scope, options=options)
     if content:
         return _Evaluation(to_failure(content, source), None)
     overlap = find_overlap(source, cluster.sources, cluster.nodes)
-    selected = len(scope.selected or ())
     if overlap.nodes:
         return _Evaluation(
             OwnershipConflict(overlap), _NOTHING, SourceObservation(selected=selected, conflicted=len(overlap.nodes))
@@ -216,11 +215,30 @@ def _evaluate_snapshot(
     published = publish_problems(snapshot, scope)
     if published:
         return _Evaluation(to_failure(published, source), None)
+    desired = publishable_labels(snapshot, scope)
+    drop = compute_drop(owned, desired=desired, existing=cluster.nodes)
     rejection = check_drop(drop, consent=get_str(obj, "metadata", "annotations", ALLOW_NODE_DROP), options=options)
     if rejection is not None:
         return _Evaluation(to_failure([rejection], source), None, SourceObservation(blocked_drop=drop.digest))
     skipped = tolerated_nodes(snapshot, scope, options=options)
-    note = [f"skipped Nodes that do not exist ({cause}): {format_list(skipped)}"] if skipped else []
+    note = [f"skipped Nodes that {cause}: {format_list(skipped)}"] if skipped else []
     return _Evaluation(
         SnapshotApplied(note="; ".join([*notes, *note])), desired, SourceObservation(snapshot.revision, selected)
     )
+
+
+def _is_applied_revision(obj: JsonObject, snapshot: TopologySnapshot, labelled: Mapping[str, Labels]) -> bool:
+    """Return True if the snapshot was applied before. A Node that has left since says nothing about the others."""
+    is_known = snapshot.revision == get_str(obj, "status", "lastSuccessfulRevision")
+    return is_known and labelled.keys() <= (snapshot.nodes or {}).keys()
+
+
+def _widen_scope(scope: SourceScope, labelled: Mapping[str, Labels]) -> SourceScope:
+    """Return the scope with the Nodes that the source has labelled. Other unselected Nodes count as missing."""
+    nodes = {**labelled, **(scope.selected or {})}
+    return replace(scope, selected=nodes, existing=frozenset(nodes))
+
+
+def _note_unselected(labelled: Mapping[str, Labels], scope: SourceScope) -> list[str]:
+    unselected = sorted(labelled.keys() - (scope.selected or {}).keys())
+    return [f"still labelled, but no longer in nodeSelector: {format_list(unselected)}"] if unselected else []

@@ -61,15 +61,14 @@ def sources_for_node(sources: Iterable[JsonObject], old: JsonObject | None, new:
 
 
 def list_delivering_sources(sources: Iterable[TopologySource], old: Labels, new: Labels) -> tuple[str, ...]:
-    """Return the label-writing sources whose readiness may change because a level of this Node changed."""
-    return tuple(
-        source.name
-        for source in sources
-        if source.writes
-        and source.is_applied
-        and any(old.get(key) != new.get(key) for key in source.levels)
-        and source.selects(new)
-    )
+    """Return the label-writing sources whose readiness may change because this Node's labels changed."""
+
+    def is_affected(source: TopologySource) -> bool:
+        is_selected = source.selects(new)
+        has_other_levels = any(old.get(key) != new.get(key) for key in source.levels)
+        return is_selected != source.selects(old) or (is_selected and source.is_applied and has_other_levels)
+
+    return tuple(source.name for source in sources if source.writes and is_affected(source))
 
 
 def sources_for_feature(sources: Iterable[JsonObject], feature: JsonObject) -> tuple[str, ...]:

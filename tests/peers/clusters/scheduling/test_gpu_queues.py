@@ -10,6 +10,7 @@ import pytest
 from gitops_ctl.api.gpustack.topology_source import TopologySource
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.clusters.scheduling.controller import SchedulingController
+from gitops_ctl.clusters.scheduling.names import DETECTED
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
@@ -76,8 +77,9 @@ async def _check_new_nodes_and_a_broken_one(hall: GpuHall) -> None:
     await hall.taint("n4", "example.net/gpu-broken")
     await hall.put_snapshot({node: {**PLACE, RACK: f"r{index // 2}"} for index, node in enumerate(NEW)})
     await hall.put_source(REGION, ZONE, RACK, from_snapshot=True)
-    assert await hall.run("train", pods=2, level=RACK) == {"n1", "n2"}
+    await hall.put_queue("new", pool=DETECTED)
+    assert await hall.run("train", pods=2, level=RACK, queue="new") == {"n1", "n2"}
 
-    await hall.submit("blocked", pods=2, level=RACK)
+    await hall.submit("blocked", pods=2, level=RACK, queue="new")
     await hall.until_job("blocked", "QuotaReserved", "False/Pending")
     await hall.admin.delete(f"{WORKLOADS}/blocked")

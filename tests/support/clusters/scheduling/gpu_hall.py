@@ -93,9 +93,11 @@ class GpuHall:
         metadata = {"name": "hall", "namespace": "gpustack-system"}
         await self.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"snapshot": text}})
 
-    async def put_queue(self, name: str = "gpu", **spec: Any) -> None:
-        """Apply a queue: for CPUs if that is its name, and else for GPUs."""
+    async def put_queue(self, name: str = "gpu", *, pool: str = "", **spec: Any) -> None:
+        """Apply a queue: for CPUs if that is its name, and else for GPUs. `pool` is a label that its Nodes need."""
         labels = {"resource.gpustack.ai/type": "instancetypes", ACCELERATABLE: str(name != "cpu").lower()}
+        if pool:
+            labels[pool] = "true"
         queue: Any = {
             "apiVersion": API_VERSION,
             "kind": "ClusterQueue",
@@ -143,7 +145,7 @@ class GpuHall:
             }
         )
 
-        await self.put_queue()
+        await self.put_queue(pool=EPYC)
         quota = {"name": CREDITS, "nominalQuota": str(12_800_000 * len(nodes))}
         group = {"coveredResources": [CREDITS], "flavors": [{"name": RELEASED_FLAVOR, "resources": [quota]}]}
         marks = {"topology.gpustack.ai/tas-queue": "true", "topology.gpustack.ai/applied-stop-policy": "None"}

@@ -182,6 +182,41 @@ def test_queues_that_share_nodes_drain_only_once_each_has_a_consent(other):
     with_harness(scenario)
 
 
+@pytest.mark.parametrize(("node", "later_s"), [("n4", 10), ("n3", 700)])
+def test_a_consent_that_came_too_late_approves_no_other_node_and_lapses(node, later_s):
+    async def scenario(harness):
+        hall = await run_training(harness)
+        await hall.label("n3", {ZONE: None})
+        await hall.until_queue(WAITING)
+        await harness.stop()
+        await hall.consent()
+        await hall.label("n3", PLACE)
+        await restart(harness)
+        await harness.at_rest(later_s)
+
+        await hall.label(node, {ZONE: None})
+        await hall.until_queue(WAITING)
+        assert await hall.list_evicted() == []
+
+    with_harness(scenario)
+
+
+def test_a_node_outside_the_selector_does_not_expire_the_snapshot():
+    async def scenario(harness):
+        hall = await run_training(harness, from_snapshot=True)
+        await hall.label("n3", {"example.net/hall": None})
+        await harness.admin.delete(f"{NODES}/n4")
+        await harness.at_rest(10)
+        await hall.add_nodes("n4", labels={**NVIDIA, "example.net/hall": "unknown"})
+        await harness.at_rest()
+        await hall.until_source("True/Observed")
+
+        await label_all(hall, {"example.net/hall": "7"})
+        assert await hall.run("next", pods=2) == {"n3", "n4"}
+
+    with_harness(scenario)
+
+
 def test_a_drain_window_approves_only_a_change_that_lasts():
     async def scenario(harness):
         hall = await run_training(harness)
@@ -233,6 +268,7 @@ def test_the_same_changes_evict_with_the_reference_defaults():
     assert any("train" in list_evicted_at_random(seed, options) for seed in range(SEED, SEED + 8))
 
 
+@pytest.mark.slow
 @pytest.mark.soak
 @pytest.mark.timeout(3600)
 def test_many_random_histories_without_a_commit_evict_nothing():

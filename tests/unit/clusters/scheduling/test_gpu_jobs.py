@@ -88,6 +88,7 @@ def test_only_declared_taints_are_tolerated():
         assert await hall.get_tolerations() is None
         await hall.taint("n1", "nvidia.com/gpu")
         await hall.taint("n2", "nvidia.com/gpu", "example.net/broken")
+        await hall.until_queue("False/NoUsableNodes")
         await hall.submit("pair", pods=2)
         await hall.annotate("tolerate-taints", "nvidia.com/gpu:NoSchedule")
 
@@ -187,5 +188,36 @@ def test_a_new_level_after_the_upgrade_keeps_the_old_tolerations():
         await hall.put_source(REGION, ZONE, RACK)
         await harness.start(SchedulingOptions())
         assert await hall.run("train", level=RACK) == {"n1"}
+
+    with_harness(scenario)
+
+
+def test_an_idle_queue_keeps_the_old_tolerations_when_its_nodes_are_replaced_after_the_upgrade():
+    async def scenario(harness):
+        hall = GpuHall(harness.admin)
+        await hall.put_released_objects("old")
+        await hall.taint("old", "dedicated")
+        await harness.start(SchedulingOptions())
+        await harness.at_rest()
+        assert await hall.get_tolerations() == [{"operator": "Exists"}]
+
+        await harness.admin.delete(f"{NODES}/old")
+        await harness.at_rest()
+        await hall.add_nodes("new", labels={**GPUSTACK, **PLACE})
+        await hall.taint("new", "dedicated")
+        assert await hall.run("train") == {"new"}
+
+    with_harness(scenario)
+
+
+def test_a_queue_is_not_ready_without_an_allocatable_gpu():
+    async def scenario(harness):
+        hall = await open_hall(harness, NVIDIA)
+        for node, state in (("n1", READY), ("n2", "False/NoUsableNodes")):
+            patch = {"status": {"allocatable": {"nvidia.com/gpu": "0"}}}
+            await harness.admin.patch_merge(f"{NODES}/{node}", patch, subresource="status")
+            await harness.at_rest(20)
+            await hall.until_queue(state)
+            assert node in await hall.get_message()
 
     with_harness(scenario)
