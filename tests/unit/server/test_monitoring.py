@@ -26,7 +26,7 @@ from gitops_ctl.server.monitoring.metrics import ServerMetrics, merge_metrics
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.replacements import Replacement
 from gitops_ctl.server.state import SystemDirectory, SystemState
-from gitops_ctl.server.trouble import find_backup_trouble
+from gitops_ctl.server.trouble import find_backup_trouble, find_disk_trouble
 from tests.support.app.notify.endpoints import TOKEN, run_receiver, write_settings
 from tests.support.kube.clocks import SteppedClock
 
@@ -253,3 +253,22 @@ async def test_an_old_backup_is_told_unless_a_start_makes_up_for_it(host):
         LastBackup(host.clock.wall(), "file").save(host.system)
         await host.supervise(20)
     assert host.told == [("BackupOld", False), ("BackupOld", True)]
+
+
+@pytest.mark.parametrize(
+    ("total", "free", "errors"), [(10**6, 5000, []), (10**6, 4999, [False]), (10**6, 0, [True]), (0, 0, [])]
+)
+def test_a_disk_with_space_fills_up_with_its_last_inodes(host, monkeypatch, total, free, errors):
+    monkeypatch.setattr("os.statvfs", lambda _path: SimpleNamespace(f_files=total, f_favail=free))
+    assert [trouble.is_error for trouble in find_disk_trouble(host.system)] == errors
+
+
+def test_a_bundle_has_no_token_of_an_endpoint_even_if_a_log_quotes_its_url(up, system, file, tmp_path):
+    assert up(f"--notifications-file={file}") == 0
+    system.logs.mkdir(exist_ok=True)
+    (system.logs / "manager.log").write_text(f"not delivered to json://chat.example.net/{TOKEN}\n")
+
+    run(["doctor", "--directory", str(system.path), "--bundle", str(tmp_path / "bundle")])
+    text = (tmp_path / "bundle").read_text()
+    assert "manager" in text
+    assert TOKEN not in text

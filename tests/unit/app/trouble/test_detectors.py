@@ -17,6 +17,7 @@ from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
 from tests.support.app.notify.endpoints import a_subject
+from tests.support.clusters.talos.pki import TalosPki
 from tests.support.kube.clocks import SteppedClock
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -162,3 +163,16 @@ async def test_a_token_for_git_and_forge_counts_once_and_a_rejected_one_is_unkno
 
     found, unknown = await credentials.check_each(client, [a_source(namespace="default", forge=spec, **login)], check)
     assert (len(found), len(unknown)) == counts
+
+
+@pytest.mark.parametrize(("days_left", "errors"), [(31, []), (29, [False]), (-1, [True])])
+async def test_a_talosconfig_expires_with_its_client_certificate(client, tmp_path, days_left, errors):
+    await store_secret(client, talosconfig=TalosPki(tmp_path).talosconfig())  # valid until tomorrow
+    client.clock.wall_offset += datetime.now(UTC) - NOW + timedelta(days=1 - days_left)
+    cluster = {
+        "apiVersion": "ichor.maesh.dev/v1alpha1",
+        "kind": "TalosCluster",
+        "metadata": {"namespace": "default", "name": "north"},
+        "spec": {"talosconfigSecretRef": {"name": "login"}},
+    }
+    assert [trouble.is_error for trouble in await credentials.check_talos_cluster(client, cluster)] == errors
