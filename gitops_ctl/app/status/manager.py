@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 _LEASE_PATH: Final = f"/apis/coordination.k8s.io/v1/namespaces/{SYSTEM_NAMESPACE}/leases/{MANAGER_LEASE}"
+_ALL_LEASES_PATH: Final = "/apis/coordination.k8s.io/v1/leases"
 _CLOCK_SKEW_S: Final = 5.0
 _REMEDY: Final = "start a local system with `gitops-ctl up`, or find the cause with `gitops-ctl doctor`"
 
@@ -23,10 +24,18 @@ async def fetch_manager_hint(client: "KubeClient", summaries: Sequence[JsonObjec
     If the Lease is missing or unreadable, a note is returned when one of `summaries` has no status.
     """
     try:
-        lease = await client.find(_LEASE_PATH)
+        lease = await client.find(_LEASE_PATH) or await _find_lease_elsewhere(client)
     except GitopsError:  # a tenant may not read it, and a hint must not fail the command
         lease = None
     return build_manager_hint(lease, summaries, now=client.clock.wall())
+
+
+async def _find_lease_elsewhere(client: "KubeClient") -> JsonObject | None:
+    """Helm can install the manager into any namespace. An earlier installation may have left an older Lease."""
+    found = await client.collect(
+        _ALL_LEASES_PATH, keep=lambda obj: obj, field_selector=f"metadata.name={MANAGER_LEASE}"
+    )
+    return max(found.items, key=lambda lease: get_str(lease, "spec", "renewTime"), default=None)
 
 
 def build_manager_hint(lease: JsonObject | None, summaries: Sequence[JsonObject], *, now: datetime) -> str:
