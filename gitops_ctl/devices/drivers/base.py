@@ -93,7 +93,7 @@ class KeepaliveSession(Protocol):
 class SessionKiller(Protocol):
     """A session that can end an earlier session of the same user, which frees its locks."""
 
-    async def kill_own_session(self, session_id: int) -> bool: ...
+    async def kill_own_session(self, session_id: int, *, older_by_s: float) -> bool: ...
 
 
 @runtime_checkable

@@ -2,7 +2,8 @@
 
 from collections.abc import Callable, Collection, Iterable
 from copy import deepcopy
-from typing import TYPE_CHECKING, Final, Literal
+from datetime import datetime
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from lxml import etree
 
@@ -24,6 +25,22 @@ _CONFIG: Final = f"{BASE}config"
 def has_capability(capabilities: Collection[str], name: str) -> bool:
     """Return True if a hello lists a capability of RFC 6241, such as `candidate:1.0`."""
     return f"urn:ietf:params:netconf:capability:{name}" in capabilities
+
+
+class _SessionLogin(NamedTuple):
+    user: str
+    source: str
+    time_s: float
+
+
+def _parse_login(entry: etree._Element) -> _SessionLogin | None:
+    """Return who opened a session of the device's list and when, or None if the device does not say."""
+    try:
+        time = datetime.fromisoformat(entry.findtext("{*}login-time", "").strip())
+    except ValueError:
+        return None
+    user = entry.findtext("{*}username")
+    return _SessionLogin(user, entry.findtext("{*}source-host", ""), time.timestamp()) if user else None
 
 
 class NetconfEditor:
@@ -70,16 +87,23 @@ class NetconfEditor:
         while self._locks:
             await self._call(_build_request("unlock", target=self._locks.pop()))
 
-    async def kill_own_session(self, session_id: int) -> bool:
-        """End another session if the device lists it with the same user as this one (RFC 6022). Return True if so."""
+    async def kill_own_session(self, session_id: int, *, older_by_s: float) -> bool:
+        """End another session that has the user and the source of this one (RFC 6022). Return True if so.
+
+        It must have logged in at least `older_by_s` before this one, because a device reuses IDs after a reload.
+        """
         subtree = etree.fromstring(f'<netconf-state xmlns="{MONITORING}"><sessions/></netconf-state>')
-        users = {
-            entry.findtext("{*}session-id", "").strip(): entry.findtext("{*}username")
+        logins = {
+            entry.findtext("{*}session-id", "").strip(): _parse_login(entry)
             for root in (await self.session.get(subtree)).data
             for entry in root.iterfind("{*}sessions/{*}session")
         }
-        user = users.get(str(session_id))
-        if not user or user != users.get(str(self.session.id)):
+        own = logins.get(str(self.session.id))
+        other = logins.get(str(session_id))
+        if own is None or other is None or (own.user, own.source) != (other.user, other.source):
+            return False
+        # Both times are from the device's clock, which need not be right.
+        if own.time_s - other.time_s < older_by_s:
             return False
 
         request = _build_request("kill-session")

@@ -7,6 +7,7 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any, Generic, Literal, Protocol, TypeVar
 
 from gitops_ctl.core.clock import Clock
@@ -88,7 +89,8 @@ class SimulatedDevice(ABC, Generic[D]):
         self._subscribers: dict[int, Callable[[str], None]] = {}
         self._last_session_id = 0
         self._admitted_s = -math.inf
-        self.session_users: dict[int, str] = {}
+        self.session_logins: dict[int, tuple[str, datetime]] = {}
+        """The user and the login time of each session."""
         self._used_s: dict[int, float] = {}
         self._mutex = threading.Condition()
         self._datastores = datastores
@@ -199,14 +201,14 @@ class SimulatedDevice(ABC, Generic[D]):
         with self._mutex:
             self._last_session_id += 1
             self._sessions[self._last_session_id] = disconnect
-            self.session_users[self._last_session_id] = user
+            self.session_logins[self._last_session_id] = (user, self.clock.wall())
             return self._last_session_id
 
     def end_session(self, session_id: int) -> None:
         with self.access() as datastores:
             datastores.end_session(session_id)
             self._sessions.pop(session_id, None)
-            self.session_users.pop(session_id, None)
+            self.session_logins.pop(session_id, None)
             self._used_s.pop(session_id, None)
             self._subscribers.pop(session_id, None)
             self._mutex.notify_all()

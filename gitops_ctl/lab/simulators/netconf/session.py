@@ -150,14 +150,15 @@ class DeviceSession(ABC, Generic[T, D]):
 
     def _list_sessions(self) -> str:
         sessions = "".join(
-            f"<session><session-id>{number}</session-id><username>{escape(user)}</username></session>"
-            for number, user in self._device.session_users.items()
+            f"<session><session-id>{number}</session-id><username>{escape(user)}</username>"
+            f"<login-time>{time.isoformat(timespec='seconds')}</login-time></session>"
+            for number, (user, time) in self._device.session_logins.items()
         )
         return f'<data><netconf-state xmlns="{MONITORING}"><sessions>{sessions}</sessions></netconf-state></data>'
 
     def _kill_session(self, _datastores: D, request: etree._Element) -> str:
         text = request.findtext(f"{BASE}session-id", "")
-        if not text.isdecimal() or int(text) == self._id or int(text) not in self._device.session_users:
+        if not text.isdecimal() or int(text) == self._id or int(text) not in self._device.session_logins:
             raise RpcFailure("invalid-value", "there is no such other session")
         self._device.kill_session(int(text))
         return OK

@@ -35,6 +35,8 @@ from gitops_ctl.devices.drivers.model import TransactionMode
 
 _GIVE_UP_S: Final = 120.0
 """How long after the deadline and its margin a device may stay unreadable before the attempt has failed."""
+_LOGIN_SLACK_S: Final = 30.0
+"""A device notes a login some time before the session is usable. No device reloads within this time."""
 
 
 async def recover_attempt(state: TransactionState) -> TransactionOutcome:
@@ -110,11 +112,12 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
     the outcome, which may ask for another call.
     """
     has_candidate = session.mode.has_candidate
+    step_age_s = state.compute_overdue_s() + state.timer_s
     holder = await _take_lock(state, session)
     # Read after the lock: once our earlier session is gone, none of its requests can still take effect.
     running = await state.read(session)
     is_timer_over = state.compute_overdue_s() >= state.options.margin_s
-    if is_timer_over and await _end_lost_session(state, session, holder, running):
+    if is_timer_over and await _end_lost_session(state, session, holder, running, step_age_s):
         holder = await _take_lock(state, session)
         running = await state.read(session)
     if holder and holder == state.attempt.session_id and not (is_timer_over and state.is_old(running)):
@@ -135,11 +138,12 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
 
 
 async def _end_lost_session(
-    state: TransactionState, session: ConfigSession, holder: int, running: DatastoreSnapshot
+    state: TransactionState, session: ConfigSession, holder: int, running: DatastoreSnapshot, step_age_s: float
 ) -> bool:
     """End the interrupted session if it is the `holder` of the lock, and return True if it was ended.
 
     A device may not notice for hours that a connection is gone. A session that is halfway through a change is left.
+    So is one that began after the last step, which was recorded `step_age_s` before the login of `session`.
     """
     if not holder or holder != state.attempt.session_id or not isinstance(session, SessionKiller):
         return False
@@ -147,7 +151,7 @@ async def _end_lost_session(
         return False
 
     with state.suppress(NetconfRefused, UnusableResponse, action="end the interrupted session"):
-        if await session.kill_own_session(holder):
+        if await session.kill_own_session(holder, older_by_s=step_age_s - _LOGIN_SLACK_S):
             state.note("ended the interrupted session", session=str(holder))
             return True
     return False

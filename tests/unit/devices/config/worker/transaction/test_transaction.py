@@ -243,13 +243,17 @@ async def test_D03_recovery_waits_while_the_lost_session_still_holds_its_locks(d
 
 
 @pytest.mark.parametrize("request_name", ["edit-config", "commit"])
-@pytest.mark.parametrize("is_ours", [True, False])
-async def test_D03_after_the_timer_recovery_ends_the_lost_session_only_if_it_is_ours(device, request_name, is_ours):
+@pytest.mark.parametrize("holder", ["ours", "another user", "a later login"])
+async def test_D03_after_the_timer_recovery_ends_the_lost_session_only_if_it_is_ours(device, request_name, holder):
     device.server.inject(Fault("drop-after", on=request_name, keeps_session=True))
     lost = (await device.apply()).attempt.session_id
     assert "kill-session" not in device.server.requests
-    if not is_ours:  # a device numbers its sessions anew after a reload
-        device.server.session_users[lost] = "night-shift"
+
+    # A device numbers its sessions anew after a reload.
+    user, time = device.server.session_logins[lost]
+    logins = {"another user": ("night-shift", time), "a later login": (user, time + timedelta(minutes=5))}
+    device.server.session_logins[lost] = logins.get(holder, (user, time))
+    is_ours = holder == "ours"
 
     await device.clock.sleep(3600)
     assert ((await device.recover()).attempt, device.list_vlans()) == (None, OLD)
