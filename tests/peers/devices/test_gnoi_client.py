@@ -243,7 +243,10 @@ async def test_a_login_that_is_wrong_is_told_apart_and_never_shown(tmp_path: Pat
     assert "not-the-one" not in f"{caught.value} {wrong!r}"
 
 
-async def test_a_wrong_password_counts_for_its_account(tmp_path: Path, pki: GnoiPki) -> None:
+async def test_a_wrong_password_counts_for_its_account(
+    tmp_path: Path, pki: GnoiPki, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("gitops_ctl.devices.access.accounts.plan.SECOND_TRY_S", 0)
     async with a_switch(tmp_path, pki) as switch, SharedAccount(CLOCK).install() as site:
         codes = []
         for endpoint in site.start(range(3)):
@@ -251,7 +254,7 @@ async def test_a_wrong_password_counts_for_its_account(tmp_path: Path, pki: Gnoi
                 async with open_gnoi_session(replace(switch.target, login=endpoint.login), clock=CLOCK) as session:
                     await session.verify()
             codes.append(caught.value.code)
-    assert codes == [ErrorCode.GNOI_NOT_AUTHORISED] * 2 + [ErrorCode.DEVICE_CREDENTIAL_REFUSED]
+    assert codes == [ErrorCode.GNOI_NOT_AUTHORISED] + [ErrorCode.DEVICE_CREDENTIAL_REFUSED] * 2
 
 
 async def test_a_login_goes_over_tls_only(tmp_path: Path, pki: GnoiPki) -> None:

@@ -71,25 +71,9 @@ class AccountGuard:
                 clock=self._client.clock,
                 namespace=self._namespace,
                 has_unknown_members=has_unknown_members,
-                on_failure=self._follow_failure,
+                check_device=lambda device: self.check_device(device),  # noqa: PLW0108 - it is replaced later
             )
         return self._accounts[name]
-
-    def _follow_failure(self, failed: AccountMember) -> None:
-        """Give the last try to the device that is most likely to accept it. With none left, note who is held."""
-        record = failed.account.store.record
-        members = list(failed.account.members.values())
-        if failed.is_held:
-            servers = {item.server for item in record.failures}
-            for member in members:
-                member.was_held |= member.server in servers and member.is_held
-
-        # During a password change, the same device tries its other password.
-        rejecting = {(item.server, item.password) for item in record.rejections}
-        if len(record.failures) > 1 or any((failed.server, item) not in rejecting for item in failed.passwords):
-            return
-        if others := [member for member in members if (member.server, member.password) not in rejecting]:
-            self.check_device(max(others, key=lambda item: (item.accepted_s, item.password != failed.password)).device)
 
 
 def _join(account: Account, login: Login, device: str, server: str, *, is_new: bool | None) -> Login:

@@ -2,9 +2,9 @@
 
 import asyncio
 import math
-from collections.abc import Callable, Collection, Coroutine
+from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final, TypeVar
 from weakref import WeakValueDictionary
 
@@ -14,7 +14,13 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.devices.access.accounts.model import LoginAnswer, LoginTurn
-from gitops_ctl.devices.access.accounts.plan import LoginAction, LoginRequest, list_holding_failures, plan_login
+from gitops_ctl.devices.access.accounts.plan import (
+    LoginAction,
+    LoginRequest,
+    choose_distant_name,
+    list_holding_failures,
+    plan_login,
+)
 from gitops_ctl.devices.access.accounts.record import Rejection, Trial, fingerprint_password
 from gitops_ctl.devices.access.accounts.store import REFRESH_S, AccountStore
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
@@ -33,11 +39,13 @@ class Account:
 
     Attributes:
         has_unknown_members: other processes serve other devices with this account.
-        on_failure: called with the member whose login was rejected.
+        check_device: called with the name of a device that should log in now.
         members: by the name of their device.
         proven: the passwords that have worked, each with the time at which its last successful login was sent.
         new_passwords: stored by a person, and not tried since.
         requested: the servers for which a person has allowed one more try.
+        excused: the rejections that followed a change of the worker, which it has undone since.
+        second_try: the last rejection for which another device was chosen, and the name of that device.
         accepted_s: the monotonic time of the last success.
     """
 
@@ -45,14 +53,47 @@ class Account:
     clock: Clock
     namespace: str
     has_unknown_members: bool
-    on_failure: Callable[["AccountMember"], None]
+    check_device: Callable[[str], None]
     members: WeakValueDictionary[str, "AccountMember"] = field(default_factory=WeakValueDictionary)
     proven: dict[str, float] = field(default_factory=dict)
     new_passwords: set[str] = field(default_factory=set)
     requested: set[str] = field(default_factory=set)
+    excused: set[Rejection] = field(default_factory=set)
+    second_try: tuple[Rejection, str] | None = None
     trials: set[Trial] = field(default_factory=set)
     accepted_s: float = -math.inf
     answered: asyncio.Event = field(default_factory=asyncio.Event)
+
+    @property
+    def is_excused(self) -> bool:
+        """True if there are failed logins, and the cause of each was undone."""
+        failures = self.store.record.failures
+        return bool(failures) and self.excused.issuperset(failures)
+
+    def assign_second_try(self) -> str:
+        """After one rejection, have the device checked that is most likely to accept. Return its name, or ""."""
+        failures = self.store.record.failures
+        if len(failures) != 1:
+            return ""
+
+        if self.second_try is None or self.second_try[0] != failures[0]:
+            device = self._choose_device(failures[0])
+            self.second_try = (failures[0], device)
+            if device:
+                self.check_device(device)
+        return self.second_try[1]
+
+    def _choose_device(self, failure: Rejection) -> str:
+        rejecting = {(item.server, item.password) for item in self.store.record.rejections if not item.is_only_gnoi}
+        ranks = {
+            name: (member.password != failure.password, member.has_accepted)
+            for name, member in self.members.items()
+            if (member.server, member.password) not in rejecting
+        }
+        if not ranks:
+            return ""
+        best = max(ranks.values())
+        return choose_distant_name(failure.server, [name for name, rank in ranks.items() if rank == best])
 
 
 class AccountMember:
@@ -64,7 +105,7 @@ class AccountMember:
         self.device = device
         self.server = server
         self.passwords = [fingerprint_password(item.username, item.password) for item in (login, login.next) if item]
-        self.accepted_s = -math.inf
+        self.has_accepted = False
         self.was_held = False
         self._choice = login.choice
         self._was_unanswered = False
@@ -85,18 +126,30 @@ class AccountMember:
 
     def require_try_left(self) -> None:
         """Raise LoginHeld if this process knows that the account has no try left."""
-        if self.is_held and self.server not in self.account.requested:
+        if self.is_held and not self._build_request(self.password).is_requested:
             raise self._build_held_error()
 
     def allow_one_try(self) -> None:
         """Let the next login through, as a person asks. Any rejection of the account ends this permission."""
         self.account.requested.add(self.server)
 
+    def excuse_rejections(self, since: float) -> None:
+        """Note that a change of this device's access, sent at `since`, is undone.
+
+        If only such changes have used up the tries, the account gets one more.
+        """
+        account = self.account
+        failures = account.store.record.failures
+        account.excused.intersection_update(failures)
+        account.excused.update(item for item in failures if item.server == self.server and item.sent_at >= since)
+        if account.is_excused:
+            account.check_device(self.device)
+
     def expect_password_change(self) -> None:
         """Do not count a rejection of the next login, because the worker may just have changed this local user."""
         self._expects_change = len(self.passwords) > 1
 
-    async def begin(self) -> LoginTurn:
+    async def begin(self, *, is_gnoi: bool = False) -> LoginTurn:
         """Wait until the preferred password may be sent. Call `finish` afterwards.
 
         Raises:
@@ -112,8 +165,8 @@ class AccountMember:
 
             self._choose_password()
             if self._is_just_proven():
-                return self._build_turn()
-            if account.store.is_loaded and (turn := await self._start_trial()):
+                return self._build_turn(is_gnoi=is_gnoi)
+            if account.store.is_loaded and (turn := await self._start_trial(is_gnoi=is_gnoi)):
                 return turn
             await wait_for_event(answered, clock=account.clock, timeout_s=REFRESH_S)
 
@@ -130,8 +183,9 @@ class AccountMember:
         elif turn.answer is LoginAnswer.REJECTED:
             self._note_rejection(turn)
         self._was_unanswered = turn.answer is LoginAnswer.UNKNOWN
-        self._expects_change = False
-        account.requested.discard(self.server)
+        if not turn.is_gnoi:
+            self._expects_change = False
+            account.requested.discard(self.server)
 
         if (trial := turn.trial) is not None:
             account.trials.discard(trial)
@@ -142,8 +196,8 @@ class AccountMember:
             await account.store.sync()
 
     async def count_rejection(self) -> None:
-        """Count a rejected request that was sent without a turn."""
-        turn = self._build_turn()
+        """Count a rejected gNOI request that was sent without a turn."""
+        turn = self._build_turn(is_gnoi=True)
         turn.answer = LoginAnswer.REJECTED
         await self.finish(turn)
 
@@ -169,11 +223,16 @@ class AccountMember:
         if (is_over and not self._choice.rejections) or self._list_holding_failures(self.password):
             self._choice.prefers_next = True
 
-    async def _start_trial(self) -> LoginTurn | None:
+    async def _start_trial(self, *, is_gnoi: bool) -> LoginTurn | None:
         """Return a turn whose answer the other logins wait for, or None if this login must wait. Raises LoginHeld."""
         account = self.account
-        turn = self._build_turn()
-        request = self._build_request(turn.password, self._list_other_passwords())
+        turn = self._build_turn(is_gnoi=is_gnoi)
+        request = replace(
+            self._build_request(turn.password),
+            is_gnoi=is_gnoi,
+            has_better_device=len(self.passwords) == 1 and account.assign_second_try() not in ("", self.device),
+            other_passwords=self._list_other_passwords(),
+        )
         trial = Trial(self.server, account.clock.wall().timestamp())
         action = plan_login(account.store.record, request, account.trials, trial.sent_at)
         if action is LoginAction.WAIT:
@@ -194,28 +253,36 @@ class AccountMember:
                 account.trials.discard(trial)
         return turn if is_started else None
 
-    def _build_turn(self) -> LoginTurn:
+    def _build_turn(self, *, is_gnoi: bool) -> LoginTurn:
         # It comes after all that is known, even if a clock was set back or that of another machine is ahead.
         account = self.account
         known = [item.sent_at for item in account.store.record.rejections if item.counts_for_password]
         latest = max([account.proven.get(self.password, 0.0), *known])
-        return LoginTurn(self.password, max(account.clock.wall().timestamp(), math.nextafter(latest, math.inf)))
+        sent_at = max(account.clock.wall().timestamp(), math.nextafter(latest, math.inf))
+        return LoginTurn(self.password, sent_at, is_gnoi=is_gnoi)
 
-    def _build_request(self, password: str, other_passwords: Collection[str] = ()) -> LoginRequest:
+    def _build_request(self, password: str) -> LoginRequest:
         return LoginRequest(
             server=self.server,
             password=password,
             alternative=next((other for other in self.passwords if other != password), ""),
             is_new=password in self.account.new_passwords,
-            is_requested=self.server in self.account.requested,
+            is_requested=self.server in self.account.requested or self.account.is_excused,
+            is_jump_host=self.server != self.device,
             was_unanswered=self._was_unanswered,
-            other_passwords=other_passwords,
         )
 
     def _list_other_passwords(self) -> set[str]:
-        if not self.account.store.record.rejections:
+        rejections = self.account.store.record.rejections
+        if not rejections:
             return set()  # they matter only after a rejection, and a fleet is large
-        passwords = {member.password for member in self.account.members.values() if member.server != self.server}
+
+        # A device that is known to reject a good password would leave the last try to others too.
+        odd = {
+            (item.server, item.password) for item in rejections if not (item.counts_for_password or item.is_only_gnoi)
+        }
+        others = (member for member in self.account.members.values() if member.server != self.server)
+        passwords = {member.password for member in others if (member.server, member.password) not in odd}
         if self.account.has_unknown_members:
             passwords.add(self.password)
         return passwords
@@ -226,8 +293,8 @@ class AccountMember:
     def _note_success(self, turn: LoginTurn) -> None:
         account = self.account
         server = self.server
-        self.accepted_s = account.clock.boot_s()
-        account.accepted_s = self.accepted_s
+        self.has_accepted = True
+        account.accepted_s = account.clock.boot_s()
         account.proven[turn.password] = max(turn.sent_at, account.proven.get(turn.password, 0.0))
         account.new_passwords.discard(turn.password)
         account.store.change(lambda record: record.add_success(server, turn.password, turn.sent_at))
@@ -236,15 +303,29 @@ class AccountMember:
         account = self.account
         # A device delays a rejection, so a later login may have succeeded already.
         counts = not self._expects_change and account.proven.get(turn.password, 0.0) <= turn.sent_at
-        rejection = Rejection(self.server, turn.password, turn.sent_at, counts, counts)
+        is_only_gnoi = turn.is_gnoi and len(self.passwords) == 1
+        rejection = Rejection(self.server, turn.password, turn.sent_at, counts, counts, is_only_gnoi)
         account.store.change(lambda record: record.add_rejection(rejection))
         account.new_passwords.discard(turn.password)
         account.requested.clear()
         if counts:
-            account.on_failure(self)
+            self._follow_failure()
+
+    def _follow_failure(self) -> None:
+        """Give the last try to another device. With none left, note who is held."""
+        record = self.account.store.record
+        if self.is_held:
+            servers = {item.server for item in record.failures}
+            for member in self.account.members.values():
+                member.was_held |= member.server in servers and member.is_held
+
+        # During a password change, the same device first tries its other password.
+        if len(self.passwords) == 1 or all(record.has_rejected(self.server, item) for item in self.passwords):
+            self.account.assign_second_try()
 
     def _build_held_error(self) -> LoginHeld:
-        servers = sorted({item.server for item in self._list_holding_failures(self.password)} or {self.server})
+        failures = self._list_holding_failures(self.password) or self.account.store.record.failures
+        servers = sorted({item.server for item in failures} or {self.server})
         store = "run `gitops-ctl device login --stored-only`"
         if self.server != self.device:
             store = "correct the Secret of the jump host"
@@ -253,4 +334,6 @@ class AccountMember:
             f"if the password has changed, {store}; if it works again, run "
             f"`gitops-ctl reconcile {self.device} -n {self.account.namespace} --retry-login`"
         )
-        return LoginHeld(message, subject=self.device)
+        error = LoginHeld(message, subject=self.device)
+        error.is_rejected_here = self.account.store.record.has_rejected(self.device, self.password)
+        return error

@@ -15,6 +15,8 @@ class LoginAnswer(enum.Enum):
     """What a login showed about its password."""
 
     UNKNOWN = enum.auto()
+    UNPROVEN = enum.auto()
+    """The device answered, but may have ignored the password."""
     ACCEPTED = enum.auto()
     REJECTED = enum.auto()
 
@@ -27,6 +29,7 @@ class LoginTurn:
     sent_at: float = 0.0
     trial: Trial | None = None
     is_announced: bool = False
+    is_gnoi: bool = False
     answer: LoginAnswer = LoginAnswer.UNKNOWN
 
 
@@ -35,7 +38,7 @@ class LoginTurns(Protocol):
 
     def submit(self, call: Coroutine[Any, Any, T]) -> Future[T]: ...
 
-    async def begin(self) -> LoginTurn: ...
+    async def begin(self, *, is_gnoi: bool = False) -> LoginTurn: ...
 
     async def finish(self, turn: LoginTurn) -> None: ...
 
@@ -44,5 +47,7 @@ class LoginTurns(Protocol):
     def require_try_left(self) -> None: ...
 
     def allow_one_try(self) -> None: ...
+
+    def excuse_rejections(self, since: float) -> None: ...
 
     def expect_password_change(self) -> None: ...

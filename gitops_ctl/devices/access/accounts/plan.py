@@ -5,6 +5,7 @@ After that only a person can allow a login, because an AAA server need never for
 """
 
 import enum
+from bisect import bisect
 from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final
@@ -15,6 +16,8 @@ SLOW_TRIAL_S: Final = 3.0
 """A second trial may start beside one that has had no answer for this long."""
 SECOND_TRY_S: Final = 8.0
 """For this long after a rejected login, the last try is kept for the login that is most likely to work."""
+SAME_DEVICE_S: Final = 240.0
+"""The device that rejected waits this long for the last try. After a reload, it may not reach its AAA server yet."""
 
 
 class LoginAction(enum.Enum):
@@ -23,7 +26,7 @@ class LoginAction(enum.Enum):
     SEND = enum.auto()
     WAIT = enum.auto()
     LEAVE_TO_OTHERS = enum.auto()
-    """This device has rejected the password, and must not use the last try."""
+    """This login is likely to fail or proves nothing, and must not use the last try now."""
     HOLD = enum.auto()
     """No try is left."""
 
@@ -35,9 +38,11 @@ class LoginRequest:
     Attributes:
         alternative: the other stored password during a password change.
         is_new: a person has stored the password, and it was not tried since.
-        is_requested: a person has asked for one more try.
+        is_requested: a person has asked for one more try, or the cause of the rejections was undone.
+        is_gnoi: its success would not prove the password.
+        has_better_device: another device was chosen for the last try.
         was_unanswered: the last login to this server got no answer.
-        other_passwords: those of the account's other devices.
+        other_passwords: those of the other devices that could use the last try.
     """
 
     server: str
@@ -45,6 +50,9 @@ class LoginRequest:
     alternative: str = ""
     is_new: bool = False
     is_requested: bool = False
+    is_gnoi: bool = False
+    is_jump_host: bool = False
+    has_better_device: bool = False
     was_unanswered: bool = False
     other_passwords: Collection[str] = ()
 
@@ -58,13 +66,13 @@ def plan_login(record: AccountRecord, request: LoginRequest, own_trials: Collect
         if not has_spare_try or min(running_s) < SLOW_TRIAL_S or request.was_unanswered:
             return LoginAction.WAIT
 
-    if request.is_requested:
+    if request.is_requested and not request.is_gnoi:
         return LoginAction.SEND
     if list_holding_failures(record, request):
         return LoginAction.HOLD
 
     is_recent = bool(failures) and abs(now - failures[-1].sent_at) < SECOND_TRY_S
-    if _would_waste_last_try(record, request):
+    if _would_waste_last_try(record, request, now):
         return LoginAction.WAIT if is_recent else LoginAction.LEAVE_TO_OTHERS
     if is_recent and _has_better_try(failures, request):
         return LoginAction.WAIT
@@ -85,20 +93,32 @@ def list_holding_failures(record: AccountRecord, request: LoginRequest) -> list[
     return failures
 
 
-def _would_waste_last_try(record: AccountRecord, request: LoginRequest) -> bool:
-    """Return True if this device has rejected its passwords before, and other devices depend on the last try."""
+def _would_waste_last_try(record: AccountRecord, request: LoginRequest, now: float) -> bool:
+    """Return True if another login, or a later one, would make better use of the last try."""
+    if request.is_gnoi and not request.alternative:
+        return bool(record.failures or record.list_password_failures(request.password))
+
     passwords = filter(None, (request.password, request.alternative))
     if not all(record.has_rejected(request.server, password) for password in passwords):
         return False
     if record.failures:
-        return bool(request.other_passwords)
+        is_early = not request.is_jump_host and abs(now - record.failures[-1].sent_at) < SAME_DEVICE_S
+        return is_early or bool(request.other_passwords)
     is_shared = request.password in request.other_passwords and not request.alternative
     return is_shared and bool(record.list_password_failures(request.password))
 
 
 def _has_better_try(failures: list[Rejection], request: LoginRequest) -> bool:
-    """Return True if another device is about to try a password other than the rejected one."""
+    """Return True if a login that is more likely to work is about to be sent."""
     if request.alternative:
         return len(failures) < MAX_FAILURES and failures[-1].server != request.server
-    has_other = any(password != request.password for password in request.other_passwords)
-    return has_other and failures[-1].password == request.password
+    return request.has_better_device and failures[-1].password == request.password
+
+
+def choose_distant_name(name: str, others: Collection[str]) -> str:
+    """Return the one of `others` that is halfway round the sorted list from `name`.
+
+    The devices of a site usually have similar names, and lose their path to the AAA server together.
+    """
+    names = sorted(others)
+    return names[(bisect(names, name) + len(names) // 2) % len(names)]

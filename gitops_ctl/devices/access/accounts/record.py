@@ -31,6 +31,8 @@ class Rejection(msgspec.Struct, frozen=True):
     """No login has succeeded since."""
     counts_for_password: bool = True
     """No login with this password has succeeded since."""
+    is_only_gnoi: bool = False
+    """gNOI has its own AAA settings, so the device may still accept the password over SSH."""
 
 
 class Trial(msgspec.Struct, frozen=True):
@@ -55,7 +57,9 @@ class AccountRecord(msgspec.Struct, frozen=True):
         return [item for item in self.rejections if item.counts_for_password and item.password == password]
 
     def has_rejected(self, server: str, password: str) -> bool:
-        return any(item.server == server and item.password == password for item in self.rejections)
+        return any(
+            item.server == server and item.password == password and not item.is_only_gnoi for item in self.rejections
+        )
 
     def add_rejection(self, rejection: Rejection) -> "AccountRecord":
         def is_replaced(item: Rejection) -> bool:

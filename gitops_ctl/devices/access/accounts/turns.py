@@ -21,16 +21,18 @@ class LoginHeld(BlockedError):
     """The password was not sent, because one more failure could lock the account."""
 
     code = ErrorCode.DEVICE_CREDENTIAL_REFUSED
+    is_rejected_here = False
+    """This device is among those that have rejected the password."""
 
 
 @asynccontextmanager
-async def take_turn(turns: LoginTurns | None) -> AsyncIterator[LoginTurn]:
+async def take_turn(turns: LoginTurns | None, *, is_gnoi: bool = False) -> AsyncIterator[LoginTurn]:
     """Wait until a password may be sent, and report the answer after the block. Raises LoginHeld or Unavailable."""
     if turns is None:
         yield LoginTurn()
         return
 
-    turn = await turns.begin()
+    turn = await turns.begin(is_gnoi=is_gnoi)
     try:
         yield turn
     finally:

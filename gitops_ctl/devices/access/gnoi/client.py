@@ -199,13 +199,15 @@ class GnoiSession:
 
     async def _read(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q) -> M:
         """Send a read call when the account allows it. A success proves nothing: a device may ignore the password."""
-        async with take_turn(self._target.turns) as turn:
+        async with take_turn(self._target.turns, is_gnoi=True) as turn:
             try:
-                return await self._call(stub, request, timeout_s=READ_TIMEOUT_S)
+                response = await self._call(stub, request, timeout_s=READ_TIMEOUT_S)
             except grpc.aio.AioRpcError as error:
                 if error.code().name == UNAUTHENTICATED:
                     turn.answer = LoginAnswer.REJECTED
                 raise
+            turn.answer = LoginAnswer.UNPROVEN
+            return response
 
     async def _call(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, timeout_s: float) -> M:
         async def call() -> M:

@@ -20,9 +20,9 @@ RECORD = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": LOGIN_RECOR
 ANSWER_S = 0.1
 
 
-async def send_password(endpoint, check):
+async def send_password(endpoint, check, *, is_gnoi=False):
     """Log in as an SSH connection does. Like IOS, the device delays a rejection. `check` gives None for no answer."""
-    async with take_turn(endpoint.login.turns) as turn:
+    async with take_turn(endpoint.login.turns, is_gnoi=is_gnoi) as turn:
         is_accepted = check(endpoint.login.preferred.username, endpoint.login.preferred.password)
         await asyncio.sleep({True: ANSWER_S, False: 2, None: 20}[is_accepted])
         if is_accepted is None:

@@ -14,6 +14,7 @@ from gitops_ctl.app.logins.probe import confirm_access, try_logins, try_new_logi
 from gitops_ctl.app.logins.stored import StoredLogin
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.command_client import CommandClient
 from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
@@ -23,7 +24,7 @@ from gitops_ctl.devices.onboarding.host_keys import scan_host_key
 from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
-from tests.support.devices.access.accounts import ANSWER_S, SharedAccount
+from tests.support.devices.access.accounts import ANSWER_S, SharedAccount, send_password
 from tests.support.kube.verbs import WRITE_VERBS
 from tests.support.simulation.loop import LoopClock, run_virtually
 
@@ -96,6 +97,66 @@ def test_switches_that_reject_a_good_password_stop_no_other_also_after_a_restart
 
         site.rejecting.clear()
         assert set(await site.log_in(endpoints)) == {"ok"}
+
+    run(scenario)
+
+
+def test_a_site_without_its_aaa_server_stops_no_other_at_a_start():
+    async def scenario(site):
+        site.rejecting = {"sw-0", "sw-1"}
+        endpoints = site.start(range(10))
+        await site.log_in(endpoints)
+        assert set(await site.log_in(endpoints[2:])) == {"ok"}
+
+    run(scenario)
+
+
+@pytest.mark.parametrize("has_odd_neighbor", [False, True])
+def test_the_only_good_switch_keeps_its_last_try_for_some_minutes_after_a_reload(has_odd_neighbor):
+    async def scenario(site):
+        guard = AccountGuard(site.client, "net", serves_all=True)
+        switch, *neighbors = site.start(range(1 + has_odd_neighbor), guard=guard)
+        site.rejecting = {"sw-1"}
+        await site.log_in([*neighbors, switch])
+
+        site.rejecting.add("sw-0")
+        for _ in range(8):
+            await asyncio.sleep(15)
+            assert "ok" not in await site.log_in([switch])
+
+        site.rejecting.remove("sw-0")
+        await asyncio.sleep(150)
+        assert await site.log_in([switch]) == ["ok"]
+
+    run(scenario)
+
+
+@pytest.mark.parametrize("count", [1, 4])
+def test_gnoi_that_rejects_a_good_password_leaves_the_last_try_to_ssh(count):
+    async def scenario(site):
+        endpoints = site.start(range(count))
+        for _ in range(3):
+            calls = (send_password(item, lambda user, _: site.aaa.check(user, ""), is_gnoi=True) for item in endpoints)
+            await asyncio.gather(*calls, return_exceptions=True)
+            assert site.aaa.failures["ops"] == 1
+            assert set(await site.log_in(endpoints)) == {"ok"}
+            await asyncio.sleep(15)
+
+    run(scenario)
+
+
+@pytest.mark.parametrize(("undone", "delay_s", "result"), [(2, 0, "ok"), (1, 0, "LoginHeld"), (2, 60, "LoginHeld")])
+def test_an_account_gets_another_try_if_each_rejection_followed_a_change_that_is_undone(undone, delay_s, result):
+    async def scenario(site):
+        pair = site.start(range(2))
+        changed_at = site.clock.wall().timestamp() + delay_s
+        site.rejecting = {"sw-0", "sw-1"}
+        assert await site.log_in(pair) == ["LoginRejected"] * 2
+
+        site.rejecting.clear()
+        for endpoint in pair[:undone]:
+            endpoint.login.turns.excuse_rejections(changed_at)
+        assert await site.log_in(pair) == [result] * 2
 
     run(scenario)
 

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Final, TypeVar
 
 from gitops_ctl.core.errors import GitopsError, Unavailable
+from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.transaction.model import ChangeCheck, PreparedChange
@@ -29,6 +30,7 @@ class ChangeProver:
 
     Attributes:
         session: the newest of the new sessions, which `sessions` closes.
+        is_cut_off: the login failed after a change that touches management access.
     """
 
     def __init__(self, state: TransactionState, first: ConfigSession, sessions: AsyncExitStack) -> None:
@@ -37,6 +39,7 @@ class ChangeProver:
         self._first = first
         self._sessions = sessions
         self.session: ConfigSession | None = None
+        self.is_cut_off = False
 
     async def log_in(self) -> ConfigSession:
         """Log in to the device anew and return the session; raises GitopsError.
@@ -67,7 +70,8 @@ class ChangeProver:
             return change.may_cut_access is not None and await run_callback(partial(change.may_cut_access, before))
 
         async def shorten_if_cut_off() -> None:
-            if await may_cut_access():
+            self.is_cut_off = await may_cut_access()
+            if self.is_cut_off:
                 retries.until_s = min(retries.until_s, self._clock.boot_s() + CUT_OFF_RETRY_S)
 
         login = state.context.endpoint.login
@@ -152,9 +156,16 @@ class ChangeProver:
                     await on_first_failure()
                     on_first_failure = None
                 if not await retries.wait(error):
-                    busy = find_busy_reason(self._state, error) if isinstance(error, NetconfRefused) else None
                     detail = f"a new session failed after the change: {error.message}"
-                    raise ChangeFailed(busy or TransactionReason.MANAGEMENT_LOST, detail) from None
+                    raise ChangeFailed(self._find_cause(error), detail) from None
+
+    def _find_cause(self, error: GitopsError) -> TransactionReason:
+        if isinstance(error, NetconfRefused) and (busy := find_busy_reason(self._state, error)):
+            return busy
+        # A login that was not sent says nothing against the change, so that is sent again later.
+        if isinstance(error, LoginHeld) and not error.is_rejected_here and not self.is_cut_off:
+            return TransactionReason.INTERRUPTED
+        return TransactionReason.MANAGEMENT_LOST
 
     async def _log_in_by(self, until_s: float) -> ConfigSession:
         try:

@@ -194,6 +194,8 @@ class _Transaction:
             )
         if change.cli and not isinstance(self._session, CliSession):
             return self._block(TransactionReason.NOT_WRITABLE, "the device's driver sends no CLI blocks")
+        if (turns := state.context.endpoint.login.turns) is not None:
+            turns.require_try_left()  # the change could not be proved without a new login
         state.is_applied, state.before_payload = change.is_applied, before.payload
         state.begin(
             Attempt(
@@ -225,10 +227,16 @@ class _Transaction:
                 problem = await reach_stage(state, GroupStage.READY)
             if problem:
                 return self._block(TransactionReason.GROUP_INCOMPLETE, f"{problem}; running is unchanged")
+
+        sent_at = state.context.clock.wall().timestamp()
         try:
             return await self._write(sender, change, edit)
         except ChangeFailed as failure:
-            return await self._roll_back(sender, failure)
+            outcome = await self._roll_back(sender, failure)
+            turns = state.context.endpoint.login.turns
+            if outcome is not None and self._prover.is_cut_off and turns is not None:
+                turns.excuse_rejections(sent_at)
+            return outcome
         except CallbackError:
             await sender.discard_uncommitted()
             raise
