@@ -6,7 +6,7 @@ they are prepared before the commit, in a way that is harmless until it lands, a
 of the old one. The old name leaves the pauses last, once the controller no longer has that device.
 """
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 
 import click
@@ -86,10 +86,23 @@ def retire(change: DeviceEdit, names: tuple[str, ...]) -> None:
             echo(f"Note that {problem}. The other devices of that change do not go on by themselves.")
         change.print_mentions(device.name, ())
     echo(*dict.fromkeys(wait for state in live for wait in state.waits))
+    _untie_logins(change, live, keep=logins)
     with change.undo_unless_signed(partial(tie_logins, logins=logins, is_tied=False)):
         change.cluster.run(partial(tie_logins, logins=logins, is_tied=True))
         change.commit(f"Retire {listed}")
     _leave_pauses(change, live)
+
+
+def _untie_logins(change: DeviceEdit, devices: Sequence[LiveDevice], *, keep: Collection[str] = ()) -> None:
+    """Undo what a withdrawn retirement has left, so that only the logins in `keep` are deleted with these devices."""
+    tied = {
+        name: [device]
+        for device in devices
+        for name, secret in device.secrets.items()
+        if name not in keep
+        and any(get_str(owner, "uid") == device.uid for owner in get_objects(secret, "metadata", "ownerReferences"))
+    }
+    change.cluster.run(partial(tie_logins, logins=tied, is_tied=False))
 
 
 def _remove_files(change: DeviceEdit, device: DeclaredDevice) -> None:
@@ -161,9 +174,7 @@ def rename(change: DeviceEdit, old: str, new: str, *, keep_hostname: bool) -> No
     data.move_own_files(device.name, name)
     own = _rename_documents(change, device, live, name)
     change.print_mentions(device.name, own)
-    # A retirement that was proposed and never approved must not take the login with the old name.
-    tied = {secret: [live] for secret, obj in live.secrets.items() if get_objects(obj, "metadata", "ownerReferences")}
-    change.cluster.run(partial(tie_logins, logins=tied, is_tied=False))
+    _untie_logins(change, [live])
 
     async def change_pauses(client: KubeClient, edit: Callable[[list[Pause]], Iterable[Pause]]) -> None:
         if live.is_named_by_pause():

@@ -189,6 +189,18 @@ def test_retired_switches_leave_their_groups_and_take_only_their_own_login(netwo
     refuse(network, "device", "retire", "access-1", "--yes", code=ErrorCode.NOT_FOUND)
 
 
+def test_a_login_that_became_shared_after_a_withdrawn_retirement_stays(network):
+    network.run("device", "retire", "access-2", "--yes")
+    network.git("reset", "--hard", "HEAD~")
+    assert "ownerReferences" in fetch(SECRET, "access-2-login")["metadata"]
+
+    network.checkout.edit(f"{INVENTORY}/access-1.yaml", "access-1-login", "access-2-login")
+    network.run("commit", "--yes")
+    sync(network)
+    network.run("device", "retire", "access-2", "--yes")
+    assert "ownerReferences" not in fetch(SECRET, "access-2-login")["metadata"]
+
+
 def test_a_renamed_switch_keeps_its_settings_its_login_and_its_pause(network, monkeypatch):
     async def remove(_client, _device):
         return True
