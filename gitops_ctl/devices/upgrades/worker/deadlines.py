@@ -54,8 +54,19 @@ def _compute_gated_deadline(upgrade: Upgrade, start: datetime | None) -> datetim
 
 
 def get_install_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the deadline for all of an upgrade's installs and their outcomes, or None before the first is claimed."""
-    return _add_to_status_time(upgrade, "installStartTime", get_install_timeout_s(upgrade))
+    """Return the deadline for the last claimed install and its outcome, or None before the first is claimed."""
+    seconds = get_install_timeout_s(upgrade)
+    standby = upgrade.claim("StandbyInstall")
+    if standby is not None and standby.claimed_at is not None:
+        return standby.claimed_at + timedelta(seconds=seconds)
+    return _add_to_status_time(upgrade, "installStartTime", seconds)
+
+
+def get_transfer_deadline(upgrade: Upgrade, stage: str) -> datetime | None:
+    """Return the deadline for sending an install. That of the standby starts at its claim, since a pause may precede it."""
+    if stage == "StandbyInstall" and upgrade.claim(stage) is None:
+        return None
+    return get_install_deadline(upgrade)
 
 
 def get_activation_deadline(upgrade: Upgrade) -> datetime | None:

@@ -22,8 +22,8 @@ from gitops_ctl.devices.upgrades.worker.context import StepContext
 from gitops_ctl.devices.upgrades.worker.deadlines import (
     find_window_problem,
     get_activation_deadline,
-    get_install_deadline,
     get_rollback_deadline,
+    get_transfer_deadline,
     has_passed,
 )
 from gitops_ctl.devices.upgrades.worker.gate import reobserve_upgrade
@@ -135,7 +135,7 @@ def _is_first_claim(upgrade: Upgrade, stage: str) -> bool:
 def _check_deadline(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | None:
     """Deny a claim for good if the deadline of its kind (install, activation or rollback) has passed."""
     if stage in INSTALL_STAGES:
-        deadline, reason, kind = get_install_deadline(upgrade), "InstallTimeout", "install"
+        deadline, reason, kind = get_transfer_deadline(upgrade, stage), "InstallTimeout", "install"
     elif stage == "RollbackActivation":
         deadline, reason, kind = get_rollback_deadline(upgrade), "RollbackTimeout", "rollback"
     elif stage in ACTIVATIONS:

@@ -23,7 +23,7 @@ from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
 from gitops_ctl.devices.upgrades.worker import responses, status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
-from gitops_ctl.devices.upgrades.worker.deadlines import get_install_deadline, get_install_timeout_s
+from gitops_ctl.devices.upgrades.worker.deadlines import get_install_timeout_s, get_transfer_deadline
 from gitops_ctl.devices.upgrades.worker.flash_path import get_flash_path
 from gitops_ctl.devices.upgrades.worker.gate import (
     GateClosed,
@@ -106,7 +106,8 @@ async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage:
 
 async def send_install(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
     """Claim an install and stream the image with OS.Install. It does not reload the switch."""
-    timeout_s, is_claiming = _get_install_time_left_s(ctx, observed.upgrade), False
+    timeout_s = _get_install_time_left_s(ctx, observed.upgrade, stage)
+    is_claiming = False
     try:
         async with AsyncExitStack() as stack:
             image = await _open_image(ctx, observed.upgrade, stack, timeout_s=timeout_s)
@@ -116,7 +117,7 @@ async def send_install(ctx: StepContext, observed: UpgradeObservation, stage: st
                 return StepResult(finding=denial, observed=observed)
             is_claiming = True
             upgrade = await claim_stage(ctx, observed.upgrade, stage)
-            outcome = await _stream_image(ctx, upgrade, session, image, standby=stage == "StandbyInstall")
+            outcome = await _stream_image(ctx, upgrade, session, image, stage)
     except GateClosed:
         return StepResult()
     except StepTimeout:
@@ -205,8 +206,8 @@ def _deny_or_raise(error: GitopsError, observed: UpgradeObservation, *, is_claim
     return StepResult(finding=ClaimDenial(error.reason, error.message), observed=observed)
 
 
-def _get_install_time_left_s(ctx: StepContext, upgrade: Upgrade) -> float:
-    deadline = get_install_deadline(upgrade)
+def _get_install_time_left_s(ctx: StepContext, upgrade: Upgrade, stage: str) -> float:
+    deadline = get_transfer_deadline(upgrade, stage)
     return get_install_timeout_s(upgrade) if deadline is None else (deadline - ctx.now).total_seconds()
 
 
@@ -221,15 +222,16 @@ async def _open_image(ctx: StepContext, upgrade: Upgrade, stack: AsyncExitStack,
 
 
 async def _stream_image(
-    ctx: StepContext, upgrade: Upgrade, session: StreamingSession, image: SpooledImage, *, standby: bool
+    ctx: StepContext, upgrade: Upgrade, session: StreamingSession, image: SpooledImage, stage: str
 ) -> CallOutcome:
     """Send the image with gNOI OS.Install, while publishing its progress and acknowledging a pause in the status.
 
     A GitopsError is returned as an unknown outcome.
     """
     clock = ctx.deps.clock
+    standby = stage == "StandbyInstall"
     parameters = InstallParameters(upgrade.target_version, image.size, get_image_spec(upgrade).sha256, standby=standby)
-    left_s = _get_install_time_left_s(ctx, upgrade)
+    left_s = _get_install_time_left_s(ctx, upgrade, stage)
     reporter = ProgressReporter(ctx.store, upgrade, total=image.size, clock=clock)
     limits = InstallLimits(clock.boot_s() + left_s, ctx.create_limiter(upgrade), reporter.on_progress)
     background = (asyncio.create_task(reporter.run()), asyncio.create_task(watch_gate(ctx, upgrade)))

@@ -50,3 +50,25 @@ async def test_a_pause_does_not_leave_two_supervisors_with_different_versions(bu
     harness.on_call = hold
     await harness.run()
     assert (harness.status["phase"], "PrimaryActivation" in harness.stages) == ("Succeeded", True)
+
+
+@pytest.mark.slow
+async def test_a_long_pause_between_the_transfers_to_two_supervisors_does_not_fail_the_upgrade(build):
+    harness = build(layout="individual")
+    await harness.grant()
+    sync = MemorySync(harness.api, NAMESPACE)
+    owner = build_owner_patch(NAMESPACE)["metadata"]["annotations"]
+    harness.change(DEVICES, "edge-1", "metadata", "annotations", ANNOTATION_OWNER_ID, to=owner[ANNOTATION_OWNER_ID])
+
+    async def hold(method, _when):
+        if method == "Install":
+            sync.set("WritesPaused")
+
+    harness.on_call = hold
+    await harness.run(hours=1.5)
+    assert harness.stages == ["PrimaryInstall"]
+
+    harness.on_call = None
+    sync.set("")
+    await harness.run()
+    assert harness.status["phase"] == "Succeeded"
