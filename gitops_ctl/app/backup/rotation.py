@@ -89,8 +89,9 @@ def _plan_deletions(
         message = f"this backup and the last good one need {needed_mib} MiB, so no file was written"
         hint = "raise --max-mib, or --backup-max-mib of `server install`"
         raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE, hint=hint)
-    if over_disk > deletable:
-        hint = f"free {(over_disk - deletable) // MIB + 1} MiB, or choose a directory on another disk"
+    # Old backups make room for the new one, but not for another program that fills the disk.
+    if over_disk > min(deletable, size):
+        hint = f"free {over_disk // MIB + 1} MiB, or choose a directory on another disk"
         raise Refused("the disk is nearly full, so no file was written", code=ErrorCode.BACKUP_INCOMPLETE, hint=hint)
 
     deleted = []

@@ -6,6 +6,7 @@ import os
 import pwd
 import re
 import shutil
+import signal
 import socket
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -112,6 +113,7 @@ def run_install(steps: Sequence[InstallationStep], *, verify: Callable[[], str])
     settings = (directory.options, directory.endpoints, directory.path / SCHEDULE_FILE)
     act_as_user = partial(act_as_owner, directory.path)
     was_stopped = False
+    on_hangup = signal.signal(signal.SIGHUP, signal.SIG_IGN)  # a lost SSH session must not end it halfway
     try:
         with put_back_on_failure(installed), put_back_on_failure(settings, act_as_user=act_as_user):
             for step in preparations:
@@ -124,6 +126,8 @@ def run_install(steps: Sequence[InstallationStep], *, verify: Callable[[], str])
         if isinstance(error, GitopsError):
             error.hint = "; ".join(filter(None, (error.hint, outcome)))
         raise
+    finally:
+        signal.signal(signal.SIGHUP, on_hangup)
 
 
 def _return_to_earlier(*, restart: bool) -> str:
@@ -131,7 +135,7 @@ def _return_to_earlier(*, restart: bool) -> str:
     try:
         run_command("systemctl", "daemon-reload")
         if not restart:
-            return "the earlier installation is unchanged, and was not stopped"
+            return f"the earlier installation is unchanged; if you had stopped it, run `systemctl start {SERVICE}`"
         run_command("systemctl", "restart", SERVICE)
     except TerminalError as error:
         return f"the earlier installation was put back, but {error.message}"

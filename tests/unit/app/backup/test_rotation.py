@@ -53,7 +53,7 @@ def test_a_damaged_file_is_not_taken_for_the_last_good_one(tmp_path):
     assert list_hours(tmp_path) == [2, 4]
 
 
-@pytest.mark.parametrize(("size", "spare"), [(201, MIB), (150, 49)])
+@pytest.mark.parametrize(("size", "spare"), [(201, MIB), (150, 49), (10, -1)])
 def test_a_backup_that_does_not_fit_deletes_nothing(tmp_path, disk, size, spare):
     add(tmp_path, 1, 2)
     disk.free = 1024 * MIB + spare
