@@ -44,7 +44,7 @@ class ReplacementRecord:
         self._saved = self.entries
         self._file = directory.logs / _FILE
         self._clock = clock
-        self._restarts: dict[str, int] = {}
+        self._seen: dict[str, ProcessStatus] = {}
         self._killed: set[str] = set()
 
     def add(self, name: str, cause: str, *, was_hung: bool = False) -> None:
@@ -58,11 +58,15 @@ class ReplacementRecord:
     def add_restarts(self, statuses: Mapping[str, ProcessStatus]) -> None:
         """Record each process that was restarted since the last call."""
         for name, status in statuses.items():
-            if status["restarts"] > self._restarts.get(name, 0):
-                if name not in self._killed:
-                    self.add(name, status.get("last_exit", "exited"))
+            earlier = self._seen.get(name, ProcessStatus(pid=status["pid"], restarts=0))
+            self._seen[name] = status
+            was_restarted = status["restarts"] > earlier["restarts"]
+            if was_restarted and name not in self._killed:
+                self.add(name, status.get("last_exit", "exited"))
+
+            # The process of a new Pod also succeeds a killed one, without a restart.
+            if was_restarted or status["pid"] not in (0, earlier["pid"]):
                 self._killed.discard(name)
-            self._restarts[name] = status["restarts"]
 
     def save(self) -> None:
         """Write the record if it has changed. After an OSError, the next call tries again."""

@@ -15,3 +15,11 @@ def test_each_replacement_is_recorded_once_and_outlasts_the_supervisor(tmp_path)
 
     assert [(entry.cause, entry.was_hung) for entry in record.entries] == [("hung", True), ("crashed", False)]
     assert read_replacements(directory) == record.entries
+
+
+def test_a_crash_is_recorded_after_a_hung_worker_got_a_new_pod(tmp_path):
+    record = ReplacementRecord(SystemDirectory(tmp_path), clock=JumpingClock())
+    record.add_hang("worker", "hung")
+    for pid, restarts in ((7, 0), (0, 0), (8, 0), (9, 1)):
+        record.add_restarts({"worker": {"pid": pid, "restarts": restarts}})
+    assert [entry.was_hung for entry in record.entries] == [True, False]
