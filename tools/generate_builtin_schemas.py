@@ -4,7 +4,8 @@
 
 For every kind that the server serves and that can be applied: its schema, its scope, and the definitions that it needs,
 without texts.  Lists keep their type and their keys.  The file is the same for the same server version.  The server
-needs `NEWEST_OPTIONS` of tests/support/cluster/control_plane.py, for the kinds behind feature gates.
+needs `NEWEST_OPTIONS` of tests/support/cluster/control_plane.py, for the kinds behind feature gates.  Kinds that only
+an earlier release serves stay in the file, because clusters still run that release.
 """
 
 import argparse
@@ -22,6 +23,8 @@ FREE_FORM = {
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSON",
     "io.k8s.apimachinery.pkg.runtime.RawExtension",
 }
+EARLIER_KINDS = ("scheduling.k8s.io/v1alpha2/PodGroup", "scheduling.k8s.io/v1alpha2/Workload")
+"""Those of Kubernetes 1.36."""
 ZERO = ("", 0, False, {}, [])
 
 
@@ -95,13 +98,24 @@ def generate(server: Server) -> dict[str, Any]:
     # The status is never applied, and what it requires must not be asked of a document.
     for kind in kinds.values():
         result[kind["definition"]].get("properties", {}).pop("status", None)
+    earlier = json.loads(gzip.decompress(TARGET.read_bytes()))
+    kinds |= {name: earlier["kinds"][name] for name in EARLIER_KINDS}
+    drop_new_requirements(result, earlier["definitions"])
     version = server.get("/version")
     return {
         "version": version["gitVersion"],
         "meta": META,
         "kinds": kinds,
-        "definitions": without_orphans(kinds, result),
+        "definitions": without_orphans(kinds, earlier["definitions"] | result),
     }
+
+
+def drop_new_requirements(definitions: dict[str, Any], earlier: dict[str, Any]) -> None:
+    """Require only what earlier releases required too, so that documents that passed `check` still do."""
+    for name in definitions.keys() & earlier.keys():
+        required = definitions[name].pop("required", [])
+        if shared := [field for field in required if field in earlier[name].get("required", [])]:
+            definitions[name]["required"] = shared
 
 
 def without_orphans(kinds: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:

@@ -262,7 +262,8 @@ async def test_the_selector_of_a_deployment_and_the_role_of_a_binding_stay(api: 
     assert made.body["roleRef"]["apiGroup"] == "rbac.authorization.k8s.io"
     reply = await api.merge(f"{bindings}/one", {"roleRef": {"name": "writer"}})
     assert [cause[:2] for cause in reply.causes] == [("FieldValueInvalid", "roleRef")]
-    assert reply.causes[0][2].endswith("cannot change roleRef")
+    # Kubernetes 1.37 changed the words.
+    assert reply.causes[0][2].endswith(("cannot change roleRef", "field is immutable"))
 
 
 async def test_a_lease_can_be_made_by_a_replacement(api: Api, namespace_path: str) -> None:

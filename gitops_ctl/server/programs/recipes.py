@@ -3,8 +3,8 @@
 Each directory under `modules/` pins one project with its own go.mod and go.sum, so that their dependencies never have
 to agree. `-mod=readonly` rejects any module whose checksum is not listed there.
 
-Compiling client-go takes minutes. kwok and Kubernetes therefore pin the same versions of it and of its dependencies, as
-do the lab's Kueue and Node Feature Discovery, so that Go's build cache serves the second of each pair.
+Compiling client-go takes minutes. The lab's Kueue and Node Feature Discovery therefore pin the same versions of it and
+of its dependencies, so that Go's build cache serves the second.
 """
 
 import hashlib

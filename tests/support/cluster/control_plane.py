@@ -34,8 +34,8 @@ _RUNNER = "GITOPS_CTL_TEST_RUNNER"
 OPTIONS = ControlPlaneOptions(audit=True, durable=False, event_ttl="10m")
 NEWEST_OPTIONS = replace(
     OPTIONS,
-    feature_gates=("GenericWorkload", "GangScheduling", "TopologyAwareWorkloadScheduling"),
-    api_versions=("scheduling.k8s.io/v1alpha2",),
+    feature_gates=("GenericWorkload", "TopologyAwareWorkloadScheduling"),
+    api_versions=("scheduling.k8s.io/v1beta1",),
 )
 """It serves native Workloads and PodGroups, whose schemas are bundled too."""
 

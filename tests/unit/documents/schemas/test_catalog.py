@@ -146,15 +146,29 @@ def test_an_unknown_kind_is_an_error_where_the_group_is_known_as_a_whole(api_ver
     assert (problem.code, problem.severity, problem.line) == (ErrorCode.KIND_UNKNOWN, severity, 2)
 
 
-@pytest.mark.parametrize(("count", "errors"), [(2, []), (0, ["/spec/schedulingPolicy/gang/minCount"])])
-def test_a_pod_group_of_a_newer_release_is_checked_without_a_schema(count, errors):
-    head = "apiVersion: scheduling.k8s.io/v1beta1\nkind: PodGroup\nmetadata: {name: a}\n"
-    *problems, last = check(document(f"{head}spec: {{schedulingPolicy: {{gang: {{minCount: {count}}}}}}}\n"))
-    assert ([item.pointer for item in problems], last.code, last.severity) == (
-        errors,
-        ErrorCode.KIND_UNKNOWN,
-        "warning",
-    )
+def test_a_document_that_only_labels_a_deployment_needs_no_spec():
+    assert not check(document("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a, labels: {team: b}}\n"))
+
+
+REFERENCE_1_36 = "podGroupTemplateRef: {workload: {workloadName: a, podGroupTemplateName: b}}"
+REFERENCE_1_37 = "workloadRef: {workloadName: a, templateName: b}"
+
+
+@pytest.mark.parametrize(
+    ("version", "reference", "count", "problems"),
+    [
+        ("v1beta1", REFERENCE_1_37, 2, []),
+        ("v1beta1", REFERENCE_1_37, 0, [("/spec/schedulingPolicy/gang/minCount", "error")]),
+        ("v1beta1", REFERENCE_1_36, 2, [("/spec/podGroupTemplateRef", "error")]),
+        ("v1alpha2", REFERENCE_1_36, 2, []),
+        ("v1alpha2", REFERENCE_1_37, 2, [("/spec/workloadRef", "error")]),
+        ("v1beta2", REFERENCE_1_37, 2, [("/kind", "warning")]),
+    ],
+)
+def test_a_pod_group_is_checked_with_the_schema_of_its_release(version, reference, count, problems):
+    head = f"apiVersion: scheduling.k8s.io/{version}\nkind: PodGroup\nmetadata: {{name: a}}\n"
+    spec = f"spec: {{{reference}, schedulingPolicy: {{gang: {{minCount: {count}}}}}}}\n"
+    assert [(item.pointer, item.severity) for item in check(document(head + spec))] == problems
 
 
 @pytest.mark.parametrize(

@@ -207,7 +207,7 @@ def test_every_recipe_is_pinned_with_checksums() -> None:
 
 def test_programs_report_the_pinned_version() -> None:
     assert f"-X k8s.io/component-base/version.gitVersion={KUBERNETES.version}" in KUBERNETES.linker_flags
-    assert "version.gitMinor=36" in KUBERNETES.linker_flags
+    assert "version.gitMinor=37" in KUBERNETES.linker_flags
     assert ETCD.linker_flags == "-s -w"
 
 
