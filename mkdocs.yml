@@ -119,6 +119,7 @@ nav:
       - howto/cilium.md
       - howto/maintain-talos.md
       - howto/topology.md
+      - howto/topograph.md
       - howto/model-deployments.md
       - explanation/kube-proxy-switch.md
       - reference/scheduling.md
