@@ -48,7 +48,10 @@ DAMAGE = {
     "cut file": ("member/snap/db", lambda file: os.truncate(file, 65536)),
     "no header": ("member/snap/db", lambda file: overwrite(file, 0, bytes(8192))),
     "zeroed pages": ("member/snap/db", lambda file: overwrite(file, 8192, bytes(file.stat().st_size - 8192))),
-    "wrong byte in the log": ("member/wal/*.wal", lambda file: overwrite(file, file.read_bytes().index(b"/regi"), b"x")),
+    "wrong byte in the log": (
+        "member/wal/*.wal",
+        lambda file: overwrite(file, file.read_bytes().index(b"/regi"), b"x"),
+    ),
     "cut log": ("member/wal/*.wal", lambda file: os.truncate(file, 4096)),
     "no log": ("member/wal", shutil.rmtree),
     "no directory": ("member", lambda member: shutil.rmtree(member.parent)),
