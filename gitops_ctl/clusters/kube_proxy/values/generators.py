@@ -55,22 +55,29 @@ _DISABLES: Final = re.compile(
 
 
 def describe_generators(repository: RepositoryFiles, *, target: str) -> list[str]:
-    """Return a note for each generator, which says what its input needs so that it keeps the mode `target`."""
-    inputs: dict[tuple[str, str], list[str]] = {}
+    """Return a note for each directory of a generator, with what it needs so that it keeps the mode `target`.
+
+    Each directory may belong to another cluster, so only a setting in or below it counts.
+    """
+    inputs: dict[tuple[str, str, str], list[str]] = {}
     for file in repository.paths:
         for generator in GENERATORS:
             if not re.search(generator.path, file):
                 continue
             if re.search(generator.text, repository.read_uncommented(file), re.MULTILINE):
-                inputs.setdefault((generator.name, generator.place), []).append(file)
+                directory = posixpath.join(posixpath.dirname(file), "")
+                inputs.setdefault((generator.name, generator.place, directory), []).append(file)
                 break
 
     disabling = _find_disabling(repository) if inputs else []
-    return [
-        f"{name} takes the machine configuration from {_format_files(files)}, which the migration does not edit; "
-        f"{_describe_action(place, _select_nearby(disabling, files), target=target)}"
-        for (name, place), files in inputs.items()
-    ]
+    notes = []
+    for (name, place, directory), files in inputs.items():
+        action = _describe_action(place, [item for item in disabling if item.startswith(directory)], target=target)
+        notes.append(
+            f"{name} takes machine configuration from {_format_files(files)}, which the migration does not edit; "
+            f"if that is for this cluster: {action}"
+        )
+    return notes
 
 
 def _find_disabling(repository: RepositoryFiles) -> list[str]:
@@ -82,12 +89,6 @@ def _find_disabling(repository: RepositoryFiles) -> list[str]:
             line = text.count("\n", 0, match.end()) + 1
             places.append(f"{file}:{line}")
     return places
-
-
-def _select_nearby(places: list[str], inputs: list[str]) -> list[str]:
-    """Return the places in or below the directory of an input. Others may belong to another cluster."""
-    directories = tuple(posixpath.join(posixpath.dirname(file), "") for file in inputs)
-    return [place for place in places if place.startswith(directories)]
 
 
 def _describe_action(place: str, disabling: list[str], *, target: str) -> str:

@@ -212,7 +212,11 @@ class _Planner:
             if matching:
                 titles = sorted(item.title for item in matching)
                 message = "the Cilium chart is deployed in more than one place; specify which one to change"
-                raise self._error("SeveralCandidates", message, candidates=titles)
+                hint = (
+                    "pass its file, as in `gitops-ctl cni values FILE`, or name it in spec.cni.values; "
+                    f"that checks whether it is safe to {self._desired.describe()}"
+                )
+                raise ValuesRefused("SeveralCandidates", message, manual_steps=hint, candidates=titles)
         named = self._named_file()
         if named is not None:
             return named

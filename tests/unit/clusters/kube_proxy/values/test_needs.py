@@ -134,6 +134,14 @@ def test_the_way_back_names_the_line_that_disables_kube_proxy(patch: str, is_nam
     assert ("talos/patch.yaml:3" in note) is is_named
 
 
+def test_the_setting_of_one_cluster_says_nothing_about_another() -> None:
+    repository = {"north/talconfig.yaml": b"proxy:\n  disabled: true", "south/talconfig.yaml": b"clusterName: south"}
+    north, south = list_repository_notes(repository, target="replaced", cluster={})
+    assert "north/talconfig.yaml:2" in north
+    assert "north" not in south
+    assert "cluster.proxy.disabled: true" in south
+
+
 def test_the_manual_has_each_conflict_with_its_source() -> None:
     lines = (Path(__file__).parents[5] / "docs/explanation/kube-proxy-switch.md").read_text().splitlines()
     for conflict in CONFLICTS:
