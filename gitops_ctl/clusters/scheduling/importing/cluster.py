@@ -4,20 +4,19 @@ from collections.abc import Iterator, Mapping
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, Key, LiveCluster
-from gitops_ctl.clusters.scheduling.explain.live_cluster import NODES, SOURCES, by_name, kueue_path, list_objects
+from gitops_ctl.clusters.scheduling.explain.live_cluster import SOURCES, by_name, kueue_path, list_objects
 from gitops_ctl.clusters.scheduling.health import queue_pending_reason, source_pending_reason
 from gitops_ctl.clusters.scheduling.importing.documents import SOURCE_NAME, TopologyFiles
 from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
 from gitops_ctl.clusters.scheduling.importing.planner import ImportPlan
-from gitops_ctl.clusters.scheduling.names import PROFILE
-from gitops_ctl.clusters.scheduling.selectors import get_labels
+from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas
 from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import NAMESPACE
@@ -96,24 +95,12 @@ async def wait_for_queues(client: KubeClient, expected: Forecast, files: Topolog
         source = await client.find(f"{SOURCES}/{SOURCE_NAME}") or EMPTY
         queues = by_name(await list_objects(client, kueue_path("clusterqueues")))
         pending = next(_list_pending(source, {name: queues.get(name, EMPTY) for name in names}, expected), "")
-        pending = pending or await _find_unlabeled(client, get_object(source, "spec", "nodeSelector"), expected)
         if not pending:
             return
         if client.clock.boot_s() >= deadline_s:
             hint = "the commit is applied and stays; correct this, and watch with `gitops-ctl status --watch`"
             raise BlockedError(pending, code=ErrorCode.BLOCKED, hint=hint)
         await client.clock.sleep(_POLL_S)
-
-
-async def _find_unlabeled(client: KubeClient, selector: JsonObject, expected: Forecast) -> str:
-    """Name the selected Nodes that lack their new profile, or return "". A queue is Ready before they join it."""
-    nodes = by_name(node for node in await list_objects(client, NODES) if matches_selector(selector, get_labels(node)))
-    waiting = [
-        name
-        for name, _, profile in expected.preview.profiles
-        if name in nodes and get_str(nodes[name], "metadata", "labels", PROFILE) != profile
-    ]
-    return f"the manager has not labeled {format_hostlist(waiting)}" if waiting else ""
 
 
 def _list_pending(source: JsonObject, queues: Mapping[str, JsonObject], expected: Forecast) -> Iterator[str]:
@@ -125,12 +112,11 @@ def _list_pending(source: JsonObject, queues: Mapping[str, JsonObject], expected
 
     for change in (change for change in expected.preview.queues if change.queue in queues and change.after):
         queue = queues[change.queue]
-        groups = get_objects(queue, "spec", "resourceGroups")
-        flavors = {get_str(flavor, "name") for group in groups for flavor in get_objects(group, "flavors")}
+        quotas = flavor_quotas(ManagedQueue.from_json(queue).managed.groups)
         active = get_condition(get_object(queue, "status"), "Active") or EMPTY
         if reason := queue_pending_reason(queue):
             yield f"ClusterQueue {change.queue}: {reason}"
-        if missing := change.after.keys() - flavors:
-            yield f"ClusterQueue {change.queue} lacks the flavor {min(missing)}"
+        if missing := [flavor for flavor, quota in change.after.items() if quotas.get(flavor, -1) < quota]:
+            yield f"ClusterQueue {change.queue} lacks the full quota of the flavor {min(missing)}"
         if get_str(active, "status") != "True":
             yield f"ClusterQueue {change.queue}: {get_str(active, 'message') or 'Kueue has not answered'}"
