@@ -33,11 +33,16 @@ def plan_layout(
         message = f"the list has other levels than the snapshot, and omits {format_hostlist(kept)}"
         raise build_refusal(message, racks.hosts[0].place, "list those Nodes too, or delete them from the snapshot")
 
+    paths = {"/".join(host.location) for host in listed.values()}
     _require_distinct_spellings(list(listed.values()))
     values = _choose_values(
         {host.location for host in listed.values()}, kept.values(), before.values() if has_same_levels else ()
     )
     findings = {
+        "Not matched, but they differ from a Node only in leading zeros": _find_lookalikes(
+            unknown, nodes.keys() - matched
+        ),
+        "Separate racks, although they differ only in leading zeros": _find_lookalikes(paths, paths),
         "Listed, but not in the cluster": unknown,
         "Listed, but outside the source's selector, which --selector sets": matched.keys() - set(selected),
         f"Left out, because NFD cannot label a Node whose name has over {MAX_LABEL_LENGTH} characters": too_long,
@@ -76,6 +81,15 @@ def match_nodes(hosts: Sequence[ListedHost], nodes: Mapping[str, Labels]) -> tup
             )
             raise build_refusal(message, host.place, "list each Node once")
     return matched, unknown
+
+
+def _find_lookalikes(names: Collection[str], others: Collection[str]) -> list[str]:
+    """Return the names that differ from one of `others` only in leading zeros, such as `gpu1` and `gpu01`."""
+    zeros = re.compile(r"(?<![0-9])0+(?=[0-9])")
+    spellings: dict[str, set[str]] = {}
+    for other in others:
+        spellings.setdefault(zeros.sub("", other), set()).add(other)
+    return [name for name in names if spellings.get(zeros.sub("", name), set()) - {name}]
 
 
 def _fold_name(name: str) -> str:

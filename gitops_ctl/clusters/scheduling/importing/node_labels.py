@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.clusters.scheduling.importing.layout import plan_layout
 from gitops_ctl.clusters.scheduling.importing.model import ListedHost, Location, RackLayout, RackList
 from gitops_ctl.clusters.scheduling.names import REGION, ZONE
+from gitops_ctl.clusters.scheduling.profiles.plan import NO_TOPOLOGY
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import find_parent_conflicts
 from gitops_ctl.core.codes import ErrorCode
@@ -27,8 +28,6 @@ _NVLINK_DOMAINS: Final = (
     "network.topology.nvidia.com/accelerator",
     "nvidia.com/gpu.clique",
 )
-_UNKNOWN: Final = "no-topology"
-"""Topograph's value for a Node that it could not place."""
 
 
 def plan_label_layout(nodes: Mapping[str, Labels], chosen: Sequence[str], earlier: RackLayout | None) -> RackLayout:
@@ -58,7 +57,7 @@ def plan_label_layout(nodes: Mapping[str, Labels], chosen: Sequence[str], earlie
 
 def read_location(labels: Labels, levels: Sequence[str]) -> Location:
     """Return a Node's values for the levels, up to the first that it lacks."""
-    return tuple(takewhile(lambda value: value not in ("", _UNKNOWN), (labels.get(key, "") for key in levels)))
+    return tuple(takewhile(lambda value: value not in ("", NO_TOPOLOGY), (labels.get(key, "") for key in levels)))
 
 
 def _locate_nodes(nodes: Mapping[str, Labels], levels: Sequence[str]) -> dict[str, Location]:
@@ -68,7 +67,7 @@ def _locate_nodes(nodes: Mapping[str, Labels], levels: Sequence[str]) -> dict[st
 
 def _detect_levels(nodes: Mapping[str, Labels]) -> tuple[str, ...]:
     """Return the hierarchy that locates the most Nodes. NVLink domains, and then zones, count only if there is none."""
-    keys = {key for labels in nodes.values() for key, value in labels.items() if value not in ("", _UNKNOWN)}
+    keys = {key for labels in nodes.values() for key, value in labels.items() if value not in ("", NO_TOPOLOGY)}
     for candidates in (list(_list_hierarchies(keys)), [(key,) for key in _NVLINK_DOMAINS], [(REGION, ZONE)]):
         present = [_keep_common_levels(nodes, levels) for levels in candidates]
         best = max(present, key=lambda levels: len(_locate_nodes(nodes, levels)))

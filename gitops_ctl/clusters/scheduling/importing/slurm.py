@@ -7,6 +7,7 @@ switches of one tier that share a rack, such as the spines of a fat tree, count 
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from difflib import get_close_matches
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from typing import Final, TypeAlias
@@ -17,7 +18,7 @@ from gitops_ctl.clusters.scheduling.importing.slurm_syntax import SlurmLine, rea
 from gitops_ctl.clusters.scheduling.names import MAX_LEVELS
 
 _KEYS: Final = {
-    "switchname": ("SwitchName", "Nodes", "Switches", "LinkSpeed"),
+    "switchname": ("SwitchName", "Nodes", "Switches", "LinkSpeed", "Level"),
     "blockname": ("BlockName", "Nodes"),
     "blocksizes": ("BlockSizes",),
 }
@@ -83,6 +84,8 @@ def _parse_switches(lines: Sequence[SlurmLine]) -> dict[str, _Switch]:
             raise build_refusal(
                 f"{name} is already defined at {switches[name].place}", line.place, "rename one of them"
             )
+        if children and "level" in line.values:
+            hosts = []  # `scontrol show topology` repeats the Nodes of the switches below
         if hosts and children:
             hint = "give its Nodes a leaf switch of their own, as Slurm requires"
             raise build_refusal(f"{name} has both Nodes and Switches", line.place, hint)
@@ -91,6 +94,8 @@ def _parse_switches(lines: Sequence[SlurmLine]) -> dict[str, _Switch]:
     for switch in switches.values():
         if missing := set(switch.children) - switches.keys():
             hint = "add its SwitchName line, or correct the name; upper and lower case differ"
+            for similar in get_close_matches(min(missing), switches.keys() - {switch.name, *switch.children}, n=1):
+                hint += f"; did you mean {similar}?"
             raise build_refusal(f"the switch {min(missing)} is not defined", switch.place, hint)
     return switches
 

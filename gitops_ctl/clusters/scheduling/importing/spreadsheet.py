@@ -45,6 +45,7 @@ _RACK_HEADINGS: Final = ("rack", "cabinet", "leaf", "leafswitch", "tor", "switch
 _BLANKS: Final = frozenset(
     {"", "-", "--", "\u2014", "?", "n/a", "#n/a", "#ref!", "#value!", "none", "null", "nan", "tbd", "unknown"}
 )
+_SYNONYMS: Final = {"dc": "datacenter", "datacentre": "datacenter", "az": "zone", "aisle": "row"}
 _SEPARATORS: Final = ",;\t| "
 
 
@@ -77,9 +78,11 @@ def read_rack_csv(path: Path, chosen: Sequence[str] = ()) -> RackList:
     notes = []
     used = {node_column, *columns.values()}
     if unused := [cell for column, cell in enumerate(header.cells) if cell and column not in used]:
-        notes.append(f"Columns that are not used; --level chooses the levels: {', '.join(unused)}")
-    if skipped:
-        notes.append(f"Lines of {path} without a Node or a {list(columns)[-1]}: {format_hostlist(skipped)}")
+        notes.append(
+            f"Columns that are not used; if one tells racks of the same name apart, use --level: {', '.join(unused)}"
+        )
+    if lines := re.sub(r"[][]", "", format_hostlist(skipped)):
+        notes.append(f"Lines of {path} without a Node or a {list(columns)[-1]}, as below merged cells: {lines}")
     return RackList(tuple(columns), tuple(hosts), tuple(notes))
 
 
@@ -102,7 +105,9 @@ def _read_table(path: Path, chosen: Sequence[str]) -> list[CsvRow]:
 def _normalize_heading(text: str) -> str:
     """Return `rack` for headings such as `Rack ID`, `rack_name` and `example.net/rack`."""
     word = re.sub(r"^[\w.-]+\.\w+/|\(.*\)|[\W_]", "", text.lower())
-    return re.sub(r"(?<=...)(name|id|number|no|nr)$", "", word)
+    word = re.sub(r"(?<=...)(name|id|number|no|nr)$", "", word)
+    word = re.sub(r"^(data|server|machine|network|availability|rack)(?=(hall|room|block|zone|row|rack)$)", "", word)
+    return _SYNONYMS.get(word, word)
 
 
 def _choose_heading(header: CsvRow, candidates: Sequence[str]) -> str:

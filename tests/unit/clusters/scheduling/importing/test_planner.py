@@ -204,3 +204,7 @@ def test_a_queue_without_a_usable_node_is_not_called_ready(files, change, sugges
     with pytest.raises(BlockedError) as caught:
         require_usable_nodes(run(files, "n1=r1", [NODES[0] | change]), files)
     assert (TOLERATE_TAINTS in caught.value.hint) == suggests_toleration
+
+
+def test_names_that_differ_only_in_leading_zeros_are_pointed_out(files):
+    assert list_named(run(files, "n1=r1, n2=r01, n03=r1"))[:2] == ["n03", "r1, r01"]

@@ -57,3 +57,7 @@ def test_an_unusable_file_gets_one_error_with_its_line(read, tmp_path, text, lin
     with pytest.raises(Refused) as caught:
         read(text)
     assert (caught.value.code, caught.value.subject) == (ErrorCode.RACK_LIST_INVALID, f"{tmp_path}/racks.csv:{line}")
+
+
+def test_common_variants_of_a_heading_are_levels(read):
+    assert read("Host,DC,Data Hall,Rack #\nn1,x,A,1\n").levels == ("datacenter", "hall", "rack")

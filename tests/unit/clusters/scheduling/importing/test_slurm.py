@@ -118,3 +118,7 @@ def test_an_empty_file_and_impossible_block_sizes_are_refused(read, text):
     with pytest.raises(Refused) as caught:
         read(text)
     assert caught.value.subject.endswith(":1")
+
+
+def test_the_output_of_scontrol_is_read(read):
+    assert locate(read("SwitchName=l Level=0 Nodes=a\nSwitchName=s Level=1 Nodes=a Switches=l")) == {"a": "s/l"}
