@@ -54,6 +54,8 @@ TURNS = {
 PLANE_FOLDERS = {"target_harness": "target-plane", "managed": "manager-plane"}
 """The directories of their control planes."""
 NOT_BESIDE_EACH_OTHER = {
+    "address of the webhooks of kueue": "tests/peers/clusters/scheduling/test_topology_webhooks.py "
+    "tests/peers/clusters/scheduling/test_topology_page.py",
     "nodes of devices": "tests/cluster/devices/test_managed_topology.py tests/cluster/devices/test_device_workers.py "
     "tests/cluster/devices/test_rollout_admission.py tests/cluster/devices/test_rollout_controller.py "
     "tests/cluster/api/test_crds.py tests/cluster/devices/test_rollout_kinds.py "
