@@ -25,6 +25,8 @@ _REMOVED_GROUP = "extensions"
 """Its kinds moved to other groups, and Kubernetes 1.22 stopped serving it."""
 _GATED_KINDS = frozenset({("scheduling.k8s.io", "Workload"), ("scheduling.k8s.io", "PodGroup")})
 """Kinds that a cluster serves only with feature gates, in a version that changes with each release."""
+_QUEUE_KINDS = frozenset({("kueue.x-k8s.io", "ClusterQueue"), ("kueue.x-k8s.io", "LocalQueue")})
+"""`topology import` writes these. Kueue installs their CRDs, so those do not belong in the repository."""
 
 
 class SchemaCatalog:
@@ -134,6 +136,10 @@ class SchemaCatalog:
                 hint,
                 "warning",
             )
+        if (gvk.group, gvk.kind) in _QUEUE_KINDS:
+            message = f"there is no schema for {gvk}, so only the server finds unknown fields"
+            hint = "`gitops-ctl check --cluster` uses the schemas of the installed Kueue"
+            return ObjectDiagnostic(ErrorCode.KIND_UNKNOWN, message, "/kind", hint, "warning")
         builtin = load_builtin_kinds()
         is_builtin = gvk.group in builtin.groups or gvk.group == _REMOVED_GROUP
         is_certain = is_builtin or gvk.group in (GROUP, ICHOR_GROUP)

@@ -146,6 +146,12 @@ def test_an_unknown_kind_is_an_error_where_the_group_is_known_as_a_whole(api_ver
     assert (problem.code, problem.severity, problem.line) == (ErrorCode.KIND_UNKNOWN, severity, 2)
 
 
+def test_a_queue_without_its_schema_points_to_the_cluster():
+    (problem,) = check(document("apiVersion: kueue.x-k8s.io/v1beta2\nkind: ClusterQueue\nmetadata: {name: a}\n"))
+    assert (problem.code, problem.severity) == (ErrorCode.KIND_UNKNOWN, "warning")
+    assert "check --cluster" in problem.hint
+
+
 def test_a_document_that_only_labels_a_deployment_needs_no_spec():
     assert not check(document("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a, labels: {team: b}}\n"))
 
