@@ -33,6 +33,7 @@ spec:
     kubeProxyReplacement: false
 """,
     "charts/web/templates/service.yaml": "{{- if .Values.enabled }}\nkind: Service\n{{- end }}\n",
+    "talos/talconfig.yaml": "clusterName: north\nendpoint: https://192.0.2.10:6443\nnodes: [{hostname: cp-1}]\n",
     "talos/talsecret.sops.yaml": "cluster:\n  id: ENC[AES256_GCM,data:AAAA,type:str]\nsops:\n  version: 3.9.0\n",
 }
 
@@ -114,8 +115,8 @@ async def test_five_commands_and_one_merge_lead_from_a_running_cluster_to_a_fini
 
     # A bot that the trust policy does not know keeps committing.
     team.call(team.junior, "POST", "/contents/renovate.json", {"content": b64encode(b"{}").decode()})
-    await reader.run(consent)
-    await reader.run(commit)
+    assert "talos/talconfig.yaml" in await reader.run(consent)
+    assert "/pulls" not in await reader.run(commit)
     following = asyncio.create_task(reader.run(follow))
     await asyncio.to_thread(wait_for, lambda: following.done() or bool(team.call(team.lead, "GET", "/pulls")), True)
     await merge_and_deploy(team, cluster)
