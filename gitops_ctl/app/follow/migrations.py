@@ -15,9 +15,11 @@ from gitops_ctl.app.follow.migration_steps import (
 )
 from gitops_ctl.app.follow.steps import FollowResult
 from gitops_ctl.app.status.objects import list_visible_objects
-from gitops_ctl.core.errors import NotFound, TransientError
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.documents.edit.location import list_documents
@@ -72,6 +74,19 @@ def select_steered(store: ObjectStore, base: str, commit: str, clusters: Sequenc
     changed = {key for key, value in new.items() if value != old.get(key)}
     keyed = ((NamespacedName.from_object(obj), obj) for obj in clusters)
     return [obj for key, obj in keyed if key in changed or ("", key.name) in changed]
+
+
+def require_committed_steering(directory: Path) -> None:
+    """Refuse if an uncommitted edit starts or controls a migration. The result of HEAD would be taken for its own."""
+    names = run_git(
+        "diff", "-z", "--name-only", "--diff-filter=M", "HEAD", "--", "*.yaml", "*.yml", directory=directory
+    )
+    for name in filter(None, names.split("\0")):
+        edited = _read_steering(name, (directory / name).read_bytes())
+        if edited and edited != _read_steering(name, run_git("show", f"HEAD:{name}", directory=directory).encode()):
+            message = "the edit that starts or controls a migration is not committed, so it has no effect yet"
+            hint = "run `gitops-ctl commit --push`; to follow the last commit anyway, run `gitops-ctl follow HEAD`"
+            raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
 
 
 def _read_steering(path: str, data: bytes) -> dict[tuple[str, str], object]:

@@ -12,7 +12,7 @@ import click
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.app.follow.follower import CommitFollower, FollowRequest
 from gitops_ctl.app.follow.migration_steps import MigrationProgress
-from gitops_ctl.app.follow.migrations import MigrationFollower, select_migrations
+from gitops_ctl.app.follow.migrations import MigrationFollower, require_committed_steering, select_migrations
 from gitops_ctl.app.follow.rollouts import RolloutFollower, combine_results, list_rollouts, select_changed
 from gitops_ctl.app.follow.steps import FollowResult, FollowStep, decide_result, is_finished
 from gitops_ctl.app.projects.stale import find_stale_in_commit
@@ -91,6 +91,8 @@ def follow(
     """
     with open_checkout(directory) as checkout:
         base, commit = _parse_range(checkout, revision or "HEAD")
+        if not revision and (recorded := read_checkout_cluster(checkout.path)) and recorded.is_pinned:
+            require_committed_steering(checkout.path)
         stale = find_stale_in_commit(directory, commit)
         echo(*(f"error: in {commit[:12]}, {item.message}" for item in stale), err=True)
         proposals = [] if revision else list_waiting_proposals(checkout)

@@ -92,6 +92,9 @@ def parse_talosconfig(text: bytes, *, context: str = "") -> TalosConfig:
 
 
 def _get_context(root: JsonObject, name: str) -> JsonObject:
+    if "contexts" not in root and root.keys() & {"clusterName", "machine", "secrets"}:
+        hint = "pass the file that talosctl uses; talhelper writes it to clusterconfig/talosconfig"
+        raise TalosconfigInvalid("this file configures machines, and is not a talosconfig", hint=hint)
     if "sops" in root:
         raise TalosconfigInvalid("the talosconfig is encrypted with SOPS", hint="decrypt it outside of the repository")
 

@@ -53,6 +53,12 @@ def test_only_a_talosconfig_of_the_same_ca_renews_the_stored_one(tmp_path):
         require_same_ca(secret, TalosPki(tmp_path / "south").talosconfig())
 
 
+def test_the_input_of_talhelper_is_not_taken_for_a_talosconfig():
+    with pytest.raises(TalosconfigInvalid) as caught:
+        parse_talosconfig(b"clusterName: north\nnodes: []\n")
+    assert "clusterconfig/talosconfig" in caught.value.hint
+
+
 def test_a_kubeconfig_is_stored_with_one_login_and_no_reference_to_this_machine(tmp_path):
     users = {"plain": {"token": "secret"}, "program": {"exec": {"command": "login"}}}
     document = {

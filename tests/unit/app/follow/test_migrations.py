@@ -1,6 +1,7 @@
 """What `follow` reports of a kube-proxy migration, and with which exit code."""
 
 import json
+from contextlib import nullcontext
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
@@ -8,8 +9,8 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.app.follow.migration_steps import assess_migration, find_migration, is_requested
-from gitops_ctl.app.follow.migrations import MigrationFollower, select_steered
-from gitops_ctl.core.errors import TransientError
+from gitops_ctl.app.follow.migrations import MigrationFollower, require_committed_steering, select_steered
+from gitops_ctl.core.errors import Refused, TransientError
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.checkout import open_checkout
 
@@ -70,6 +71,10 @@ def test_a_later_edit_is_about_the_migration_only_if_it_controls_it(tmp_path, ed
     with open_checkout(tmp_path) as checkout:
         assert select_steered(checkout.store, "", checkout.commit("HEAD~"), [cluster]) == [cluster]
         assert len(select_steered(checkout.store, "", checkout.commit("HEAD"), [cluster])) == count
+
+    run_git("reset", "HEAD~", directory=tmp_path)
+    with pytest.raises(Refused) if count else nullcontext():
+        require_committed_steering(tmp_path)
 
 
 def test_the_cause_is_shown_if_no_pull_request_can_be_opened():
