@@ -116,7 +116,9 @@ async def test_five_commands_and_one_merge_lead_from_a_running_cluster_to_a_fini
     # A bot that the trust policy does not know keeps committing.
     team.call(team.junior, "POST", "/contents/renovate.json", {"content": b64encode(b"{}").decode()})
     assert "talos/talconfig.yaml" in await reader.run(consent)
-    assert "/pulls" not in await reader.run(commit)
+    preview = await reader.run(commit)
+    assert "kubeProxy: replaced" in preview
+    assert "/pulls" not in preview
     following = asyncio.create_task(reader.run(follow))
     await asyncio.to_thread(wait_for, lambda: following.done() or bool(team.call(team.lead, "GET", "/pulls")), True)
     await merge_and_deploy(team, cluster)

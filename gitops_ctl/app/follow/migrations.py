@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
+from gitops_ctl.app.changes.migrations import find_changed_migrations, read_migration_settings
 from gitops_ctl.app.follow.follower import FollowRequest
 from gitops_ctl.app.follow.migration_steps import (
     MigrationProgress,
@@ -18,11 +18,10 @@ from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
-from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_OPERATION
 
 if TYPE_CHECKING:
@@ -64,16 +63,11 @@ def select_steered(store: ObjectStore, base: str, commit: str, clusters: Sequenc
     A used consent can stay in Git, so another edit of the document is not about its migration.
     """
     base = base or next(iter(store.links(commit).parents), "")
-    old: dict[tuple[str, str], object] = {}
-    new: dict[tuple[str, str], object] = {}
-    for change in diff_trees(store, store.links(base).tree if base else EMPTY_TREE, store.links(commit).tree):
-        for steering, entry in ((old, change.old), (new, change.new)):
-            if entry and change.path.endswith((".yaml", ".yml", ".json")):
-                steering.update(_read_steering(change.path, store.blob(entry.id)))
+    files = diff_trees(store, store.links(base).tree if base else EMPTY_TREE, store.links(commit).tree)
+    changed = find_changed_migrations(store, files)
 
-    changed = {key for key, value in new.items() if value != old.get(key)}
     keyed = ((NamespacedName.from_object(obj), obj) for obj in clusters)
-    return [obj for key, obj in keyed if key in changed or ("", key.name) in changed]
+    return [obj for key, obj in keyed if key in changed or NamespacedName("", key.name) in changed]
 
 
 def require_committed_steering(directory: Path) -> None:
@@ -82,26 +76,14 @@ def require_committed_steering(directory: Path) -> None:
         "diff", "-z", "--name-only", "--diff-filter=M", "HEAD", "--", "*.yaml", "*.yml", directory=directory
     )
     for name in filter(None, names.split("\0")):
-        edited = _read_steering(name, (directory / name).read_bytes())
-        if edited and edited != _read_steering(name, run_git("show", f"HEAD:{name}", directory=directory).encode()):
+        edited = read_migration_settings(name, (directory / name).read_bytes())
+        if not edited:
+            continue
+        committed = run_git("show", f"HEAD:{name}", directory=directory).encode()
+        if edited != read_migration_settings(name, committed):
             message = "the edit that starts or controls a migration is not committed, so it has no effect yet"
             hint = "run `gitops-ctl commit --push`; to follow the last commit anyway, run `gitops-ctl follow HEAD`"
             raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
-
-
-def _read_steering(path: str, data: bytes) -> dict[tuple[str, str], object]:
-    """Return the mode, consent and controls of each TalosCluster in a file."""
-    if b"TalosCluster" not in data:
-        return {}
-    return {
-        (document.id.namespace, document.id.name): (
-            get_str(document.obj, "spec", "cni", "kubeProxy"),
-            get_str(document.obj, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH),
-            get_object(document.obj, "spec", "cni", "operation"),
-        )
-        for document in list_documents(Path(path), data)
-        if document.id.kind == "TalosCluster"
-    }
 
 
 class MigrationFollower:

@@ -31,6 +31,7 @@ from gitops_ctl.app.changes.forecast import (
     list_enforced,
     list_secret_keys,
 )
+from gitops_ctl.app.changes.migrations import describe_changed_migrations, find_changed_migrations
 from gitops_ctl.app.changes.preview import build_preview, list_wanted
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.app.projects.stale import check_controllers
@@ -225,6 +226,8 @@ def show_change(
     preview = build_preview(checkout.store, changed, view, namespace, updates)
     warn_of_overrides(checkout, draft, updates)
     print_review(draft, changed, preview)
+    for line in describe_changed_migrations(find_changed_migrations(checkout.store, changed.files)):
+        echo(line)
     return preview.diffs, view
 
 
