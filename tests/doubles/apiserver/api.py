@@ -31,7 +31,7 @@ from tests.doubles.apiserver.watch import Watch, open_watch
 from tests.doubles.apiserver.writes import Writes
 
 NAMESPACES = ("default", "kube-system", "kube-public", "kube-node-lease")
-VERSION = {"major": "1", "minor": "37", "gitVersion": "v1.37.3", "platform": "linux/amd64"}
+VERSION = {"major": "1", "minor": "36", "gitVersion": "v1.36.3", "platform": "linux/amd64"}
 
 
 class AuditEntry(NamedTuple):
