@@ -194,6 +194,16 @@ def _observed() -> dict[str, Any]:
             "version": "1.18.3",
             "serviceHost": "localhost",
             "servicePort": "7445",
+            "namespace": "cilium",
+            "searchProblem": "forbidden",
+            "apiClients": [{"container": "cilium-agent", "host": "localhost", "port": "7445", "route": "Loopback"}],
+            "possibleConflicts": ["istio"],
+            "agentValues": ["true"],
+        },
+        "survey": {
+            "controlPlanesKnown": True,
+            "undeclaredControlPlanes": ["cp-3"],
+            "signs": [{"name": "istio", "evidence": "Deployment istio-system/istiod"}],
         },
         "kubeProxy": {
             "present": True,
