@@ -19,6 +19,7 @@ from tests.support.clusters.scheduling.kueue import kueue, kueue_manager
 from tests.support.clusters.scheduling.nfd import nfd
 from tests.support.devices.access.spacing import spaced_connections, unspaced_connections
 from tests.support.git.forge.gitea import gitea, gitea_unsigned
+from tests.support.logs import unconfigured_logs
 from tests.support.runner.durations import pytest_add_recording, pytest_start_recording
 from tests.support.runner.hypothesis_profiles import RANDOM
 from tests.support.runner.scheduling import (
@@ -79,6 +80,7 @@ __all__ = [
     "pytest_testnodedown",
     "pytest_xdist_make_scheduler",
     "spaced_connections",
+    "unconfigured_logs",
     "unspaced_connections",
 ]
 

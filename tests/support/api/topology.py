@@ -52,7 +52,7 @@ def a_full_topology_source() -> dict[str, Any]:
     }
     obj = on_webhook(
         caBundleConfigMapRef=a_reference("ca"),
-        more={"nodeSelector": selector, "additionalWritePrefix": "datacenter.example/"},
+        more={"nodeSelector": selector, "additionalWritePrefix": "datacenter.example/", "detectHardware": True},
     )
     return with_status(
         obj,

@@ -33,7 +33,7 @@ from tests.support.devices.config.router import (
 from tests.support.devices.config.worker import open_session
 from tests.support.kube.clocks import JumpingClock
 
-ENDPOINT = SimpleNamespace(name="edge-1", login=SimpleNamespace(secrets=(), turns=None))
+ENDPOINT = SimpleNamespace(name="edge-1", login=SimpleNamespace(secrets=(), next=None, turns=None))
 REMOTE_AS = nest("remote-as", 65002)
 
 
