@@ -400,7 +400,9 @@ def test_after_one_rejection_no_other_switch_is_tried_until_the_hint_names_it(ne
     assert (" Rejected " in done.out, " NotTried " in done.out) == (True, True)
     network.follow_hint(done, "device login --stored-only access-2")
     assert (read_passwords("access-1"), read_passwords()) == ([PASSWORD, NEW], [NEW])
-    assert servers["access-1"].failures[network.server.username] == 1
+    assert network.server.logins["access-1"].rejections == 1
+    # A login with the present password has reset the server's count.
+    assert servers["access-1"].failures[network.server.username] == 0
 
 
 def share_login(network):

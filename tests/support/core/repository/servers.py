@@ -42,7 +42,7 @@ class Authority:
         self._name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         now = datetime.now(UTC)
         builder = _certificate(
-            self._name, self._name, self._key.public_key(), now - timedelta(days=1), now + timedelta(days=30)
+            self._name, self._name, self._key.public_key(), now - timedelta(days=1), now + timedelta(days=365)
         )
         builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
         usage = x509.KeyUsage(False, False, False, False, False, True, True, False, False)
