@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.api.names import LOGIN_RECORD_SECRET
 from gitops_ctl.app.logins.stored import fetch_logins
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
@@ -104,7 +105,8 @@ def kill_after_each_step(patch, network):
 
     async def write_and_die(client, write, path, *arguments, **options):
         result = await write(client, path, *arguments, **options)
-        if "/secrets" in path:
+        # Each run writes the count of failed logins, so a kill there would let none get further.
+        if "/secrets" in path and not path.endswith(LOGIN_RECORD_SECRET):
             raise Killed
         return result
 

@@ -121,7 +121,7 @@ def test_follow_fails_for_the_author_until_the_approval_has_reached_their_checko
     ann_without_review, remote, monkeypatch
 ):
     async def land_at_once(*_, **__):
-        return [], []
+        return follow_command._Outcome(steps=[])
 
     monkeypatch.setattr(follow_command, "_follow", land_at_once)
     ann_without_review.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
