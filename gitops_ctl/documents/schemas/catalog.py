@@ -23,10 +23,16 @@ from gitops_ctl.documents.shape import GIT_ONLY_KINDS, ObjectDiagnostic
 
 _REMOVED_GROUP = "extensions"
 """Its kinds moved to other groups, and Kubernetes 1.22 stopped serving it."""
-_GATED_KINDS = frozenset({("scheduling.k8s.io", "Workload"), ("scheduling.k8s.io", "PodGroup")})
-"""Kinds that a cluster serves only with feature gates, in a version that changes with each release."""
-_QUEUE_KINDS = frozenset({("kueue.x-k8s.io", "ClusterQueue"), ("kueue.x-k8s.io", "LocalQueue")})
-"""`topology import` writes these. Kueue installs their CRDs, so those do not belong in the repository."""
+_GATE_HINT = "the cluster needs the feature gate GenericWorkload and this API version in --runtime-config"
+_KUEUE_HINT = "`gitops-ctl check --cluster` uses the schemas of the installed Kueue"
+_HINTS_WITHOUT_SCHEMA = {
+    # Their version changes with each release of Kubernetes.
+    ("scheduling.k8s.io", "Workload"): _GATE_HINT,
+    ("scheduling.k8s.io", "PodGroup"): _GATE_HINT,
+    # `topology import` writes these. Kueue installs their CRDs, so those do not belong in the repository.
+    ("kueue.x-k8s.io", "ClusterQueue"): _KUEUE_HINT,
+    ("kueue.x-k8s.io", "LocalQueue"): _KUEUE_HINT,
+}
 
 
 class SchemaCatalog:
@@ -127,18 +133,8 @@ class SchemaCatalog:
                 f"{gvk} is not served; versions of {gvk.kind}: {', '.join(siblings)}",
                 "/apiVersion",
             )
-        if (gvk.group, gvk.kind) in _GATED_KINDS:
-            hint = "the cluster needs the feature gate GenericWorkload and this API version in --runtime-config"
-            return ObjectDiagnostic(
-                ErrorCode.KIND_UNKNOWN,
-                f"there is no schema for {gvk}, so only the server finds unknown fields",
-                "/kind",
-                hint,
-                "warning",
-            )
-        if (gvk.group, gvk.kind) in _QUEUE_KINDS:
+        if hint := _HINTS_WITHOUT_SCHEMA.get((gvk.group, gvk.kind)):
             message = f"there is no schema for {gvk}, so only the server finds unknown fields"
-            hint = "`gitops-ctl check --cluster` uses the schemas of the installed Kueue"
             return ObjectDiagnostic(ErrorCode.KIND_UNKNOWN, message, "/kind", hint, "warning")
         builtin = load_builtin_kinds()
         is_builtin = gvk.group in builtin.groups or gvk.group == _REMOVED_GROUP
