@@ -13,6 +13,7 @@ from gitops_ctl.clusters.scheduling.importing.model import RackLayout, RackList
 from gitops_ctl.clusters.scheduling.importing.node_labels import plan_label_layout
 from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, MANAGED
 from gitops_ctl.clusters.scheduling.node_resources import NVIDIA_GPU, NodeResources, Taint
+from gitops_ctl.clusters.scheduling.queues.quotas import is_accelerator_resource
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.validation.queues import is_managed_queue
 from gitops_ctl.core.codes import ErrorCode
@@ -199,6 +200,4 @@ def require_usable_nodes(plan: ImportPlan, files: TopologyFiles) -> None:
 
 def _lacks_gpus(node: ImportedNode) -> bool:
     # MIG and time slicing offer a GPU under another name, and so do other makers.
-    return node.pool == "gpu" and not any(
-        "/" in name and not name.startswith("rdma/") for name in node.resources.allocatable
-    )
+    return node.pool == "gpu" and not any(map(is_accelerator_resource, node.resources.allocatable))

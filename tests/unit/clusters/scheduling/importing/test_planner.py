@@ -197,6 +197,7 @@ def test_the_suggested_level_has_room_for_two_nodes(files):
         ({"spec": {"taints": [{"key": "sku", "effect": "NoSchedule"}]}}, True),
         ({"spec": {"taints": [{"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"}]}}, False),
         ({"status": {"allocatable": {"cpu": "8", "nvidia.com/gpu": "0"}}}, False),
+        ({"status": {"allocatable": {"cpu": "8", "vpc.amazonaws.com/efa": "4"}}}, False),
     ],
 )
 def test_a_queue_without_a_usable_node_is_not_called_ready(files, change, suggests_toleration):
