@@ -1,6 +1,6 @@
 """Shows a change of the data as IOS commands, for people to read. The commands are never sent.
 
-The module has three parts. `DataScope` fills the templates of `commands.yaml`, whose header describes them.
+The module has three parts. `DataScope` fills the templates of `command_table/`, whose README describes them.
 `build_commands` applies them to a configuration, which gives a tree of modes and commands. `render_commands` compares
 the trees from before and after a change.
 """
@@ -24,7 +24,7 @@ _INTERFACE_TYPES: Final = {
     "PortChannelSubinterface": "Port-channel",
     "Port-channel-subinterface": "Port-channel",
 }
-TABLE_FILE: Final = Path(__file__).with_name("commands.yaml")
+TABLE_DIRECTORY: Final = Path(__file__).with_name("command_table")
 _SEPARATOR: Final = re.compile(r" (\|\|?)(?: |$)")
 
 Rule: TypeAlias = Mapping[str, Any]
@@ -158,7 +158,7 @@ class Command:
 
 
 def build_commands(configuration: DataNode) -> Commands:
-    """Convert a device's Network as Code data into a tree of IOS commands, in the order of `commands.yaml`."""
+    """Convert a device's Network as Code data into a tree of IOS commands, in the order of the table."""
     top: Commands = {}
     _add_members(load_command_table(), DataScope((configuration,)), top, top)
     return top
@@ -166,9 +166,13 @@ def build_commands(configuration: DataNode) -> Commands:
 
 @cache
 def load_command_table() -> Rule:
-    """Load `commands.yaml`, the templates of IOS commands, with its shorthands expanded to a list of rules per key."""
-    # Our own data file, which needs YAML's merge keys and no positions.
-    return _expand(yaml.load(TABLE_FILE.read_bytes(), Loader=yaml.CSafeLoader))[0]  # noqa: TID251
+    """Load the templates of IOS commands, with their shorthands expanded to a list of rules per key."""
+    table: dict[str, list[Any]] = {}
+    for path in sorted(TABLE_DIRECTORY.glob("*.yaml")):
+        # Our own data files, which need YAML's merge keys and no positions.
+        for key, rules in yaml.load(path.read_bytes(), Loader=yaml.CSafeLoader).items():  # noqa: TID251
+            table.setdefault(key, []).append(rules)
+    return _expand(table)[0]
 
 
 def _expand(source: Any) -> list[Rule]:

@@ -1,0 +1,29 @@
+banner:
+  exec: banner exec | ^C{.}^C
+  login: banner login | ^C{.}^C
+  motd: banner motd | ^C{.}^C
+  prompt_timeout: banner prompt-timeout | ^C{.}^C
+
+line:
+  consoles: &line
+    $within: line con 0
+    session_timeout: session-timeout | {.}
+    access_classes: {$command: "access-class {access_list} {direction} {vrf_also?}"}
+    exec_timeout_minutes: exec-timeout | {.} [{exec_timeout_seconds}]
+    privilege_level: privilege level | {.}
+    password: password | [level {password_level}] [{password_type}] {.}
+    authorization_exec: authorization exec | {.}
+    authorization_exec_default: authorization exec | default
+    logging_synchronous: logging synchronous
+    login_local: login local
+    login_authentication: login authentication | {.}
+    monitor: monitor
+    transport_preferred_protocol: transport preferred | {.}
+    transport_input: transport input | {.}
+    transport_input_all: transport input | all
+    transport_input_none: transport input | none
+    transport_output: transport output | {.}
+    escape_character: escape-character | {.}
+    stopbits: stopbits | {.}
+  auxes: {<<: *line, $within: "line aux {number}"}
+  vtys: {<<: *line, $within: "line vty {number_from} [{number_to}]"}
