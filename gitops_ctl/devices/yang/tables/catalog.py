@@ -23,6 +23,20 @@ def list_leaves(tables: TableSet, key: str) -> list[str]:
     return sorted(leaves)
 
 
+def list_own_leaves(tables: TableSet, key: str) -> list[str]:
+    """Return those of `list_leaves` that Cisco's Terraform module does not have."""
+    prefixes = tuple(_list_own_prefixes(tables.load(key).shape, key))
+    return [leaf for leaf in list_leaves(tables, key) if f"{leaf}.".startswith(prefixes)]
+
+
+def _list_own_prefixes(shape: Shape, path: str) -> Iterator[str]:
+    if shape.is_own:
+        yield f"{path}."
+        return
+    for key, child in shape.children.items():
+        yield from _list_own_prefixes(child, f"{path}.{key}")
+
+
 def list_secret_leaves(tables: TableSet, key: str) -> list[str]:
     """Return the sorted dotted paths of the secret values under one top-level configuration key."""
     return sorted(path for path, shape in _walk(tables.load(key).shape, key) if shape.secret)

@@ -43,6 +43,7 @@ _ROW_OPTIONS: Final = {
 }
 _DECLARATION_OPTIONS: Final = {"$default", "$secret", "$ignore", "$unsupported"}
 _GROUP_OPTIONS: Final = {"$at", "$list", "$when", "$also", "$atomic", "$permanent", "$shared", "$prefix", "$blocks"}
+_OWN_MARK: Final = "+"
 
 DataKind: TypeAlias = Literal["value", "values", "mapping", "mappings", "converted"]
 
@@ -99,12 +100,14 @@ class Shape:
     Attributes:
         choices: the values that placeholders and conditions name.
         is_open: some use accepts values other than `choices`.
+        is_own: Cisco's Terraform module has neither this key nor any below it.
     """
 
     kinds: set[DataKind] = field(default_factory=set)
     children: dict[str, "Shape"] = field(default_factory=dict)
     choices: dict[str, None] = field(default_factory=dict)
     is_open: bool = False
+    is_own: bool = False
     default: str | None = None
     secret: bool = False
     converter: Converter | None = None
@@ -147,6 +150,9 @@ class TableSet:
     def parse(self, key: str, source: object) -> MappingTable:
         """Build the mapping table of a top-level key from the parsed YAML of its file. Raises TableError."""
         shape = Shape()
+        if isinstance(source, dict) and "$own" in source:
+            source = dict(source)
+            shape.is_own = source.pop("$own")
         return MappingTable(key, tuple(self._parse_variants(source, shape, (), key)), shape)
 
     def _parse_variants(
@@ -221,11 +227,7 @@ class TableSet:
             path=parse_path(options.get("$list") or options.get("$at", "."), words),
             when=parse_conditions(options.get("$when", ""), words),
             each="$list" in options,
-            children={
-                key: tuple(self._parse_variants(child, shape.declare(key), scopes, f"{where}.{key}"))
-                for key, child in options.items()
-                if not key.startswith("$")
-            },
+            children=self._parse_children(options, scopes, where),
             also=tuple(row for row in also if isinstance(row, TableRow)),
             atomic=options.get("$atomic", False),
             permanent=parse_conditions("" if permanent in (True, "always") else permanent, words)
@@ -238,6 +240,21 @@ class TableSet:
         shape.kinds.add("mappings" if group.each else "mapping")
         _declare_variables(group.path.placeholders, (*group.when, *(group.permanent or ())), Shape(), scopes)
         return group
+
+    def _parse_children(
+        self, options: Mapping[str, Any], scopes: tuple[Shape, ...], where: str
+    ) -> dict[str, tuple[TableRow | TableGroup, ...]]:
+        children = {}
+        for name, source in options.items():
+            if name.startswith("$"):
+                continue
+            key = name.removeprefix(_OWN_MARK)
+            if key in children:
+                raise TableError(f"{where}: {key} is there with and without {_OWN_MARK}")
+            shape = scopes[-1].declare(key)
+            shape.is_own |= name != key
+            children[key] = tuple(self._parse_variants(source, shape, scopes, f"{where}.{key}"))
+        return children
 
 
 def _check_options(options: Mapping[str, object], known: set[str], where: str) -> None:
