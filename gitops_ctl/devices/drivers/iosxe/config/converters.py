@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.devices.drivers.iosxe.config.port_values import PORT_CONVERTERS
 from gitops_ctl.devices.yang.schema import Converter
 from gitops_ctl.devices.yang.tables.syntax import Vocabulary
 from gitops_ctl.documents.nac.model import KEPT_SECRET
@@ -194,6 +195,7 @@ _VLAN_SET: Final = Converter(
     _describe_vlans,
 )
 CONVERTERS: Final[dict[str, Converter]] = {
+    **PORT_CONVERTERS,
     # {ids, ranges} to "10,20,110-119"
     "vlan_set": _VLAN_SET,
     # The same for the allowed VLANs of a trunk, which are split over several nodes if they are long

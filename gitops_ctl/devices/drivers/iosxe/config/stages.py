@@ -21,6 +21,9 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 _PORT: Final = "interface/.+?/"
 _MODE: Final = f"{_PORT}switchport(-config/switchport)?/mode/"
+_PORT_SECURITY: Final = f"{_PORT}port-security-conf/"
+_SECURITY_SETTINGS: Final = f"{_PORT}port-security-config/"
+_NEEDS_ADDRESS: Final = f"{_PORT}(ip/address/secondary|standby/standby-list|vrrp/vrrp-group)/"
 _ACCESS_CONTROL: Final = f"{_PORT}(dot1x|mab|authentication|access-session)/"
 _MULTIPOINT: Final = f"{_PORT}tunnel/mode/"
 _NEEDS_MULTIPOINT: Final = f"{_PORT}(tunnel/key|mpls/nhrp)/"
@@ -36,6 +39,15 @@ _ORDER: Final = tuple(
         # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/245
         (rf"\+{_MODE}", rf"\+{_ACCESS_CONTROL}", True),
         (f"-{_ACCESS_CONTROL}", f".{_MODE}", True),
+        # A dynamic port refuses port security. Without its maximum, the second address would shut the port down.
+        (rf"\+({_MODE}|{_SECURITY_SETTINGS})", rf"\+{_PORT_SECURITY}", True),
+        (f"-{_PORT_SECURITY}", f".{_MODE}|-{_SECURITY_SETTINGS}", True),
+        # The primary address is the first to come and the last to go.
+        (rf"\+{_PORT}ip/address/primary/", rf"\+{_NEEDS_ADDRESS}$", True),
+        (f"-{_NEEDS_ADDRESS}$", f"-{_PORT}ip/address/primary/", True),
+        # HSRP version 1 has no group above 255, and no IPv6.
+        (rf"\+{_PORT}standby/version/", rf"\+{_PORT}standby/standby-list/$", True),
+        (f"-{_PORT}standby/standby-list/$", f"-{_PORT}standby/version/", True),
         # https://github.com/CiscoDevNet/terraform-provider-iosxe/pull/554
         (f"-{_PORT}evpn/", "-evpn-ethernet-segment/", False),
         # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/251
