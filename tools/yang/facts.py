@@ -24,6 +24,14 @@ from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, Ta
 from tools.yang.releases import MergedNode, load_releases
 from tools.yang.types import resolve_default, resolve_type
 
+_UNSTATED_DEFAULTS = {
+    ("ethernet", "duplex"): "auto",
+    ("ethernet", "speed/auto"): "",
+    ("switch", "aging/type"): "absolute",
+    ("switch", "maximum/maximum"): "1",
+}
+"""Values that a switch does not show, although its model has no default. By module, and by the end of the path."""
+
 
 class FactsBuilder:
     """Walks the tables through the YANG tree and collects the nodes that they reach."""
@@ -116,6 +124,9 @@ class FactsBuilder:
 
     def correct_record(self, node: MergedNode, record: NodeRecord) -> NodeRecord:
         """Return what is stored for a node. A driver adds what its models say in other ways."""
+        for end in (node.name, f"{(node.parent or node).name}/{node.name}"):
+            if (default := _UNSTATED_DEFAULTS.get((record.module, end))) is not None:
+                return msgspec.structs.replace(record, default=default)
         return record
 
     def format_facts(self) -> bytes:
