@@ -29,6 +29,7 @@ _UNSTATED_DEFAULTS = {
     ("ethernet", "speed/auto"): "",
     ("switch", "aging/type"): "absolute",
     ("switch", "maximum/maximum"): "1",
+    ("switch", "mode/dynamic"): "auto",
 }
 """Values that a switch does not show, although its model has no default. By module, and by the end of the path."""
 
