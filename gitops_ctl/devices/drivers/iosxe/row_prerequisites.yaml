@@ -61,6 +61,15 @@ interfaces.\w+.subinterfaces.(ipv4.address|isis.area_tag): {..encapsulation_dot1
 interfaces.*.isis.ipv4_metric_levels: {.ipv4_metric_levels.value: 10}
 interfaces.*.device_tracking_attached_policies: {device_tracking.policies.name: sample}
 interfaces.\w+.switchport.trunk_allowed_vlans.add .*/vlan-v2/.*: {.none: true}
+interfaces.*.ipv4.secondary_addresses:
+  {.secondary_addresses.address_mask: 255.255.255.0, .address: 198.51.100.1, .address_mask: 255.255.255.0}
+interfaces.*.ipv4.secondary_addresses.[$\w]+:
+  {.address_mask: 255.255.255.0, ..address: 198.51.100.1, ..address_mask: 255.255.255.0}
+interfaces.ethernets.subinterfaces.ipv4.secondary_addresses.*:
+  {interfaces.ethernets.subinterfaces.encapsulation_dot1q_vlan_id: 10}
+interfaces.port_channels.subinterfaces.ipv4.secondary_addresses.*:
+  {interfaces.port_channels.subinterfaces.encapsulation_dot1q_vlan_id: 10}
+interfaces.*.port_security_maximum_vlan_\w+: {.mode: access, .voice_vlan: 20}
 interfaces.nves.vnis.\w+: {..host_reachability_protocol_bgp: true}
 
 ipv6_dhcp_pools.\w+.preferred_lifetime: {.valid_lifetime: 1000, .preferred_lifetime: 100}
@@ -147,7 +156,7 @@ system.http.authentication_aaa_command_authorizations: {.authentication_aaa_comm
 system.table_maps.mappings: {.mappings.to: 10}
 system.ip_sla.entries.icmp_echo_source_ip: {.icmp_echo_destination: 192.0.2.1}
 system.ip_sla.schedules.*: {system.ip_sla.entries.number: 10}
-templates.service_policy_type_control_subscriber:
+(templates|interfaces.ethernets).service_policy_type_control_subscriber:
   {<<: *policy_map, policy.policy_maps.type: control, policy.policy_maps.subscriber: true}
 
 vlan.vlans.evpn_instance_(vni|protected):

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable
+from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
@@ -87,6 +88,23 @@ class _InterfaceRules(_NativeRules):
         return super().plan_declared(planner, managed, observed, record, trail)
 
 
+class _StormLevelRules(_NativeRules):
+    """A port has one level for each kind of traffic. The datastore would keep a percentage beside a new rate.
+
+    See https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/635.
+    """
+
+    def plan_declared(
+        self,
+        planner: TreePlanner,
+        desired: ConfigNode,
+        observed: ConfigNode | None,
+        owned: Ownership | None,
+        trail: Trail,
+    ) -> NodePlan:
+        return super().plan_declared(planner, replace(desired, atomic=True), observed, owned, trail)
+
+
 class _SetRules(_NativeRules):
     is_unordered = True
 
@@ -141,6 +159,8 @@ def _find_rules(node: YangNode) -> NodeRules:
         return _TemplateTrunkRules()
     if is_interface_section(node):
         return _InterfaceRules()
+    if node.name == "level" and "pps" in node.children and "rising-threshold" in node.children["pps"].children:
+        return _StormLevelRules()
     return _TrunkRules() if is_trunk_vlans(node) else _SetRules() if node.name in _SETS else _RULES
 
 

@@ -15,7 +15,8 @@ _INTERFACE: Final = r"/interface/(?:Port-channel-subinterface/)?(?P<kind>[\w-]+)
 _TEMPLATE: Final = r"/template/template_details\[template_name=(?P<name>[^]]+)\]"
 TEMPLATE_PREFIX: Final = "template "
 _LOGICAL: Final = re.compile(
-    r"/(?:authentication|device-tracking|dot1x|ip|ipv6|mab|service-policy|spanning-tree|storm-control|switchport(?:-config)?|vrf)(?:/|$)"
+    r"/(?:access-session|authentication|delay|device-tracking|dot1x|ip|ipv6|mab|service-policy|spanning-tree|standby"
+    r"|storm-control|switchport(?:-config)?|vrf|vrrp)(?:/|$)"
 )
 _GUARDS: Final = re.compile(r"[-+]/(?:errdisable|ip/arp|ip/dhcp|spanning-tree|udld)\b")
 _ISIS: Final = re.compile(r"[-+](?:/key/|.*/isis\b)")
@@ -24,14 +25,21 @@ _HARMLESS: Final = re.compile(
     rf"|\+/vlan/vlan-list{_KEYS}=.*",
     re.DOTALL,
 )
-_OSPF_TIMER: Final = re.compile(rf"\+{_INTERFACE}/.*/(?P<timer>hello|dead)-interval=(?P<seconds>\d+)")
-_HELLOS_PER_DEAD_INTERVAL: Final = 4
+_HOLD_FACTORS: Final = {
+    "hello-interval": 4,  # OSPF
+    "dead-interval": 1,
+    "hold-time-value": 1,  # EIGRP
+    "hold-time/seconds": 1,  # HSRP
+    "advertise/interval": 4,  # VRRP: three intervals, and a skew of less than one
+}
+"""How many times its value a neighbor can outlast the change of a timer."""
+_TIMER: Final = re.compile(rf"\+{_INTERFACE}/.*/(?P<timer>{'|'.join(_HOLD_FACTORS)})=(?P<seconds>\d+)")
 
 
 def assess_impact(changes: Iterable[Change]) -> ChangeImpact:
     """Return which interfaces and protocols the changes can affect, for the network check."""
     steps = [step for step in dict.fromkeys(list_steps(changes)) if not _HARMLESS.fullmatch(step)]
-    timers = (found for step in steps if (found := _OSPF_TIMER.fullmatch(step)))
+    timers = (found for step in steps if (found := _TIMER.fullmatch(step)))
     interfaces = (found for step in steps if (found := re.match(f"[-+]{_INTERFACE}", step)))
     templates = (found for step in steps if (found := re.match(f"[-+]{_TEMPLATE}", step)))
     places = [(found["kind"] + found["number"], found.string[found.end() :]) for found in interfaces]
@@ -44,10 +52,7 @@ def assess_impact(changes: Iterable[Change]) -> ChangeImpact:
         affects_guards=any(map(_GUARDS.match, steps)),
         affects_isis=any(map(_ISIS.match, steps)),
         hold_s=max(
-            (
-                int(found["seconds"]) * (_HELLOS_PER_DEAD_INTERVAL if found["timer"] == "hello" else 1)
-                for found in timers
-            ),
+            (int(found["seconds"]) * _HOLD_FACTORS[found["timer"]] for found in timers),
             default=0,
         ),
     )

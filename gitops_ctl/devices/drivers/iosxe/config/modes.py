@@ -6,7 +6,6 @@ from gitops_ctl.devices.yang.partial.modes import CommandModes
 
 _MODES: Final = (
     # Configuration modes.
-    "interface/BDI",
     "line/*",
     "flow/record",
     "flow/exporter",
@@ -62,6 +61,8 @@ _COMMANDS: Final = (
     "instance/encapsulation",
     "*/channel-group",
     "level/bps",
+    "md5-config/key-string",
+    "access-session/host-mode-config",
     "ipsec/profile-option",
     "map/dest-ipv4",
     "destination/ipdest",

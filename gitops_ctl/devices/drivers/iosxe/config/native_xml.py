@@ -11,6 +11,13 @@ from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX, load_facts
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import read_older_nodes
+from gitops_ctl.devices.drivers.iosxe.config.port_security import drop_learned_addresses, rename_older_port_security
+from gitops_ctl.devices.drivers.iosxe.config.second_nodes import (
+    SecondElement,
+    fold_second_nodes,
+    remember_second_nodes,
+    remove_second_nodes,
+)
 from gitops_ctl.devices.drivers.iosxe.config.stored_forms import convert_to_stored_forms
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
 from gitops_ctl.devices.yang.encoding.tree import parse_tree
@@ -35,8 +42,26 @@ def parse_native(
     native: etree._Element | None, mask: SecretMask | None = None, profile: DeviceProfile | None = None
 ) -> ConfigNode:
     """Read the `native` element of a device. The mask, if any, learns the secrets in it."""
-    shown = None if native is None else read_older_nodes(read_moved_nodes(native), profile)
-    return parse_tree(shown, load_facts(profile), mask)
+    if native is None:
+        return parse_tree(None, load_facts(profile), mask)
+    known, second_nodes = read_known_nodes(native, profile)
+    tree = parse_tree(known, load_facts(profile), mask)
+    remember_second_nodes(tree, second_nodes)
+    return tree
+
+
+def read_known_nodes(
+    native: etree._Element, profile: DeviceProfile | None
+) -> tuple[etree._Element, list[SecondElement]]:
+    """Return a configuration in the nodes of the mapping tables, and the second nodes that were taken out of it.
+
+    `native` is not changed.
+    """
+    native = read_older_nodes(read_moved_nodes(drop_learned_addresses(native)), profile)
+    is_older = profile is not None and profile.is_older
+    if is_older:
+        rename_older_port_security(native)  # which is a copy by now
+    return fold_second_nodes(native, load_facts(profile), is_older=is_older)
 
 
 def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
@@ -50,9 +75,8 @@ def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
 
 def build_edit(plan: ConfigPlan | EditNode) -> etree._Element:
     """Return the `native` element for an edit-config. It holds secrets."""
-    return write_moved_nodes(
-        build_edit_xml(convert_to_stored_forms(plan.edit if isinstance(plan, ConfigPlan) else plan))
-    )
+    edit = plan.edit if isinstance(plan, ConfigPlan) else plan
+    return write_moved_nodes(build_edit_xml(remove_second_nodes(convert_to_stored_forms(edit))))
 
 
 def select_moved_nodes(subtree: etree._Element) -> etree._Element:

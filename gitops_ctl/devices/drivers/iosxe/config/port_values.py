@@ -38,18 +38,9 @@ def _format_percent(text: str) -> str:
     return f"{float(text):.2f}"
 
 
-def _group_mac(text: str, size: int, separator: str) -> str:
-    digits = re.sub(r"[.:-]", "", text).lower()
-    if not re.fullmatch(r"[0-9a-f]{12}", digits):
-        return text
-    return separator.join(digits[start : start + size] for start in range(0, len(digits), size))
-
-
 PORT_CONVERTERS: Final = {
     # A device returns 1000 as "1k"
     "rate": Converter(_require_rate, str, _normalize_rate),
     # The model has "0.5" where the running configuration has "0.50"
     "percent": Converter(_require_percent, _format_percent),
-    # "0000.5e00.5301" to "00:00:5e:00:53:01"
-    "colon_mac": Converter(lambda value: _group_mac(str(value), 2, ":"), lambda text: _group_mac(text, 4, ".")),
 }

@@ -23,6 +23,7 @@ from gitops_ctl.devices.drivers.iosxe.config.port_channels.data import (
     drop_copied_settings,
 )
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import copy_to_members
+from gitops_ctl.devices.drivers.iosxe.config.port_import import complete_switchports
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import read_secret_setting
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
@@ -33,6 +34,7 @@ from gitops_ctl.devices.drivers.iosxe.config.unknown_trunks import (
     require_known_trunks,
 )
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses, check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.drivers.iosxe.config.validation.links import read_links
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import DELETABLE, check_references
 from gitops_ctl.devices.yang.data.references import describe_deleted_in_use
@@ -84,6 +86,7 @@ class _IosXeDialect(Dialect):
     ) -> Iterator[ObjectDiagnostic]:
         yield from check_addresses(configuration, self)
         yield from check_routed_ports(configuration, profile)
+        yield from check_interfaces(configuration, profile)
         yield from check_members(configuration)
         yield from check_references(configuration, secret_pointers=secret_pointers)
 
@@ -112,6 +115,7 @@ class _IosXeDialect(Dialect):
 
     def finish_import(self, configuration: dict[str, Any], observed: ConfigNode) -> None:
         group_priorities(configuration)
+        complete_switchports(configuration, observed)
         mark_partial_lists(configuration)
         drop_copied_settings(configuration)
         add_deprecated_settings(configuration, observed)

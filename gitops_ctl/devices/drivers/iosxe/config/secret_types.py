@@ -4,7 +4,7 @@ from gitops_ctl.devices.access.secret_forms import CLEAR_TEXT
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.secret_types import SecretSetting
 
-_TYPE_LEAVES = ("encryption", "encryption-type", "enctype", "auth-type", "type", "key")
+_TYPE_LEAVES = ("encryption", "encryption-type", "enctype", "encrypt", "auth-type", "type", "key")
 
 
 def read_secret_setting(trail: Trail) -> SecretSetting:

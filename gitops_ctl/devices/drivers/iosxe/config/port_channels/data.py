@@ -70,9 +70,15 @@ def check_members(configuration: JsonObject) -> Iterator[ObjectDiagnostic]:
 
     first: dict[tuple[str, str], tuple[str, str]] = {}
     for member, channel in _list_members(configuration):
+        yield from _check_storm_control(member, channel)
         protocol = _PROTOCOLS.get(get_str(member.data, "port_channel_mode"))
-        for key, value in (("port_channel_mode", protocol), ("speed", member.data.get("speed"))):
-            if value is None:
+        settings = {
+            "port_channel_mode": protocol,
+            "speed": member.data.get("speed"),
+            "duplex": member.data.get("duplex"),
+        }
+        for key, value in settings.items():
+            if value in (None, "auto"):
                 continue
             other, expected = first.setdefault((channel.name, key), (member.name, str(value)))
             if str(value) != expected:
@@ -81,6 +87,19 @@ def check_members(configuration: JsonObject) -> Iterator[ObjectDiagnostic]:
                 yield ObjectDiagnostic(
                     ErrorCode.CONFIGURATION_INVALID, message, f"{member.pointer}/{key}", hint, "warning"
                 )
+
+
+def _check_storm_control(member: DeclaredPort, channel: DeclaredPort) -> Iterator[ObjectDiagnostic]:
+    own = member.data.get("storm_control")
+    shared = channel.data.get("storm_control")
+    if own and shared and own != shared:
+        message = (
+            f"storm_control of the member {member.name} differs from that of {channel.name}, which IOS copies to it"
+        )
+        hint = f"set storm_control only on {channel.name}"
+        yield ObjectDiagnostic(
+            ErrorCode.CONFIGURATION_INVALID, message, f"{member.pointer}/storm_control", hint, "warning"
+        )
 
 
 def check_member_edits(before: JsonObject, after: JsonObject) -> Iterator[ObjectDiagnostic]:

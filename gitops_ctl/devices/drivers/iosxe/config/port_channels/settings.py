@@ -54,4 +54,6 @@ EQUAL_BLOCKS: Final = (
 EQUAL_SETTINGS: Final = tuple(setting for block in EQUAL_BLOCKS for setting in block.settings)
 SHUTDOWN: Final = SharedBlock.from_setting(SharedSetting("shutdown", "shutdown", "false"))
 """It is copied too, but one member may be shut down alone."""
-COPIED_BLOCKS: Final = (*EQUAL_BLOCKS, SHUTDOWN)
+STORM_CONTROL: Final = SharedBlock.from_setting(SharedSetting("storm_control", "storm-control"))
+"""It is copied too, but some switches have it only on the members."""
+COPIED_BLOCKS: Final = (*EQUAL_BLOCKS, STORM_CONTROL, SHUTDOWN)

@@ -13,6 +13,7 @@ from gitops_ctl.devices.drivers.iosxe.config.port_channels.settings import (
     EQUAL_SETTINGS,
     LAYER_2,
     SHUTDOWN,
+    STORM_CONTROL,
     SWITCHPORT,
     SharedBlock,
     SharedSetting,
@@ -23,6 +24,7 @@ from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.values import normalize_value
 
 _INTERFACES: Final = "interface"
 _CHANNEL: Final = "Port-channel"
@@ -41,7 +43,7 @@ def copy_to_members(desired: ConfigNode) -> None:
     """
     for member, channel in _list_members(_find(desired, _INTERFACES)):
         is_routed = _read_setting(member, LAYER_2) == "false"
-        for block in EQUAL_BLOCKS:
+        for block in (*EQUAL_BLOCKS, STORM_CONTROL):
             if _find(member, block.path) is None and not (is_routed and block is SWITCHPORT):
                 _copy_path(channel, member, block.path.split("/"), member.pointer)
 
@@ -214,7 +216,7 @@ def _read_allowed(allowed: ConfigNode | None, base: frozenset[int]) -> frozenset
 
 def _describe(node: ConfigNode) -> str:
     children = (f"{node_id} {_describe(child)}" for node_id, child in node.children.items() if child.exists)
-    return node.value.strip() or " ".join(sorted(children)) or "true"
+    return normalize_value(node.schema, node.value) or " ".join(sorted(children)) or "true"
 
 
 def _build_path(port: ConfigNode, path: str) -> list[NodeId]:

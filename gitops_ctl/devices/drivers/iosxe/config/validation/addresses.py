@@ -100,7 +100,8 @@ def _check_mapping(mapping: JsonObject, steps: _Steps) -> Iterator[ObjectDiagnos
         yield _report(
             (*steps, "mac_address"), f"{str(mac)[:60]!r} is not a MAC address", "write it like 0000.5e00.5301"
         )
-    if steps[0] == "interfaces" and steps[-1] == "ipv4" and ("address" in mapping) != ("address_mask" in mapping):
+    is_address = steps[-1] == "ipv4" or "secondary_addresses" in steps
+    if steps[0] == "interfaces" and is_address and ("address" in mapping) != ("address_mask" in mapping):
         given, needed = ("address", "address_mask") if "address" in mapping else ("address_mask", "address")
         yield _report((*steps, given), f"needs {needed}", f"add {needed}")
     if steps[0] in _WITH_NETMASKS:

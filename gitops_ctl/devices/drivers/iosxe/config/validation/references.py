@@ -109,7 +109,11 @@ TARGETS: Final = (
     ReferenceTarget("flow monitor", ("flow.monitors.name",), r"flow_monitors\.name"),
     ReferenceTarget("flow exporter", ("flow.exporters.name",), r"flow\.monitors\.exporters"),
     ReferenceTarget("IPsec profile", ("crypto.ipsec_profiles.name",), r"tunnel_protection_ipsec_profile", ("default",)),
-    ReferenceTarget("tracked object", ("system.track_objects.number",), r"next_hops\.track_id|match\.track"),
+    ReferenceTarget(
+        "tracked object",
+        ("system.track_objects.number",),
+        r"next_hops\.track_id|match\.track|(groups|vrrp_v3)\.tracks\.object_id",
+    ),
 )
 DELETABLE: Final = (
     *(target for target in TARGETS if target.noun != "VLAN"),
