@@ -12519,7 +12519,10 @@ spec:
                           - BGP
                           - OSPF
                           - ISIS
+                          - EIGRP
                           - BFD
+                          - HSRP
+                          - VRRP
                           - LACP
                           - LLDP
                           - CDP
@@ -12529,7 +12532,7 @@ spec:
                           type: string
                         name:
                           description: A neighbor by its address, its ID or the local interface; an interface; a prefix; or
-                            an address to ping.
+                            a virtual or pinged address.
                           maxLength: 100
                           minLength: 1
                           pattern: ^[^\x00-\x20\x7f]+$
@@ -13457,7 +13460,8 @@ spec:
                     minimum: 0
                     type: integer
                   findings:
-                    description: The first 20 losses. With `Passed`, the expectations that were not met before the write either.
+                    description: The first 20 losses. With `Passed`, expectations that were unmet before too, and protocols
+                      without state.
                     items:
                       maxLength: 256
                       type: string
@@ -13748,7 +13752,10 @@ spec:
                           - BGP
                           - OSPF
                           - ISIS
+                          - EIGRP
                           - BFD
+                          - HSRP
+                          - VRRP
                           - LACP
                           - LLDP
                           - CDP
@@ -13758,7 +13765,7 @@ spec:
                           type: string
                         name:
                           description: A neighbor by its address, its ID or the local interface; an interface; a prefix; or
-                            an address to ping.
+                            a virtual or pinged address.
                           maxLength: 100
                           minLength: 1
                           pattern: ^[^\x00-\x20\x7f]+$
@@ -14686,7 +14693,8 @@ spec:
                     minimum: 0
                     type: integer
                   findings:
-                    description: The first 20 losses. With `Passed`, the expectations that were not met before the write either.
+                    description: The first 20 losses. With `Passed`, expectations that were unmet before too, and protocols
+                      without state.
                     items:
                       maxLength: 256
                       type: string
@@ -14973,7 +14981,10 @@ spec:
                           - BGP
                           - OSPF
                           - ISIS
+                          - EIGRP
                           - BFD
+                          - HSRP
+                          - VRRP
                           - LACP
                           - LLDP
                           - CDP
@@ -14983,7 +14994,7 @@ spec:
                           type: string
                         name:
                           description: A neighbor by its address, its ID or the local interface; an interface; a prefix; or
-                            an address to ping.
+                            a virtual or pinged address.
                           maxLength: 100
                           minLength: 1
                           pattern: ^[^\x00-\x20\x7f]+$
@@ -15920,7 +15931,8 @@ spec:
                     minimum: 0
                     type: integer
                   findings:
-                    description: The first 20 losses. With `Passed`, the expectations that were not met before the write either.
+                    description: The first 20 losses. With `Passed`, expectations that were unmet before too, and protocols
+                      without state.
                     items:
                       maxLength: 256
                       type: string

@@ -221,7 +221,10 @@ spec:
                           - BGP
                           - OSPF
                           - ISIS
+                          - EIGRP
                           - BFD
+                          - HSRP
+                          - VRRP
                           - LACP
                           - LLDP
                           - CDP
@@ -231,7 +234,7 @@ spec:
                           type: string
                         name:
                           description: A neighbor by its address, its ID or the local interface; an interface; a prefix; or
-                            an address to ping.
+                            a virtual or pinged address.
                           maxLength: 100
                           minLength: 1
                           pattern: ^[^\x00-\x20\x7f]+$
@@ -1159,7 +1162,8 @@ spec:
                     minimum: 0
                     type: integer
                   findings:
-                    description: The first 20 losses. With `Passed`, the expectations that were not met before the write either.
+                    description: The first 20 losses. With `Passed`, expectations that were unmet before too, and protocols
+                      without state.
                     items:
                       maxLength: 256
                       type: string

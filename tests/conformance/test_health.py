@@ -30,7 +30,7 @@ def test_the_filters_select_valid_state_that_holds_all_that_is_read(release):
     state = build_routed_state(has_lacp_state=release in ("17.15.1", "17.18.1"))
     state["cdp"][0] |= {"serial": "FOC0001", "addresses": ["192.0.2.1", "2001:db8::1"]}
     routes = [RouteQuery("", "0.0.0.0/0"), RouteQuery("", "10.1.0.0/16"), RouteQuery("guests", "10.2.0.0/16")]
-    filters = build_filters(routes)
+    filters = build_filters(routes, without=("eigrp-oper", "hsrp-oper", "vrrp-oper"))  # see test_operational.py
     trees = [
         tree
         for tree in build_operational_data(new_device("FOC1234") | state)

@@ -12,18 +12,20 @@ from gitops_ctl.devices.apps.model import AppStep, AppWorkload
 from gitops_ctl.devices.drivers.iosxe.apps.files import get_package_path
 from gitops_ctl.devices.drivers.iosxe.apps.hosting import build_delete_request, build_request
 from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
-from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.operational import health, queries
 from gitops_ctl.devices.model.apps import get_app_name
 from gitops_ctl.lab.simulators.gnoi import switch
 from gitops_ctl.lab.simulators.iosxe import app_hosting, models
 from gitops_ctl.lab.simulators.iosxe.netconf import OPERATIONAL_MODULES
 from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
 from tests.support.devices.access.apps import a_hosting, a_pod
+from tests.support.devices.config.network import build_campus_state
 from tools.conformance.libyang import LibyangValidator
 from tools.conformance.yang_copies import YangModules
 
 NEW = "17.18.03.0.5496.1776157760"
-MODULES = tuple(f"Cisco-IOS-XE-{name}" for name in (*OPERATIONAL_MODULES, "app-hosting-oper"))
+CAMPUS_MODULES = ("eigrp-oper", "hsrp-oper", "vrrp-oper")
+MODULES = tuple(f"Cisco-IOS-XE-{name}" for name in (*OPERATIONAL_MODULES, *CAMPUS_MODULES, "app-hosting-oper"))
 READS = (
     partial(queries.read_flash_file, path="flash:image.bin"),
     queries.read_connectivity,
@@ -161,3 +163,11 @@ def test_no_platform_offers_a_startup_datastore(release):
     hellos = list(release.glob("capability-*.xml"))
     assert hellos
     assert [file.name for file in hellos if "netconf:capability:startup" in file.read_text()] == []
+
+
+@pytest.mark.parametrize("model", CAMPUS_MODULES)
+def test_the_state_and_the_filter_of_a_campus_protocol_are_valid(validator, model):
+    (tree,) = models.build_operational_data(new_device("FOC1234") | build_campus_state(), roots={f"{model}-data"})
+    (subtree,) = (root for root in health.build_filters(()) if root.tag == tree.tag)
+    assert not validator.find_state_error(tree)
+    assert not validator.find_filter_error(subtree)

@@ -16,7 +16,9 @@ MAX_FINDINGS: Final = 20
 MAX_FINDING_LENGTH: Final = 256
 
 CheckMode = Literal["undo", "undo-fleet", "report", "skip"]
-EntryType = Literal["BGP", "OSPF", "ISIS", "BFD", "LACP", "LLDP", "CDP", "Interface", "Route", "Ping"]
+EntryType = Literal[
+    "BGP", "OSPF", "ISIS", "EIGRP", "BFD", "HSRP", "VRRP", "LACP", "LLDP", "CDP", "Interface", "Route", "Ping"
+]
 
 _Name = Annotated[str, Field(min_length=1, max_length=100, pattern=patterns.NO_SPACES)]
 _Finding = Annotated[str, Field(max_length=MAX_FINDING_LENGTH)]
@@ -28,7 +30,7 @@ class Expectation(Model):
     type: EntryType
     """The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must answer the device."""
     name: _Name
-    """A neighbor by its address, its ID or the local interface; an interface; a prefix; or an address to ping."""
+    """A neighbor by its address, its ID or the local interface; an interface; a prefix; or a virtual or pinged address."""
     vrf: _Name | None = None
     """VRF of a BGP neighbor, a route or a ping. Defaults to the global table."""
     min_prefixes: Annotated[int, Field(ge=1, le=100_000_000)] | None = None
@@ -88,6 +90,6 @@ class NetworkCheckResult(Model):
     compared: Count = 0
     """Number of neighbors, interfaces and routes that were up before the write."""
     findings: Annotated[tuple[_Finding, ...], Field(max_length=MAX_FINDINGS)] = ()
-    """The first 20 losses. With `Passed`, the expectations that were not met before the write either."""
+    """The first 20 losses. With `Passed`, expectations that were unmet before too, and protocols without state."""
     proven: Annotated[tuple[_Finding, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
     """The expectations that an earlier write has met. If one of them is down before a write, it does not block it."""

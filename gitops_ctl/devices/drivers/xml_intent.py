@@ -71,7 +71,7 @@ class XmlIntent(NetworkIntent, ABC):
     def list_conditions(self, entry: HealthEntry) -> set[str]:
         conditions = dict(self._check_protocol(entry))
         # A port stays when its settings go, and a router then no longer lists it. Only its routing is meant to end.
-        if entry.type in ("OSPF", "ISIS", "BFD") or not is_physical_port(entry.interface):
+        if entry.type in ("OSPF", "ISIS", "EIGRP", "BFD") or not is_physical_port(entry.interface):
             conditions["interface exists"] = entry.interface in self.ports
         return {name for name, holds in conditions.items() if holds}
 

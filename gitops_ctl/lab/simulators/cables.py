@@ -1,7 +1,7 @@
 """Cables between simulated switches and routers, with CDP, LLDP, pings and IPv4 BGP between the two ends.
 
 A BGP session is established only while both configurations agree, and follows a change at once. Addresses in a VRF are
-ignored.
+ignored. Between switches, `iosxe.peering` adds HSRP, VRRP and EIGRP.
 """
 
 from collections.abc import Iterator
@@ -61,6 +61,9 @@ def connect_devices(device: Device, port: str, other: Device, other_port: str, *
         if not isinstance(near.network, _Cables):
             near.network = _Cables(near, has_cdp and isinstance(near, SimulatedSwitch))
         near.network.cables.append(cable)
+    if isinstance(device, SimulatedSwitch) and isinstance(other, SimulatedSwitch):
+        device.far_ends[port] = (other, other_port)
+        other.far_ends[other_port] = (device, port)
 
 
 @dataclass(slots=True)

@@ -161,12 +161,8 @@ def follow_router_links(state: State, config: etree._Element) -> State:
 
 def follow_switch_links(state: State, native: Tree) -> State:
     """Return a switch's operational state with its interfaces and neighbors adjusted to its configuration."""
-    sections = dict(native.get("interface", {}))
-    subinterfaces = get_node(sections.pop("Port-channel-subinterface", {}), "Port-channel") or {}
     settings = {
-        kind + entry["name"]: _read_switch_interface(native, kind, entry)
-        for kind, entries in (*sections.items(), ("Port-channel", subinterfaces))
-        for entry in entries.values()
+        name: _read_switch_interface(native, name, entry) for name, entry in index_switch_interfaces(native).items()
     }
     state = _Links(state, settings).build_state()
     members = [
@@ -178,14 +174,38 @@ def follow_switch_links(state: State, native: Tree) -> State:
     return {"lacp": members} | state if members else state
 
 
-def _read_switch_interface(native: Tree, kind: str, entry: Tree) -> _Settings:
+def index_switch_interfaces(native: Tree) -> dict[str, Tree]:
+    """Return the settings of a switch's interfaces by their full names."""
+    sections = dict(native.get("interface", {}))
+    subinterfaces = get_node(sections.pop("Port-channel-subinterface", {}), "Port-channel") or {}
+    return {
+        kind + entry["name"]: entry
+        for kind, entries in (*sections.items(), ("Port-channel", subinterfaces))
+        for entry in entries.values()
+    }
+
+
+def list_carried_vlans(native: Tree, port: str) -> set[str]:
+    """Return the VLANs of a switch that a port or its port channel carries, under names such as `Vlan10`."""
+    interfaces = index_switch_interfaces(native)
+    if number := get_node(interfaces, port, "channel-group", "number"):
+        port = f"Port-channel{number}"
+    if port not in interfaces:
+        return set()
+    allowed = _read_switch_interface(native, port, interfaces[port]).gateways
+    vlans = (get_node(native, "vlan", "vlan-list") or {}).values()
+    existing = {"Vlan1", *(f"Vlan{vlan['id']}" for vlan in vlans if "shutdown" not in vlan)}
+    return existing if _EVERY_VLAN in allowed else existing.intersection(allowed)
+
+
+def _read_switch_interface(native: Tree, interface: str, entry: Tree) -> _Settings:
     number, vlan = get_node(entry, "channel-group", "number"), get_node(native, "vlan", "vlan-list", (entry["name"],))
     names = get_node(entry, "source", "template", "template-name") or ()
     templates = (get_node(native, "template", "template_details", name, "switchport") for name in names)
     port: Tree = get_node(entry, "switchport-config", "switchport") or next(filter(None, templates), {})
     return _Settings(
         is_shut="shutdown" in entry,
-        is_held_down=kind == "Vlan" and entry["name"] != "1" and (vlan is None or "shutdown" in vlan),
+        is_held_down=interface.startswith("Vlan") and entry["name"] != "1" and (vlan is None or "shutdown" in vlan),
         is_held_up=entry.get("autostate") == "false",
         is_suspended=is_suspended(native, entry),
         bundle=f"Port-channel{number}" if number else "",

@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Final
 
 from gitops_ctl.api.cisco.network_checks import MAX_SETTLE_S, Expectation
+from gitops_ctl.devices.access.operational.gateway_groups import GATEWAY_TYPES, has_lost_peer
 from gitops_ctl.devices.access.operational.health import (
     SHUT_BY_NEIGHBOR,
     STANDBY,
@@ -26,7 +27,9 @@ from gitops_ctl.devices.model.interfaces import is_same_interface
 LINK_SETTLE_S: Final = 10
 """The shortest wait before a check. A port that the change breaks is down by then."""
 _TIMER_MARGIN_S: Final = 5
-ROUTING_TYPES: Final = ("BGP", "OSPF", "ISIS", "BFD")
+ROUTING_TYPES: Final = ("BGP", "OSPF", "ISIS", "EIGRP", "BFD", *GATEWAY_TYPES)
+_TIMER_TYPES: Final = ("OSPF", "EIGRP", *GATEWAY_TYPES)
+"""The protocols in which a new timer applies without a new session."""
 
 
 def compute_settle_s(before: Iterable[HealthEntry], impact: ChangeImpact) -> int:
@@ -37,7 +40,7 @@ def compute_settle_s(before: Iterable[HealthEntry], impact: ChangeImpact) -> int
     if impact.is_harmless:
         return 0
     timers = [
-        max(entry.hold_s, impact.hold_s) if entry.type == "OSPF" else entry.hold_s
+        max(entry.hold_s, impact.hold_s) if entry.type in _TIMER_TYPES else entry.hold_s
         for entry in before
         # LACP runs on one cable, so only the settings of that port can silence it.
         if entry.is_up and (entry.type != "LACP" or entry.interface in impact.interfaces)
@@ -74,7 +77,7 @@ class NetworkComparison:
         self.before, self.after, self._impact, self._excuses = before, after, impact, excuses
         self._now = {entry.key: entry for entry in after.entries}
         self._changed = [(old, new) for old in before.entries if old.is_up and (new := self._now.get(old.key)) != old]
-        down = [old for old, new in self._changed if new is None or not new.is_up]
+        down = [old for old, new in self._changed if new is None or not new.is_up or has_lost_peer(old, new)]
         self.excused = {entry for entry in down if self._is_ended(entry) or self._is_explained(entry)}
         # BFD watches a neighbor only for as long as a routing protocol asks for that.
         addresses = {entry.address for entry in self.excused if not excuses.is_ignored(entry)} - {""}
@@ -117,6 +120,10 @@ class NetworkComparison:
                 return any(
                     new.address == old.address != "" and new.family == old.family for new in self._list_up_beside(old)
                 )
+            case "EIGRP":  # the same neighbor, after both ends have got another subnet or AS
+                return _count_on_link(old, self.after) >= _count_on_link(old, self.before)
+            case "HSRP" | "VRRP":
+                return old.interface in self._excused_interfaces
             case "ISIS":
                 # A level may go if the other stays, and either this change says so or it leaves IS-IS alone.
                 has_other_level = any(new.name == old.name for new in self._list_up_beside(old))
@@ -154,6 +161,15 @@ class NetworkComparison:
             yield f"{old.label}: {old.received} {old.family} prefixes received, now none"
         if old.sent and not new.sent and not self._excuses.is_ignored(old) and old.sent > self.withdrawn:
             yield f"{old.label}: {old.sent} {old.family} prefixes sent, now none"
+
+
+def _count_on_link(neighbor: HealthEntry, state: NetworkState) -> int:
+    """Count the live neighbors that have the protocol, interface, VRF and IP version of this one."""
+
+    def identify_link(entry: HealthEntry) -> tuple[object, ...]:
+        return entry.type, entry.interface, entry.vrf, ":" in entry.address
+
+    return sum(entry.is_up and identify_link(entry) == identify_link(neighbor) for entry in state.entries)
 
 
 def is_ignored(entry: HealthEntry, names: Sequence[str]) -> bool:

@@ -20,24 +20,30 @@ ERROR_DISABLED: Final = "error-disabled"
 """The state of a port that the device has turned off, such as by BPDU guard."""
 STANDBY: Final = "standby"
 """The state of a member that its bundle holds in reserve."""
+NOT_REPORTED: Final = "not reported"
+"""The state of an entry that stands for a whole protocol, which is configured but missing from the device's state."""
 
 
 class HealthEntry(NamedTuple):
-    """One neighbor, interface, member of a port channel, route, or target of a ping.
+    """One neighbor, HSRP or VRRP group, interface, member of a port channel, route, or target of a ping.
 
     Attributes:
-        name: the neighbor's ID in its protocol, the interface, the port channel, or the prefix.
+        name: the neighbor's ID in its protocol, the virtual address, the interface, the port channel, or the prefix.
         state: in the protocol's words.
         interface: the full name of the local interface, if the protocol reports one.
         vrf: empty for the global table.
-        family: tells several sessions with one neighbor apart: an address family, a version, a level or a source.
-        address, local_address: of the neighbor, and of the interface.
+        family: tells several sessions with one neighbor apart: an address family, a version, a level, an AS or a source.
+        process: the routing process, or the number of the group.
+        address, local_address: of the neighbor or the router that a group hears, and of the interface.
         hold_s: the longest time for which the entry stays up after the neighbor has fallen silent.
         received, sent: the numbers of prefixes now, if the protocol has them. Never a count since the session began.
         lacks_count: the device was asked for `sent` and gave no number, so that is an estimate.
         is_edge: a host, or a port without a switch or router behind it. People unplug those at any time.
         reports_errors: the device would show it if it had disabled the port for an error.
         serial, announced_addresses: what a CDP or LLDP neighbor says about itself.
+        is_active: the device is the group's active router or master.
+        preempt_priority: the priority of a VRRP group, or 0 if it does not preempt.
+        has_preempted: a VRRP master says that it got its role by its priority.
     """
 
     type: EntryType
@@ -58,6 +64,9 @@ class HealthEntry(NamedTuple):
     lacks_count: bool = False
     serial: str = ""
     announced_addresses: tuple[str, ...] = ()
+    is_active: bool = False
+    preempt_priority: int = 0
+    has_preempted: bool = False
 
     @property
     def key(self) -> tuple[str, ...]:

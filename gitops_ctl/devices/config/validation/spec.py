@@ -52,7 +52,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
         check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning", validator=_VALIDATOR)
     )
     if (checks := config.spec.checks) is not None:
-        diagnostics += _check_expectations(checks.expect)
+        diagnostics += _check_expectations(checks.expect, document.id.kind)
         diagnostics += _check_group(checks.group, config.metadata.name)
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.
@@ -83,11 +83,14 @@ def _find_nulls(document: Document) -> Iterator[ObjectDiagnostic]:
             )
 
 
-def _check_expectations(expectations: Sequence[Expectation]) -> Iterator[ObjectDiagnostic]:
+def _check_expectations(expectations: Sequence[Expectation], config_kind: str) -> Iterator[ObjectDiagnostic]:
     pings = 0
     for position, expected in enumerate(expectations):
         kind, name = expected.type, expected.name
         pointer = f"/spec/checks/expect/{position}"
+        if config_kind == "IOSXRConfig" and kind in ("EIGRP", "HSRP", "VRRP"):
+            message = f"the state of {kind} is not read on IOS XR"
+            yield ObjectDiagnostic(ErrorCode.RULE, message, f"{pointer}/type", "remove this expectation")
         if kind == "Ping" and (pings := pings + 1) == MAX_PINGS + 1:
             message = f"a device takes at most {MAX_PINGS} pings"
             yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, "remove this ping and those after it")

@@ -80,6 +80,8 @@ def _list_network_losses(before: DeviceSnapshot, after: DeviceSnapshot, ignore: 
     # The check excuses a port that a change shuts down, but a release must shut down none.
     now = [entry._replace(state="administratively down") if entry.state == SHUT else entry for entry in after.entries]
     entries = _mark_silent_uplinks(before)
+    # A reload starts a new VRRP election, which a former backup may win. A master hears no peer.
+    entries = [entry._replace(address="") if entry.type == "VRRP" else entry for entry in entries]
     unplugged = _find_unplugged_hosts(entries, now)
     comparison = NetworkComparison(
         NetworkState(entries, intent),

@@ -15,14 +15,16 @@ sources:
 from collections.abc import Callable, Collection
 from datetime import UTC, datetime
 from functools import partial
-from ipaddress import IPv4Address
 from typing import Any
 
 from lxml import etree
 
 from gitops_ctl.lab.simulators.iosxe import flash
+from gitops_ctl.lab.simulators.iosxe.protocol_models import PROTOCOLS
+from gitops_ctl.lab.simulators.iosxe.xml_builder import CISCO, XmlBuilder
 
-CISCO = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
+__all__ = ["CISCO", "build_configuration", "build_operational_data", "list_rommon", "sum_reserved"]
+
 _STATES = {
     "committed": "provisioned-committed",
     "active": "provisioned-uncommitted",
@@ -64,7 +66,7 @@ def build_operational_data(
     if device.get("iox") or device["apps"]:
         builders["app-hosting-oper-data"] = partial(_build_apps, device)
     # A device omits the container of a protocol that it does not run.
-    builders |= {name: partial(build, device[key]) for name, (key, build) in _PROTOCOLS.items() if device.get(key)}
+    builders |= {name: partial(build, device[key]) for name, (key, build) in PROTOCOLS.items() if device.get(key)}
     return [build() for name, build in builders.items() if roots is None or name in roots]
 
 
@@ -74,36 +76,8 @@ def build_configuration(device: dict[str, Any], text: str) -> list[etree._Elemen
     return trees + ([_build_app_configuration(device)] if any(app["configured"] for app in device["apps"]) else [])
 
 
-class _XmlBuilder:
-    """Builds an XML tree whose elements are all in the namespace of one YANG model."""
-
-    def __init__(self, model: str, name: str, *, prefix: str = CISCO) -> None:
-        self._namespace = prefix + model
-        self.root = etree.fromstring(f'<{name} xmlns="{self._namespace}"/>')
-
-    def add_child(self, parent: etree._Element, name: str, text: object = None) -> etree._Element:
-        element = etree.SubElement(parent, f"{{{self._namespace}}}{name}")
-        if text is not None:
-            element.text = str(text)
-        return element
-
-    def add_path(self, parent: etree._Element, path: str, **fields: object) -> etree._Element:
-        """Add a nested element for each `/`-separated name in `path`, and return the innermost.
-
-        `fields` become its leaves, with `_` in a name written as `-`.
-        """
-        for name in path.split("/"):
-            parent = self.add_child(parent, name)
-        self.add_leaves(parent, **fields)
-        return parent
-
-    def add_leaves(self, parent: etree._Element, **fields: object) -> None:
-        for name, value in fields.items():
-            self.add_child(parent, name.replace("_", "-"), value)
-
-
 def _build_interfaces(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("interfaces-oper", "interfaces")
+    xml = XmlBuilder("interfaces-oper", "interfaces")
     for record in device["interfaces"]:
         entry = xml.add_child(xml.root, "interface")
         state = "if-oper-state-ready" if record["oper"] == "up" else "if-oper-state-no-pass"
@@ -119,7 +93,7 @@ def _build_interfaces(device: dict[str, Any]) -> etree._Element:
 
 
 def _build_cdp(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("cdp-oper", "cdp-neighbor-details")
+    xml = XmlBuilder("cdp-oper", "cdp-neighbor-details")
     for number, record in enumerate(device["cdp"], start=1):
         entry = xml.add_child(xml.root, "cdp-neighbor-detail")
         xml.add_leaves(entry, device_id=number, device_name=record["id"], local_intf_name=record["interface"])
@@ -134,7 +108,7 @@ def _build_cdp(device: dict[str, Any]) -> etree._Element:
 
 
 def _build_lldp(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("lldp-oper", "lldp-entries")
+    xml = XmlBuilder("lldp-oper", "lldp-entries")
     for record in device["lldp"]:
         details = xml.add_child(xml.root, "lldp-intf-details")
         xml.add_leaves(details, if_name=record["interface"])
@@ -147,129 +121,13 @@ def _build_lldp(device: dict[str, Any]) -> etree._Element:
     return xml.root
 
 
-def _build_bgp(records: list[dict[str, Any]]) -> etree._Element:
-    xml = _XmlBuilder("bgp-oper", "bgp-state-data")
-    neighbors = xml.add_child(xml.root, "neighbors")
-    for record in records:
-        keys = {"afi_safi": record.get("family", "ipv4-unicast"), "vrf_name": record.get("vrf", "default")}
-        entry = xml.add_path(neighbors, "neighbor", **keys, neighbor_id=record["id"])
-        xml.add_leaves(entry, session_state=f"fsm-{record['state']}")
-        xml.add_path(entry, "negotiated-keepalive-timers", hold_time=record["holdS"])
-        activity = xml.add_child(entry, "prefix-activity")
-        for direction in ("sent", "received"):
-            xml.add_path(activity, direction, current_prefixes=record[direction])
-    return xml.root
-
-
-def _build_ospf(records: list[dict[str, Any]]) -> etree._Element:
-    """Build the operational data of OSPFv2 and OSPFv3 neighbors.
-
-    Each record is the only neighbor of its interface. The global table has no name (nautobot-testsuite).
-    """
-    xml = _XmlBuilder("ospf-oper", "ospf-oper-data")
-    area = xml.add_path(xml.add_path(xml.root, "ospfv2-instance", instance_id=1, vrf_name=""), "ospfv2-area", area_id=0)
-    table = xml.add_path(
-        xml.add_path(xml.root, "ospfv3-router", process_id=1), "ospfv3-afi", af="ospfv3-address-family-ipv6", vrf=""
-    )
-    ipv6_area = xml.add_path(table, "ospfv3-area", area_id=0)
-    for record in records:
-        local = {"name": record["interface"], "dead_interval": record["holdS"]}
-        if ":" in record["address"]:
-            entry = xml.add_path(xml.add_path(ipv6_area, "ospfv3-intf", **local), "ospfv3-nbr", nbr_id=record["id"])
-            xml.add_leaves(entry, address=record["address"], nbr_state=record["state"])
-        else:
-            interface, number = xml.add_path(area, "ospfv2-interface", **local), int(IPv4Address(record["id"]))
-            entry = xml.add_path(interface, "ospfv2-neighbor", nbr_id=number)
-            xml.add_leaves(entry, address=record["address"], state=f"ospf-nbr-{record['state']}")
-    return xml.root
-
-
-def _build_isis(records: list[dict[str, Any]]) -> etree._Element:
-    xml = _XmlBuilder("isis-oper", "isis-oper-data")
-    instance = xml.add_path(xml.root, "isis-instance", tag="core")
-    for record in records:
-        level = record.get("level", "isis-level-2")
-        keys = {"system_id": record["id"], "level": level, "if_name": record["interface"]}
-        entry = xml.add_path(instance, "isis-neighbor", **keys, ipv4_address=record["address"])
-        xml.add_leaves(entry, state=f"isis-adj-{record['state']}", holdtime=record["holdS"])
-    return xml.root
-
-
-def _build_bfd(records: list[dict[str, Any]]) -> etree._Element:
-    xml = _XmlBuilder("bfd-oper", "bfd-state")
-    sessions = xml.add_child(xml.root, "sessions")
-    direct, multihop = (xml.add_path(sessions, "session", type=kind) for kind in ("ipv4", "ipv4-multihop"))
-    parents = {"bfd-nbr": direct, "bfd-mhop-nbr": multihop, "bfd-mhop-vrf-nbr": multihop}
-    lists = {kind: xml.add_child(session, f"{kind}s") for kind, session in parents.items()}
-    for record in records:
-        keys = {name: record[name] for name in ("ip", "interface", "vrf", "src-ip") if name in record}
-        kind = "bfd-nbr" if "interface" in keys else "bfd-mhop-vrf-nbr" if "vrf" in keys else "bfd-mhop-nbr"
-        xml.add_path(lists[kind], kind, **keys, state=record["state"])
-    return xml.root
-
-
-def _build_lacp(records: list[dict[str, Any]]) -> etree._Element:
-    """Build the operational data of LACP port channels and their members.
-
-    A member that is down has a partner of zeros (nautobot-testsuite). Before 17.15 it has no `state`.
-    """
-    xml = _XmlBuilder("lacp-oper", "lag-oper-data")
-    numbers = dict.fromkeys(record.get("channel", 1) for record in records)
-    channels = {number: xml.add_path(xml.root, "lacp-port-channel", channel_group=number) for number in numbers}
-    for record in records:
-        channel = channels[record.get("channel", 1)]
-        entry = xml.add_path(channel, "lacp-member-state", if_name=record["interface"], partner_id=record["partner"])
-        if "state" in record:
-            xml.add_leaves(entry, state=f"lacp-{record['state']}")
-    return xml.root
-
-
-def _build_routes(prefixes: dict[str, list[str]]) -> etree._Element:
-    xml = _XmlBuilder("ietf-routing", "routing-state", prefix="urn:ietf:params:xml:ns:yang:")
-    for vrf, listed in prefixes.items():
-        instance = xml.add_path(xml.root, "routing-instance", name=vrf)
-        routes = xml.add_child(xml.add_path(instance, "ribs/rib", name="ipv4-default", address_family="ipv4"), "routes")
-        for prefix in listed:
-            route = xml.add_path(routes, "route", destination_prefix=prefix, source_protocol="static")
-            xml.add_path(route, "next-hop", next_hop_address="192.0.2.1")
-    return xml.root
-
-
-def _build_pings(jobs: list[dict[str, Any]]) -> etree._Element:
-    """Build the operational data of ping jobs, with each echo's result once the job is done.
-
-    A reachable target loses only the first echo, to ARP. Each lost echo takes two seconds.
-    """
-    xml = _XmlBuilder("livetools-oper", "livetools-oper-data")
-    for job in jobs:
-        lost = 1 if job["isAnswered"] else job["echoes"]
-        is_done = job["ageS"] >= 2 * lost
-        result = xml.add_path(xml.root, "ip-ping-result", job_id=job["id"], error="ip-ping-no-err")
-        xml.add_path(result, "job-info", status="job-completed" if is_done else "job-in-progress")
-        echoes = xml.add_child(result, "resp-info")
-        for number in range(job["echoes"] if is_done else 0):
-            xml.add_path(echoes, "echo-info", seq_num=number, status="echo-failed" if number < lost else "echo-success")
-    return xml.root
-
-
-_PROTOCOLS: dict[str, tuple[str, Callable[[Any], etree._Element]]] = {
-    "bgp-state-data": ("bgp", _build_bgp),
-    "ospf-oper-data": ("ospf", _build_ospf),
-    "isis-oper-data": ("isis", _build_isis),
-    "bfd-state": ("bfd", _build_bfd),
-    "lag-oper-data": ("lacp", _build_lacp),
-    "routing-state": ("routes", _build_routes),
-    "livetools-oper-data": ("pings", _build_pings),
-}
-
-
 def _list_members(device: dict[str, Any]) -> list[dict[str, Any]]:
     """Return the additional stack members that have joined."""
     return [member for member in device.get("members", ()) if member["joinsAt"] is None]
 
 
 def _build_install(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("install-oper", "install-oper-data")
+    xml = XmlBuilder("install-oper", "install-oper-data")
     locations = [(1, slot, _list_packages(device, slot)) for slot, _ in enumerate(device["supervisors"])]
     # Each stack member has its own location (nautobot-upgrades).
     locations += [(member["number"], 0, _list_member_packages(device, member)) for member in _list_members(device)]
@@ -302,7 +160,7 @@ def _build_install(device: dict[str, Any]) -> etree._Element:
     return xml.root
 
 
-def _add_image_files(xml: _XmlBuilder, location: etree._Element, device: dict[str, Any]) -> None:
+def _add_image_files(xml: XmlBuilder, location: etree._Element, device: dict[str, Any]) -> None:
     """List each image on flash with its version (live-data). No capture has an image that was never added."""
     for name, file in device.get("files", {}).items():
         if header := file.get("header"):
@@ -313,7 +171,7 @@ def _add_image_files(xml: _XmlBuilder, location: etree._Element, device: dict[st
             xml.add_leaves(entry, cisco_image_name=header.get("name", name), pkg_action="install-package-action-none")
 
 
-def _add_version(xml: _XmlBuilder, location: etree._Element, name: str, *, state: str, file: str) -> None:
+def _add_version(xml: XmlBuilder, location: etree._Element, name: str, *, state: str, file: str) -> None:
     version, _, extension = name.rpartition(".")
     entry = xml.add_child(location, "install-version-info")
     xml.add_leaves(
@@ -369,7 +227,7 @@ def _get_version_state(device: dict[str, Any], package: dict[str, Any]) -> str:
 
 
 def _build_filesystems(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("platform-software-oper", "cisco-platform-software")
+    xml = XmlBuilder("platform-software-oper", "cisco-platform-software")
     for slot, supervisor in enumerate(device["supervisors"]):
         location = xml.add_child(xml.root, "q-filesystem")
         # Chassis -1, where install-oper says 1; the flash of a further member is named like flash-2: (nautobot-upgrades).
@@ -387,7 +245,7 @@ def _build_filesystems(device: dict[str, Any]) -> etree._Element:
     return xml.root
 
 
-def _add_files(xml: _XmlBuilder, partition: etree._Element, device: dict[str, Any], files: dict[str, Any]) -> None:
+def _add_files(xml: XmlBuilder, partition: etree._Element, device: dict[str, Any], files: dict[str, Any]) -> None:
     """Add `files` and `packages.conf` to the XML of a flash partition.
 
     Paths start with the mount point (cisco-virtual-kubelet, swim/flash.json).
@@ -400,7 +258,7 @@ def _add_files(xml: _XmlBuilder, partition: etree._Element, device: dict[str, An
 
 
 def _build_hardware(device: dict[str, Any], now: float) -> etree._Element:
-    xml = _XmlBuilder("device-hardware-oper", "device-hardware-data")
+    xml = XmlBuilder("device-hardware-oper", "device-hardware-data")
     hardware = xml.add_child(xml.root, "device-hardware")
     unsaved = str(device["runningConfig"] != device["startupConfig"] or device.get("unsavedApps", False)).lower()
     system = xml.add_path(hardware, "device-system-data", current_time=_format_time(device, now))
@@ -436,7 +294,7 @@ def list_rommon(device: dict[str, Any]) -> dict[int, dict[str, str]]:
 
 
 def _build_apps(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("app-hosting-oper", "app-hosting-oper-data")
+    xml = XmlBuilder("app-hosting-oper", "app-hosting-oper-data")
     for number, app in enumerate(device["apps"], start=10):
         if app["state"]:
             entry = xml.add_child(xml.root, "app")
@@ -456,7 +314,7 @@ def _build_apps(device: dict[str, Any]) -> etree._Element:
     return xml.root
 
 
-def _add_iox(xml: _XmlBuilder, device: dict[str, Any]) -> None:
+def _add_iox(xml: XmlBuilder, device: dict[str, Any]) -> None:
     """Add to the operational data the resources of app hosting (IOx), its last failure, and whether it is enabled.
 
     The names are those of a capture (cisco-virtual-kubelet, tests/yang/operational/app-host-data.xml).
@@ -485,7 +343,7 @@ def sum_reserved(device: dict[str, Any], resource: str) -> int:
 
 
 def _build_app_configuration(device: dict[str, Any]) -> etree._Element:
-    xml = _XmlBuilder("app-hosting-cfg", "app-hosting-cfg-data")
+    xml = XmlBuilder("app-hosting-cfg", "app-hosting-cfg-data")
     apps = xml.add_child(xml.root, "apps")
     for app in device["apps"]:
         if app.get("config"):

@@ -21,6 +21,7 @@ from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, r
 from gitops_ctl.lab.simulators.iosxe.etherchannel import copy_to_members
 from gitops_ctl.lab.simulators.iosxe.ios import IosState, check_commands, check_users, estimate_seconds, starts_sync
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
+from gitops_ctl.lab.simulators.iosxe.peering import CabledSwitch, observe_peering
 from gitops_ctl.lab.simulators.iosxe.release_change import convert_configuration
 from gitops_ctl.lab.simulators.iosxe.state import advance_time, new_device
 from gitops_ctl.lab.simulators.links import follow_switch_links
@@ -189,6 +190,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         clock = clock or SystemClock()
         super().__init__(name, SwitchDatastores({}, clock), capabilities, clock)
         self.platform = platform
+        self.far_ends: dict[str, tuple[CabledSwitch, str]] = {}
         self.management = management
         device = new_device(serial)
         if not device["running"].startswith(f"{release}."):
@@ -307,6 +309,10 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
 
     def observe(self) -> dict[str, Any]:
         self.advance_software()
+        return observe_peering(self) | self.observe_links()
+
+    def observe_links(self) -> dict[str, Any]:
+        """Return the state without HSRP, VRRP and EIGRP. It takes no lock, so that a neighbor can call it."""
         return follow_switch_links(super().observe(), self.peek_running().get("native", {}))
 
     def is_reachable(self) -> bool:

@@ -16,6 +16,28 @@ def a_bgp_session(address=PEER, state="established", **members):
     return {"id": address, "state": state, "holdS": 180, "sent": 1, "received": 12, **members}
 
 
+def an_hsrp_group(state="active", **members):
+    return {"interface": "Vl10", "group": 10, "virtual": "10.1.10.1", "state": state, **members}
+
+
+def a_vrrp_group(state="backup", **members):
+    defaults = {"master": "10.1.10.3", "priority": 100, "intervalMs": 1000}
+    return an_hsrp_group(state) | defaults | members
+
+
+def an_eigrp_instance(*neighbors, vrf="", **members):
+    return {"as": 100, "vrf": vrf, "interfaces": [{"name": UPLINK, "holdS": 15, "neighbors": neighbors, **members}]}
+
+
+def build_campus_state():
+    """Return the keys of `operational` for HSRP, VRRP and EIGRP."""
+    return {
+        "hsrp": [an_hsrp_group(active="10.1.10.2", standby="10.1.10.3"), an_hsrp_group("init", interface="Vlan20")],
+        "vrrp": [a_vrrp_group(), a_vrrp_group("master", virtual="FE80::1", master="FE80::2", reason="preempt")],
+        "eigrp": [an_eigrp_instance(PEER), an_eigrp_instance("FE80::2", vrf="guests") | {"family": "ipv6"}],
+    }
+
+
 def build_routed_state(*, has_lacp_state=True):
     """Return the keys of a simulator's `operational`."""
     member = {"interface": SECOND_UPLINK, "partner": "00:00:5e:00:53:01"} | (

@@ -20,7 +20,7 @@ from gitops_ctl.devices.access.operational.compare import (
     find_unmet,
     is_ignored,
 )
-from gitops_ctl.devices.access.operational.health import ChangeImpact
+from gitops_ctl.devices.access.operational.health import NOT_REPORTED, ChangeImpact
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
@@ -101,7 +101,12 @@ class NetworkCheck:
         if losses := list(map(self.hide_secrets, losses)):
             self._record("Degraded", losses)
             return TransactionReason.NETWORK_DEGRADED, format_list(losses)
-        self._record("Passed", list(unmet.values()), proven=tuple(states))
+        unchecked = [
+            f"{entry.type} is not checked: it is configured, but the device reports no state for it"
+            for entry in reading.value.entries
+            if entry.state == NOT_REPORTED
+        ]
+        self._record("Passed", [*unmet.values(), *unchecked], proven=tuple(states))
         return None
 
     def _list_uncounted(self, after: NetworkState) -> tuple[str, ...]:
@@ -120,7 +125,7 @@ class NetworkCheck:
         """Compare the network before and after the write, excusing losses that a managed neighbor caused on purpose."""
         excuses = LossExcuses(is_ignored=lambda entry: is_ignored(entry, self.settings.ignore))
         comparison = NetworkComparison(self._before, after, self.impact, excuses)
-        if comparison.lost and self.neighbors and (ended := await self.neighbors.find_ended(comparison.lost)):
+        if comparison.lost and self.neighbors and (ended := await self.neighbors.find_ended(comparison.lost, after)):
             return NetworkComparison(self._before, after, self.impact, replace(excuses, is_ended=ended.__contains__))
         return comparison
 

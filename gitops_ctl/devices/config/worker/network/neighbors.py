@@ -18,6 +18,11 @@ from gitops_ctl.devices.access.operational.compare import ROUTING_TYPES, LossExc
 from gitops_ctl.devices.access.operational.discovery import (
     get_announcement,
 )
+from gitops_ctl.devices.access.operational.gateway_groups import (
+    list_active_on_both,
+    list_peer_groups,
+    takes_address_of_peer,
+)
 from gitops_ctl.devices.access.operational.health import SHUT, ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.access.operational.model import DeviceReading
@@ -68,8 +73,11 @@ class ManagedNeighbors:
     def _is_watched(self, entry: HealthEntry) -> bool:
         return entry.is_up and entry.type in ROUTING_TYPES and not is_ignored(entry, self._ignore)
 
-    async def find_ended(self, lost: Sequence[HealthEntry]) -> set[HealthEntry]:
-        """Return those of the device's losses that somebody has caused on purpose on a neighbor, such as by `shutdown`."""
+    async def find_ended(self, lost: Sequence[HealthEntry], after: NetworkState) -> set[HealthEntry]:
+        """Return those of the device's losses that somebody has caused on purpose on a neighbor, such as by `shutdown`.
+
+        `after` is the device's state now. A virtual address that gives way to that of a neighbor is returned too.
+        """
         shared = {name: self._select_shared(name, lost) for name in filter(self._is_untouched, self._before)}
         readings: Mapping[str, DeviceReading[NetworkState]] = {}
         try:
@@ -78,7 +86,7 @@ class ManagedNeighbors:
                 readings = await self._read_all([name for name, entries in shared.items() if entries])
         except TimeoutError:
             log.info("no neighbor explained a loss in time", device=self._device.name)
-        ended: set[HealthEntry] = set()
+        ended = {entry for entry in lost for peer in self._before.values() if takes_address_of_peer(entry, after, peer)}
         for name in (name for name, reading in readings.items() if reading.is_complete):
             far = Counter(entry.type for entry in self._list_far_ends_shut(self._before[name], readings[name].value))
             near = Counter(entry.type for entry in shared[name])
@@ -102,7 +110,7 @@ class ManagedNeighbors:
             entry
             for entry in before.entries
             if entry.is_up
-            and (entry.type == "Interface" or entry.address in addresses)
+            and (entry.type == "Interface" or entry.address in addresses or list_peer_groups(entry, before, self._own))
             and (
                 _runs_over(entry, shut, before)
                 or (entry.type != "Interface" and after.intent.ends(entry, before.intent))
@@ -134,11 +142,14 @@ class ManagedNeighbors:
         failed = self._list_failed_ports(before, after)
         is_near_change = any(map(self._is_busy, self._find_devices(before.entries)))
 
+        def shares_group(entry: HealthEntry) -> bool:
+            return any(group.name == entry.name for group in list_peer_groups(entry, before, self._own))
+
         def is_excused(entry: HealthEntry) -> bool:
             is_ours = entry.address in addresses or (
                 entry.type in ended_types and _may_be_among(entry.address, addresses)
             )
-            return is_ours or _runs_over(entry, failed, before)
+            return is_ours or _runs_over(entry, failed, before) or shares_group(entry)
 
         def is_left_out(entry: HealthEntry) -> bool:
             # While a device that the neighbor sees is changed, any of its other sessions may be with that one.
@@ -152,7 +163,20 @@ class ManagedNeighbors:
             for entry in before.entries
         ]
         excuses = LossExcuses(is_ignored=is_left_out, is_ended=is_excused, withdrawn=own.withdrawn)
-        return NetworkComparison(before._replace(entries=entries), after, ChangeImpact(), excuses).list_losses()
+        comparison = NetworkComparison(before._replace(entries=entries), after, ChangeImpact(), excuses)
+        return [*comparison.list_losses(), *self._list_split_groups(before, after, own)]
+
+    def _list_split_groups(self, before: NetworkState, after: NetworkState, own: NetworkComparison) -> list[str]:
+        """Describe each virtual address that has become active both on a neighbor and on the device.
+
+        The device cannot see that if it is a VRRP master, or if its group is new.
+        """
+        known = {group.key for group in list_active_on_both(before, own.before)}
+        return [
+            f"{group.label}: active there and on {self._device.name}"
+            for group in list_active_on_both(after, own.after)
+            if group.key not in known and self._is_watched(group)
+        ]
 
     def _list_failed_ports(self, before: NetworkState, after: NetworkState) -> set[str]:
         """Return a neighbor's ports that are down and do not lead to the changed device, which cannot have caused that.

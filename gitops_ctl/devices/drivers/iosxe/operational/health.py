@@ -4,18 +4,21 @@ The filters name single leaves, because the same containers hold the BGP table a
 container of a protocol that it does not run. Since 17.12 its hello does not list these models.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from ipaddress import IPv4Address
 from typing import TYPE_CHECKING, Final
 
 from lxml import etree
 
+from gitops_ctl.api.cisco.network_checks import EntryType
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused, UnusableResponse
 from gitops_ctl.devices.access.operational.discovery import (
     build_health_entries,
 )
+from gitops_ctl.devices.access.operational.gateway_groups import GATEWAY_TYPES
 from gitops_ctl.devices.access.operational.health import (
     ERROR_DISABLED,
+    NOT_REPORTED,
     SHUT,
     STANDBY,
     HealthEntry,
@@ -26,11 +29,19 @@ from gitops_ctl.devices.access.operational.health import (
 from gitops_ctl.devices.access.operational.intent import HealthReading
 from gitops_ctl.devices.access.operational.leaves import XmlTrees, get_leaf, walk_entries
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.access.suppression import log_and_suppress
-from gitops_ctl.devices.drivers.iosxe.operational.intent import build_intent_filter, parse_intent
+from gitops_ctl.devices.access.suppression import log_device_event
+from gitops_ctl.devices.drivers.iosxe.operational.eigrp import EIGRP_FILTER, parse_eigrp
+from gitops_ctl.devices.drivers.iosxe.operational.gateway_groups import (
+    GATEWAY_FILTERS,
+    add_group_settings,
+    parse_hsrp,
+    parse_vrrp,
+)
+from gitops_ctl.devices.drivers.iosxe.operational.intent import NativeIntent, build_intent_filter, parse_intent
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     DISCOVERY_FILTERS,
     MODELS,
+    NOT_IN_MODEL,
     LeafReader,
     abbreviate_interface,
     parse_neighbors,
@@ -58,7 +69,20 @@ _FILTERS: Final = {
     **DISCOVERY_FILTERS,
     # Members are selected whole, because only 17.15 and later have their `state`.
     "lacp-oper": "<lag-oper-data{ns}><lacp-port-channel/></lag-oper-data>",
+    "eigrp-oper": EIGRP_FILTER,
+    **GATEWAY_FILTERS,
 }
+_NEWER_MODELS: Final = ("lacp-oper", "ospfv3")
+"""A Catalyst 8000V with 17.12 has no model for LACP."""
+_CAMPUS_MODELS: Final = ("eigrp-oper", *GATEWAY_FILTERS)
+_OMISSIONS: Final = ((), _NEWER_MODELS, _CAMPUS_MODELS, _NEWER_MODELS + _CAMPUS_MODELS)
+"""What each attempt to read the state leaves out."""
+_PROTOCOL_LISTS: Final[dict[EntryType, tuple[str, ...]]] = {
+    "HSRP": ("hsrp-group-info", "standby-list"),
+    "VRRP": ("vrrp-oper-state", "vrrp-group", "vrrp-group-v2"),
+    "EIGRP": ("eigrp-instance", "classic-mode", "named-mode"),
+}
+"""The YANG list that has a protocol's state, and those that configure it."""
 _OSPFV3: Final = (
     "<ospfv3-router><process-id/><ospfv3-afi><af/><vrf/><ospfv3-area><area-id/><ospfv3-intf><name/><dead-interval/>"
     "<ospfv3-nbr><nbr-id/><address/><nbr-state/></ospfv3-nbr></ospfv3-intf></ospfv3-area></ospfv3-afi></ospfv3-router>"
@@ -77,33 +101,55 @@ async def read_health(
     """Read the state of the device's neighbors and interfaces, and which of `routes` it has.
 
     `with_intent` also reads which neighbors and interfaces the configuration asks for. A refused request is repeated
-    without LACP and OSPFv3. A second refusal or an unusable reply gives an empty reading with the error as its gap. A
-    lost session raises.
+    without the models that a device may lack. A lasting refusal or an unusable reply gives an empty reading with the
+    error as its gap. A lost session raises.
     """
-
-    async def read(*, is_basic: bool) -> HealthReading:
+    gap = ""
+    for without in _OMISSIONS:
         config = [build_intent_filter()] if with_intent else []
-        trees = (await session.get(*build_filters(routes, is_basic=is_basic), *config)).data
-        reading = parse_health(trees)
-        return HealthReading(reading.value, reading.gaps, parse_intent(trees))
+        try:
+            trees = (await session.get(*build_filters(routes, without=without), *config)).data
+        except UnusableResponse as error:
+            return HealthReading([], (error.message,))
+        except NetconfRefused as error:
+            log_device_event("the network's state was refused", device=session.name, cause=error.message)
+            gap = error.message
+            if without and not any(item.tag in NOT_IN_MODEL for item in error.errors):
+                break
+        else:
+            return _parse_with_intent(trees)
+    return HealthReading([], (gap,))
 
-    try:
-        with log_and_suppress(NetconfRefused, action="read all of the network's state", device=session.name):
-            return await read(is_basic=False)
-        return await read(is_basic=True)
-    except (NetconfRefused, UnusableResponse) as error:
-        return HealthReading([], (error.message,))
+
+def _parse_with_intent(trees: XmlTrees) -> HealthReading:
+    reading = parse_health(trees)
+    intent = parse_intent(trees)
+    entries = []
+    for entry in reading.value:
+        if entry.type in GATEWAY_TYPES and isinstance(intent, NativeIntent) and entry.interface in intent.ports:
+            entries.append(add_group_settings(entry, intent.ports[entry.interface]))
+        else:
+            entries.append(entry)
+    return HealthReading([*entries, *_list_unreported(trees)], reading.gaps, intent)
 
 
-def build_filters(routes: Sequence[RouteQuery], *, is_basic: bool = False) -> list[etree._Element]:
-    """Return the filters for the neighbors, the interfaces and these routes.
+def _list_unreported(trees: XmlTrees) -> Iterator[HealthEntry]:
+    """Yield an entry for each of HSRP, VRRP and EIGRP that a reply has in the configuration, but not in the state."""
 
-    `is_basic` leaves out what some devices have no model for: LACP, as on a Catalyst 8000V with 17.12, and OSPFv3.
-    """
+    def has_any(*names: str) -> bool:
+        return any(True for tree in trees for _ in tree.iter(*(f"{{*}}{name}" for name in names)))
+
+    for protocol, (state_list, *config_lists) in _PROTOCOL_LISTS.items():
+        if has_any(*config_lists) and not has_any(state_list):
+            yield HealthEntry(protocol, "", NOT_REPORTED, False)
+
+
+def build_filters(routes: Sequence[RouteQuery], *, without: Collection[str] = ()) -> list[etree._Element]:
+    """Return the filters for the neighbors, the interfaces and these routes. `without` names models, or `ospfv3`."""
     filters = [
-        etree.fromstring(text.format(ns=f' xmlns="{MODELS}{model}"', ospfv3="" if is_basic else _OSPFV3))
+        etree.fromstring(text.format(ns=f' xmlns="{MODELS}{model}"', ospfv3="" if "ospfv3" in without else _OSPFV3))
         for model, text in _FILTERS.items()
-        if not (is_basic and model == "lacp-oper")
+        if model not in without
     ]
     return [*filters, _build_route_filter(routes)] if routes else filters
 
@@ -137,7 +183,8 @@ def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
     by_name = {entry.name: entry for entry in interfaces}
     by_short_name = {abbreviate_interface(entry.name): entry for entry in interfaces}
     entries = []
-    for parse in (_parse_bgp, _parse_ospfv2, _parse_ospfv3, _parse_isis, _parse_bfd, _parse_lacp):
+    routing = (_parse_bgp, _parse_ospfv2, _parse_ospfv3, _parse_isis, parse_eigrp, _parse_bfd)
+    for parse in (*routing, parse_hsrp, parse_vrrp, _parse_lacp):
         for entry in parse(reader, trees):
             local = entry.interface and (
                 by_name.get(entry.interface) or by_short_name.get(abbreviate_interface(entry.interface))

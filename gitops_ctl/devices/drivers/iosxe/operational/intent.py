@@ -14,6 +14,8 @@ from gitops_ctl.devices.drivers.iosxe.config.converters import parse_vlans
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG
 from gitops_ctl.devices.drivers.iosxe.config.impact import TEMPLATE_PREFIX, is_in_network
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import ALL_VLANS
+from gitops_ctl.devices.drivers.iosxe.operational.eigrp import check_eigrp, has_eigrp_bfd
+from gitops_ctl.devices.drivers.iosxe.operational.gateway_groups import check_group
 from gitops_ctl.devices.drivers.xml_intent import (
     XmlIntent,
     find_nodes,
@@ -37,7 +39,7 @@ _Sources = tuple[etree._Element | None, ...]
 
 def build_intent_filter() -> etree._Element:
     """Return a NETCONF filter for the sections of the native configuration that `parse_intent` reads."""
-    sections = "".join(f"<{name}/>" for name in _SECTIONS)
+    sections = "".join(f"<{name}/>" for name in _SECTIONS) + "<ipv6><router/></ipv6>"
     return etree.fromstring(f'<native xmlns="{etree.QName(NATIVE_TAG).namespace}">{sections}</native>')
 
 
@@ -85,6 +87,10 @@ class NativeIntent(XmlIntent):
                 return self._check_ospfv3(entry, port) if entry.family else self._check_ospf(entry, port)
             case "ISIS":
                 return self._check_isis(entry, port)
+            case "EIGRP":
+                return check_eigrp(entry, self.config, port)
+            case "HSRP" | "VRRP":
+                return check_group(entry, port, self.interfaces.get(entry.interface, InterfaceIntent()).addresses)
             case "BFD":
                 return self._check_bfd(entry, port)
             case "LACP":
@@ -233,10 +239,11 @@ class NativeIntent(XmlIntent):
     def _check_bfd(self, entry: HealthEntry, port: etree._Element) -> dict[str, bool]:
         """Return, by name, whether the configuration meets each condition for a BFD session.
 
-        The device does not say which protocol uses a session, so BGP, OSPF and OSPFv3 are each a condition.
+        The device does not say which protocol uses a session, so each protocol is a condition.
         """
         chains = (chain for (_, address), chain in self._sessions.items() if address == entry.address)
-        ospf = self._list_ospf_processes(get_value(port, "vrf forwarding")).values()
+        vrf = get_value(port, "vrf forwarding")
+        ospf = self._list_ospf_processes(vrf).values()
         return {
             "enabled": get_value(port, "bfd enable") != "false",
             "timers": has_node(port, "bfd interval-interface", "bfd interval", "bfd template"),
@@ -244,6 +251,8 @@ class NativeIntent(XmlIntent):
             "OSPF": has_node(port, "ip router-ospf ospf bfd")
             or any(has_node(node, "bfd all-interfaces") for node in ospf),
             "OSPFv3": has_node(port, "ospfv3 bfd"),
+            "EIGRP": has_eigrp_bfd(entry._replace(vrf=vrf), self.config),
+            "HSRP": has_node(port, "standby standby-list") and get_value(port, "standby bfd-config") != "false",
         }
 
 

@@ -40,6 +40,8 @@ from gitops_ctl.devices.model.neighbors import (
     select_addresses,
 )
 
+NOT_IN_MODEL: Final = ("unknown-element", "unknown-namespace")
+"""The error tags with which a device refuses a node that its models lack."""
 MODELS: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
 DISCOVERY_FILTERS: Final = {
     "cdp-oper": "<cdp-neighbor-details{ns}><cdp-neighbor-detail><device-id/><device-name/><local-intf-name/>"

@@ -30,6 +30,7 @@ from gitops_ctl.devices.drivers.iosxe.operational.files import add_package_detai
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     DISCOVERY_FILTERS,
     MODELS,
+    NOT_IN_MODEL,
     parse_apps,
     parse_connectivity,
     parse_install_history,
@@ -80,7 +81,6 @@ _BOOT_FILTER: Final = (
     + "<cr-info/></entity-information></device-hardware-data>"
 )
 """It names each variable, because real switches also have variables that consist of arbitrary bytes."""
-_NOT_IN_MODEL: Final = ("unknown-element", "unknown-namespace")
 _HISTORY_FILTERS: Final = (
     (
         "install-oper",
@@ -206,7 +206,7 @@ async def try_read(request: Awaitable[NetconfReply], *, is_optional: bool = Fals
     try:
         return (await request).data, ""
     except NetconfRefused as error:
-        if is_optional and all(item.tag in _NOT_IN_MODEL for item in error.errors):
+        if is_optional and all(item.tag in NOT_IN_MODEL for item in error.errors):
             return (), ""
         return (), error.message
     except UnusableResponse as error:
