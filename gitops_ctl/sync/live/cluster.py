@@ -318,7 +318,7 @@ def _has_caught_up(cached: LiveObservation, write: _PendingWrite) -> bool:
         return cached is None or cached.uid != write.uid
     if cached is None:
         return False
-    if cached.uid != write.view.uid:
-        return True
     written, current = write.view.version, cached.version
-    return int(current) >= int(written) if written.isdecimal() and current.isdecimal() else current == written
+    if written.isdecimal() and current.isdecimal():
+        return int(current) >= int(written)
+    return cached.uid != write.view.uid or current == written

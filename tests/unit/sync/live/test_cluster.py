@@ -144,3 +144,12 @@ def test_a_kind_that_may_not_be_watched_is_told_to_the_units_that_have_it_alone(
     assert stage.cluster.list_watch_errors(having) == {KIND: "forbidden"}
     assert stage.cluster.list_watch_errors(other) == {}
     assert stage.cluster.list_watch_errors(NamespacedName("lab", "new")) == {}
+
+
+def test_an_object_that_we_created_again_counts_while_the_cache_shows_the_former_one() -> None:
+    stage = Stage()
+    stage.shows(seen("5"))
+    stage.cluster.record_write(ITEM, seen("7", uid="new"), uid="new")
+    assert stage.see().uid == "new"
+    stage.shows(seen("9", uid="third"))
+    assert stage.see().uid == "third"
