@@ -48,6 +48,7 @@ class CommitDevice:
     Attributes:
         spec: what the commit declares, or removes; None if only the status of the object names the commit.
         progress: None if the commit is not in force for it. `note` then says why.
+        is_accepted: False if the commit was sent to no device.
     """
 
     key: Key
@@ -55,10 +56,18 @@ class CommitDevice:
     spec: DeclaredSpec | None
     progress: ConfigProgress | None
     note: str = ""
+    is_accepted: bool = True
 
     @property
     def stage(self) -> CommitStage | None:
         return self.progress.stage if self.progress else None
+
+    @property
+    def stage_name(self) -> str:
+        """The word on the badge. A device that has left Git took along its record of what it was sent."""
+        if self.stage:
+            return self.stage.value
+        return "Unmanaged" if self.is_accepted else "NotApplied"
 
     def describe(self) -> str:
         """Return why the device is at its stage, as `reason: message`, or else the note.
@@ -215,11 +224,11 @@ class CommitTracker:
             key = (spec.namespace, spec.name) if spec.namespace else own.get(spec.name, (source[0], spec.name))
             item = CommitDevice(key, spec.device, spec, None)
             if row.ready != "True":
-                yield replace(item, note="the commit is not accepted, so nothing was sent")
+                yield replace(item, note="the commit is not accepted, so nothing was sent", is_accepted=False)
             elif spec.id not in declared:
                 yield replace(item, note="no longer managed; the device keeps its configuration")
             elif key not in self._configs or not self._belongs_to(key, source):
-                yield replace(item, note="it is no longer managed from this repository, or you may not see it")
+                yield replace(item, note="it was renamed or retired since, or you may not see it")
             else:
                 keeps_spec = spec.id in changed.kept
                 progress = assess_progress(self._configs[key], commits=row.commits, later=later, keeps_spec=keeps_spec)

@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime
 
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.web.commit_progress import CommitTracker
 from gitops_ctl.web.commits import CommitRow
@@ -24,3 +26,13 @@ def test_a_device_that_has_no_grant_yet_waits_for_the_commit_that_is_being_writt
     tracker = CommitTracker(Snapshot(datetime(2026, 2, 1, tzinfo=UTC), {"IOSXEConfig": configs}))
     tracked = tracker.track(("campus", "main"), CommitRow(NEW, "Accepted", "True"))
     assert tracked.stages == ((CommitStage.WAITING, 2),)
+
+
+def test_a_renamed_or_retired_device_is_not_said_to_lack_an_accepted_commit():
+    tracker = CommitTracker(Snapshot(datetime(2026, 2, 1, tzinfo=UTC), {"IOSXEConfig": {}}))
+    changed = ChangedSpecs((), (), (read_device_spec(a_config("former")),), frozenset())
+    rows = (CommitRow(OLD, "Accepted", "True"), CommitRow(NEW, "Rejected", "False"))
+    stages = [
+        device.stage_name for row in rows for device in tracker.list_devices(("campus", "main"), row, changed, ())
+    ]
+    assert stages == ["Unmanaged", "NotApplied"]
