@@ -8,7 +8,7 @@ from ipaddress import ip_address, ip_network
 from typing import Any, TypeAlias
 
 from gitops_ctl.controllers.adapters.model import Intent, IntentProblem
-from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list
 from gitops_ctl.documents.pointer import format_pointer
 
 Values: TypeAlias = dict[str, Any]
@@ -193,7 +193,10 @@ def read_items(intent: Intent, node: JsonObject, pointer: str, name: str) -> Ite
 def read_names(intent: Intent, node: JsonObject, pointer: str, name: str) -> dict[str, str]:
     """Return the distinct names in the list `node[name]`, by pointer. An invalid list adds a problem to `intent`."""
     values = read_fields(intent, node, pointer, {name: Field("", build_list(to_name))}, children=node) or {}
-    return {f"{pointer}/{name}/{index}": item for index, item in enumerate(values.get(name, ()))}
+    pointers: dict[str, str] = {}
+    for index, item in enumerate(get_list(node, name) if values.get(name) else ()):
+        pointers.setdefault(to_name(item), f"{pointer}/{name}/{index}")
+    return {here: item for item, here in pointers.items()}
 
 
 def decode_members(item: JsonObject, table: FieldTable, declared: JsonObject) -> Values:
