@@ -40,6 +40,9 @@ log = structlog.get_logger(__name__)
 SHORT_WRITE_S = 20.0
 """A configuration write shows in the Node and the device only if it lasts this long, or if a Pod could be placed there."""
 _LEASES_PATH: Final = "/apis/coordination.k8s.io/v1/leases"
+_FOREIGN_LEADER_KEY: Final = NamespacedName("", names.FOREIGN_LEADER_LEASE)
+"""In the queue of the policy, it stands for the periodic check for another manager."""
+_FOREIGN_LEADER_INTERVAL_S: Final = 300.0
 
 
 class ManagedTopologyController(ManagedController):
@@ -138,6 +141,9 @@ class ManagedTopologyController(ManagedController):
         An unusable policy or a failed check is reported, and stops all work until it is fixed. A transient error keeps
         the current policy.
         """
+        if key == _FOREIGN_LEADER_KEY:
+            return await self._check_foreign_leader()
+
         obj = self.caches.policies.cache.get(key)
         try:
             if self.caches.is_needed and not self._may_write:
@@ -145,6 +151,7 @@ class ManagedTopologyController(ManagedController):
                 await require_no_foreign_leader(self._client)
                 self._epoch = await self.verify_admission(self._client, self.options.namespace)
                 self._may_write = True
+                self.queues["fleetpolicy"].add_after(_FOREIGN_LEADER_KEY, _FOREIGN_LEADER_INTERVAL_S)
                 self._enqueue_devices()
             policy = await self._bind(key.namespace, key.name) if obj is not None and self._may_write else None
         except TransientError:
@@ -159,6 +166,14 @@ class ManagedTopologyController(ManagedController):
             self.policy = policy
             self._enqueue_all()
         return None
+
+    async def _check_foreign_leader(self) -> float | None:
+        """Return to the startup checks if another manager has become a leader. Those report it, and wait for its end."""
+        if not self._may_write:
+            return None
+        if await _fetch_foreign_leader(self._client):
+            self.restart()
+        return _FOREIGN_LEADER_INTERVAL_S
 
     def _enqueue_all(self) -> None:
         self._enqueue_policy()
@@ -328,8 +343,12 @@ async def require_no_foreign_leader(client: KubeClient) -> None:
 
     Nothing may be written then.
     """
+    if message := await _fetch_foreign_leader(client):
+        raise BlockedError(message, code=ErrorCode.REFERENCE_LEADS, subject=f"Lease/{names.FOREIGN_LEADER_LEASE}")
+
+
+async def _fetch_foreign_leader(client: KubeClient) -> str:
     leases: list[JsonObject] = []
     async for page in client.list_pages(_LEASES_PATH, field_selector=f"metadata.name={names.FOREIGN_LEADER_LEASE}"):
         leases += page.items
-    if message := find_foreign_leader(leases, now=client.clock.wall()):
-        raise BlockedError(message, code=ErrorCode.REFERENCE_LEADS, subject=f"Lease/{names.FOREIGN_LEADER_LEASE}")
+    return find_foreign_leader(leases, now=client.clock.wall())

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.core.errors import BlockedError, Forbidden
 from gitops_ctl.devices.model import names
 from tests.support.api.devices import a_lock
 from tests.support.devices.access.apps import a_hosting
@@ -390,5 +390,32 @@ def test_app_hosting_that_the_chart_does_not_allow_is_reported_and_stops_no_work
         await harness.start()
         await harness.ready()
         assert ("Warning", "AppHostingNotAllowed", NAMESPACE) in [event[:3] for event in harness.told]
+
+    with_device_harness(scenario)
+
+
+def test_another_manager_that_starts_later_stops_the_writes_until_it_is_gone() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await harness.policy()
+        await harness.device()
+        controller = await harness.start()
+        await harness.ready()
+
+        lease: Any = {
+            "apiVersion": "coordination.k8s.io/v1",
+            "kind": "Lease",
+            "metadata": {"name": names.FOREIGN_LEADER_LEASE},
+            "spec": {"holderIdentity": "cvk-manager-0"},
+        }
+        await harness.admin.create(LEASES, lease)
+        await harness.clock.sleep(310.0)
+        assert "ReferenceManagerActive" in {entry[1] for entry in harness.told}
+        with pytest.raises(BlockedError):
+            controller.require_writable()
+
+        await harness.admin.delete(f"{LEASES}/{names.FOREIGN_LEADER_LEASE}")
+        await harness.clock.sleep(60.0)
+        controller.require_writable()
+        assert controller.policy is not None
 
     with_device_harness(scenario)
