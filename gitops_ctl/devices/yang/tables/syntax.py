@@ -58,6 +58,11 @@ class Placeholder:
     options: Mapping[str, str] | None
     half: str = ""
 
+    @property
+    def counts_from_zero(self) -> bool:
+        """True for a position that is written from 0. A device may have any number there."""
+        return self.variable == POSITION and self.spell("1") == "0"
+
     def spell(self, text: str) -> str:
         """Return the text that a data value becomes in YANG: its selected half, its mapped option, or itself."""
         if self.half:
@@ -81,7 +86,10 @@ class TableTemplate:
         values = []
         for placeholder, written in zip(self.placeholders, matched.groups(), strict=True):
             options = placeholder.options
-            value = written if options is None else next(key for key in options if options[key] == written)
+            if placeholder.counts_from_zero:
+                value = str(int(written) + 1)
+            else:
+                value = written if options is None else next(key for key in options if options[key] == written)
             values.append((placeholder.variable, value))
         return values
 
@@ -91,7 +99,7 @@ class TableTemplate:
         for part, following in zip(self.parts, (*self.parts[1:], None), strict=False):
             if isinstance(part, str):
                 pieces.append(re.escape(part))
-            elif part.options is not None:
+            elif part.options is not None and not part.counts_from_zero:
                 spellings = sorted(part.options.values(), key=len, reverse=True)
                 pieces.append(f"({'|'.join(map(re.escape, spellings))})")
             elif part.variable == POSITION:

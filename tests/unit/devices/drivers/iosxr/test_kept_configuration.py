@@ -337,3 +337,12 @@ def test_a_text_of_over_ten_megabytes_is_read_again_from_stored_xml():
     stored = CONFIG_DRIVER.decode(CONFIG_DRIVER.encode(config))
     written = build_xml(CONFIG_DRIVER.parse(stored, MASK, PROFILE), redact=False)
     assert len(get_text(written, "interfaces/interface/notes")) == len(text)
+
+
+def test_servers_with_any_number_are_imported_in_their_order():
+    router = simulator.SimulatedRouter("edge-1")
+    for number, host in ((10_000, 1), (5, 3), (1000, 2)):
+        router.edit(a_server(number, host))
+    imported = import_resolvable(CONFIG_DRIVER.parse(router.read(), MASK, PROFILE), PROFILE)
+    hosts = imported.configuration["tacacs_server"]["hosts"]
+    assert [host["address"] for host in hosts] == ["192.0.2.3", "192.0.2.2", "192.0.2.1"]
