@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from gitops_ctl.devices.apps.model import AppResources, PodInputs
-from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, parse_timeout
+from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, find_refusal, parse_timeout
 from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
 from tests.support.devices.access.apps import a_hosting, a_pod, a_pod_spec
 
@@ -109,3 +109,13 @@ def test_a_health_check_prints_only_that_it_passed(script, output):
 @pytest.mark.parametrize(("text", "seconds"), [("5m", 300), ("600", 600), ("10s", 180), ("99m", 1800), ("soon", None)])
 def test_a_pod_may_ask_for_more_time(text, seconds):
     assert parse_timeout({"metadata": {"annotations": {TIMEOUT_ANNOTATION: text}}}) == seconds
+
+
+@pytest.mark.parametrize(
+    ("container", "is_final"),
+    [({"env": [{"name": "V", "value": "it's"}]}, True), ({"env": [{"name": "1"}]}, True), ({"image": "nginx"}, False)],
+)
+def test_a_stored_refusal_is_final_for_a_variable_but_not_for_an_image(container, is_final):
+    pod = a_pod("edge", container)
+    pod["status"] = {"containerStatuses": [{"state": {"waiting": translate_pod(pod, HOSTING)._asdict()}}]}
+    assert (find_refusal(pod, HOSTING) is not None) is is_final
