@@ -235,7 +235,15 @@ def _assess_outcome(live: LiveConfig, ready: ConditionEntry, phase: Phase | None
         return _quote_ready(CommitStage.UNVERIFIED, ready)
     if live.awaits_save:
         return _quote_ready(CommitStage.BLOCKED, ready)
-    return _Finding(stage, at=outcome.at)
+    return _Finding(stage, message=_describe_repair(live), at=outcome.at)
+
+
+def _describe_repair(live: LiveConfig) -> str:
+    """Say so if the last write was no commit but a repair, which has the outcome and commit of the spec."""
+    last = next(iter(live.status.history), None)
+    if last is None or (last.trigger, last.result, last.generation) != ("Drift", "Applied", live.generation):
+        return ""
+    return f"drift from this commit was repaired at {last.at}"
 
 
 def _assess_warning(live: LiveConfig, grant: Grant) -> _Finding:

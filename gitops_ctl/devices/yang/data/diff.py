@@ -11,7 +11,7 @@ from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 SECRET_NOTES: Final = {
-    "create": "the secret is set",
+    "create": "a secret is added",
     "update": "the secret is replaced",
     "remove": "the secret is removed",
 }

@@ -130,3 +130,10 @@ def test_only_the_objects_that_differ_are_loaded(tmp_path):
         changed = load_changed_specs(checkout.store, first, second)
     assert [[spec.name for spec in specs] for specs in (changed.before, changed.after)] == [list("abd"), list("ab")]
     assert [name.name for name in changed.kept] == ["b"]
+
+
+@pytest.mark.parametrize("trigger", ["Drift", "Change"])
+def test_a_repair_after_the_commit_is_named_with_its_time(trigger):
+    config = build(outcome=an_outcome("Applied"), history=[write("Applied", trigger=trigger), write("Applied")])
+    progress = assess_progress(config, commits={COMMIT})
+    assert (progress.stage, MOMENT in progress.message) == (CommitStage.APPLIED, trigger == "Drift")
