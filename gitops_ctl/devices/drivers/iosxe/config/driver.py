@@ -20,6 +20,7 @@ from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import list_older_edits
 from gitops_ctl.devices.drivers.iosxe.config.partial_trunks import list_unknown_edits
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import list_suspensions
+from gitops_ctl.devices.drivers.iosxe.config.port_security import drop_learned_addresses
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.stages import OrderedStages
 from gitops_ctl.devices.drivers.iosxe.config.stored_forms import StoredFormResends
@@ -61,6 +62,11 @@ class IosXeDriver(NetconfDriver):
 
     def build_edit(self, edit: EditNode) -> etree._Element:
         return build_edit(edit)
+
+    @staticmethod
+    def compute_digest(payload: etree._Element | None, key: bytes) -> str:
+        # An address that the switch learns during a write must not look like a change by somebody else.
+        return NetconfDriver.compute_digest(None if payload is None else drop_learned_addresses(payload), key)
 
     def split_edit(self, edit: EditNode) -> EditStages:
         return OrderedStages(edit)
