@@ -17,9 +17,11 @@ from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEnt
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload, TransactionMode
 from gitops_ctl.devices.drivers.registry import DriverCapability
+from gitops_ctl.devices.yang.listing import ListedLine
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode
 
@@ -128,6 +130,27 @@ class ChangeSession(Protocol):
 
     async def wait_for_change(self) -> str:
         """Wait until running has changed, and return the user that the device names, if any."""
+
+
+@runtime_checkable
+class CommandLister(Protocol):
+    """Optional for a driver: a configuration as commands. Without it, people read the lines of `list_lines`."""
+
+    def build_listing(
+        self,
+        masked: Payload,
+        profile: DeviceProfile,
+        *,
+        unlike: Payload | None = None,
+        defaults: YangNode | None = None,
+    ) -> list[ListedLine]:
+        """Return every value of a masked configuration.
+
+        Sections that are the same in `unlike` may be left out. Lines that only have a default of `defaults` are.
+        """
+
+    def digest_listing_rules(self) -> str:
+        """Return a text that changes whenever the same configuration could get another listing."""
 
 
 class ManagementPath(Protocol):

@@ -48,22 +48,29 @@ def _compare(left: etree._Element, right: etree._Element, path: str) -> Iterator
             yield child_path
 
 
-def list_lines(parent: etree._Element, schema: YangNode | None, start: str = "") -> Iterator[str]:
+def list_lines(parent: etree._Element, schema: YangNode | None) -> Iterator[str]:
     """Yield a line of text for each value below an XML element, such as `vlan vlan-list 10 name users`.
 
-    `start` is the beginning of each line. Values are not hidden, so mask the secrets first.
+    Values are not hidden, so mask the secrets first.
     """
+    return (line for _, line in list_values(parent, schema))
+
+
+def list_values(
+    parent: etree._Element, schema: YangNode | None, start: str = ""
+) -> Iterator[tuple[etree._Element, str]]:
+    """Yield each leaf, and each entry that has only keys, with its line of text. Each line begins with `start`."""
     keys = find_keys(parent, schema) if start else []
     start = " ".join(filter(None, (start, *map(_format_value, keys))))
     children = [element for element in parent.iterchildren("*") if element not in keys]
     for element in children:
         line = f"{start} {etree.QName(element).localname}".lstrip()
         if len(element):
-            yield from list_lines(element, find_child_schema(schema, element), line)
+            yield from list_values(element, find_child_schema(schema, element), line)
         else:
-            yield f"{line} {_format_value(element)}".rstrip()
+            yield element, f"{line} {_format_value(element)}".rstrip()
     if start and not children:
-        yield start
+        yield parent, start
 
 
 def find_keys(element: etree._Element, schema: YangNode | None) -> list[etree._Element]:

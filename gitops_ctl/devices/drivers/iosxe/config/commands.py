@@ -19,13 +19,13 @@ from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, Dat
 from gitops_ctl.devices.yang.tables.syntax import TableVariable, parse_conditions, parse_variable
 
 _TOKEN: Final = re.compile(r"(\{[^{}]*\}|\[|\])")
-_INTERFACE_TYPES: Final = {
+INTERFACE_TYPES: Final = {
     **VOCABULARY.value_sets["@interface"],
     "PortChannelSubinterface": "Port-channel",
     "Port-channel-subinterface": "Port-channel",
 }
 TABLE_DIRECTORY: Final = Path(__file__).with_name("command_table")
-_SEPARATOR: Final = re.compile(r" (\|\|?)(?: |$)")
+SEPARATOR: Final = re.compile(r" (\|\|?)(?: |$)")
 
 Rule: TypeAlias = Mapping[str, Any]
 Commands: TypeAlias = dict[tuple[str, int], "Command"]
@@ -33,7 +33,7 @@ Commands: TypeAlias = dict[tuple[str, int], "Command"]
 
 
 @dataclass(frozen=True, slots=True)
-class _Placeholder:
+class CommandPlaceholder:
     """A variable in a command template.
 
     For a flag, `word` is printed if it is true. Otherwise `spellings` maps values to words; `*` stands for any other.
@@ -44,7 +44,7 @@ class _Placeholder:
     spellings: Mapping[str, str] = field(default_factory=dict)
 
 
-_Parts: TypeAlias = tuple["str | _Placeholder | _Parts", ...]
+TemplateParts: TypeAlias = tuple["str | CommandPlaceholder | TemplateParts", ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,10 +71,10 @@ class DataScope:
 
     def fill(self, template: str) -> tuple[str, list[DataNode]] | None:
         """Return the text of a template and the values in it, or None if one that it needs is missing."""
-        filled = self._fill_parts(_parse(template))
+        filled = self._fill_parts(parse_command_template(template))
         return filled and (filled[0].strip(), filled[1])
 
-    def _fill_parts(self, parts: _Parts) -> tuple[str, list[DataNode]] | None:
+    def _fill_parts(self, parts: TemplateParts) -> tuple[str, list[DataNode]] | None:
         text, read = "", list[DataNode]()
         for part in parts:
             if isinstance(part, str):
@@ -82,7 +82,8 @@ class DataScope:
             elif isinstance(part, tuple):
                 optional = self._fill_parts(part)
                 if optional and any(node.items != ("false",) for node in optional[1]):
-                    text, read = text + optional[0], read + optional[1]
+                    text += optional[0].lstrip(" ") if text.endswith(" ") else optional[0]
+                    read += optional[1]
             elif (node := self.find(part.variable)) is not None and node.is_value:
                 text, read = text + _format_value(node, part), [*read, node]
             elif not part.word:
@@ -90,21 +91,22 @@ class DataScope:
         return text, read
 
 
-def _format_value(node: DataNode, placeholder: _Placeholder) -> str:
+def _format_value(node: DataNode, placeholder: CommandPlaceholder) -> str:
     if placeholder.word:
         return placeholder.word * (node.items == ("true",))
-    spellings = _INTERFACE_TYPES if node.name.endswith("type") and not placeholder.spellings else placeholder.spellings
+    spellings = INTERFACE_TYPES if node.name.endswith("type") and not placeholder.spellings else placeholder.spellings
     # A line break in a value would read as another command.
     texts = (item if item.isprintable() else quote_text(item) for item in node.items)
     return " ".join(spellings.get(text) or spellings.get("*", "*").replace("*", text) for text in texts)
 
 
 @cache
-def _parse(template: str) -> _Parts:
+def parse_command_template(template: str) -> TemplateParts:
+    """Split a template into its texts, its placeholders, and a tuple for each optional part."""
     return tuple(_parse_tokens(iter(filter(None, _TOKEN.split(template)))))
 
 
-def _parse_tokens(tokens: Iterator[str]) -> Iterator[str | _Placeholder | _Parts]:
+def _parse_tokens(tokens: Iterator[str]) -> Iterator[str | CommandPlaceholder | TemplateParts]:
     for token in tokens:
         if token == "]":  # noqa: S105
             return
@@ -114,16 +116,17 @@ def _parse_tokens(tokens: Iterator[str]) -> Iterator[str | _Placeholder | _Parts
             yield _parse_placeholder(token[1:-1]) if token.startswith("{") else token
 
 
-def _parse_placeholder(text: str) -> _Placeholder:
+def _parse_placeholder(text: str) -> CommandPlaceholder:
     name, is_flag, word = text.partition("?")
     if is_flag:
         variable = parse_variable(name)
-        return _Placeholder(variable, word or variable.keys[-1].replace("_", "-"))
+        return CommandPlaceholder(variable, word or variable.keys[-1].replace("_", "-"))
     name, _, options = text.partition(":")
     pairs = (option.partition("=") for option in options.split(",") if option)
-    return _Placeholder(parse_variable(name), spellings={value: word for value, _, word in pairs})
+    return CommandPlaceholder(parse_variable(name), spellings={value: word for value, _, word in pairs})
 
 
+@cache
 def list_variables(template: str) -> Sequence[TableVariable]:
     """Return the variable of each `{...}` placeholder in a command template."""
     return [_parse_placeholder(token[1:-1]).variable for token in _TOKEN.findall(template) if token.startswith("{")]
@@ -138,6 +141,7 @@ class Command:
         values: the data values that the line shows.
         is_replaced: to change it, it must be removed first.
         is_implied: the mode is only entered for its commands.
+        pointer: of the mapping that a line was filled from.
     """
 
     text: str
@@ -147,6 +151,7 @@ class Command:
     is_replaced: bool = False
     is_implied: bool = False
     children: Commands | None = None
+    pointer: str = ""
 
     @property
     def keys(self) -> set[DataKey]:
@@ -162,6 +167,19 @@ def build_commands(configuration: DataNode) -> Commands:
     top: Commands = {}
     _add_members(load_command_table(), DataScope((configuration,)), top, top)
     return top
+
+
+def build_node_commands(nodes: DataNode) -> Commands:
+    """Convert a tree of YANG nodes into the commands that the table has for nodes without a key."""
+    top: Commands = {}
+    for group in _load_node_rules():
+        _add_members(group, DataScope((nodes,)), top, top)
+    return top
+
+
+@cache
+def _load_node_rules() -> list[Rule]:
+    return _expand(load_command_table().get("$nodes", []))
 
 
 @cache
@@ -181,8 +199,26 @@ def _expand(source: Any) -> list[Rule]:
     if isinstance(source, str):
         return [{"$line": source}]
     start, *flags = source.get("$flags", [""])
-    keys = {re.sub("[ -]", "_", flag): f"{start} {flag}" for flag in flags} | source
-    return [{key: _expand(value) if key == "$command" or key[0] != "$" else value for key, value in keys.items()}]
+    keys = {re.sub("[ -]", "_", flag): f"{start} {flag}".lstrip() for flag in flags} | source
+    for words in source.get("$leaves", ()):
+        name, rules = _expand_leaf(words)
+        keys[name] = [keys.get(name, []), rules]
+    return [
+        {
+            key: _expand(value) if key in ("$command", "$inner") or key[0] != "$" else value
+            for key, value in keys.items()
+        }
+    ]
+
+
+def _expand_leaf(words: str) -> tuple[str, Any]:
+    """Return the first name and the rules of a YANG leaf whose path has the words of its command."""
+    first, *names = re.sub("[()]", "", words).replace("-", "_").split()
+    start = " ".join(re.sub(r"\(.*?\)", "", words).split())
+    rules: Any = [{"$line": start, "$when": ".=true|false"}, {"$line": start + " | {.}", "$when": ".!=true|false"}]
+    for name in reversed(names):
+        rules = {name: rules}
+    return first, rules
 
 
 def _add_members(group: Rule, scope: DataScope, commands: Commands, top: Commands) -> None:
@@ -196,15 +232,23 @@ def _add_members(group: Rule, scope: DataScope, commands: Commands, top: Command
     options = {name[: found.start()] for name in members for found in re.finditer("_", name)}
     for name, rules in group.items():
         for rule in rules if name[0] != "$" else ():
-            if "$line" not in rule:
-                for member in (member for member in members.get(name, ()) if not member.is_value):
-                    _add_group(rule, DataScope((*scope.mappings, member)), commands, top)
-            elif name in members:
-                for own in _split_items(members[name][0], rule):
-                    _add_line(rule, replace(scope, own=own), commands)
-            elif "$default" in rule or (name in options and _has_option(rule, name, scope)):
+            if name in members:
+                _add_given(rule, members[name], scope, commands, top)
+            elif "$default" in rule or (name in options and "$line" in rule and _has_option(rule, name, scope)):
                 own = DataNode("value", name, (*mapping.key, DataStep(name)), items=("true",))
-                _add_line(rule, replace(scope, own=own), commands)
+                _add_line(rule, DataScope(scope.mappings, own), commands)
+    for inner in group.get("$inner", ()):
+        _add_group(inner, scope, commands, top)
+
+
+def _add_given(rule: Rule, members: list[DataNode], scope: DataScope, commands: Commands, top: Commands) -> None:
+    if "$line" in rule:
+        for own in _split_items(members[0], rule):
+            _add_line(rule, DataScope(scope.mappings, own), commands)
+        return
+    for member in members:
+        if not member.is_value:
+            _add_group(rule, DataScope((*scope.mappings, member)), commands, top)
 
 
 def _split_items(node: DataNode, rule: Rule) -> Iterator[DataNode]:
@@ -230,14 +274,15 @@ def _add_group(group: Rule, scope: DataScope, commands: Commands, top: Commands)
         )
         mode = (top if group.get("$top") else commands).setdefault((line[0], 0), mode)
         mode.values += [*line[1], *read]
-        assert mode.children is not None
+        if mode.children is None:  # a flag has the same line, such as `redundancy`
+            mode.children = {}
         commands = mode.children
     _add_members(group, scope, commands, top)
 
 
 def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
     template, own = rule["$line"].removeprefix("~"), scope.own
-    head, *rest = _SEPARATOR.split(template)
+    head, *rest = SEPARATOR.split(template)
     read, name, line = scope.check(rule.get("$when", "")), scope.fill(head), scope.fill(" ".join([head, *rest[1:]]))
     if read is None or name is None or line is None:
         return
@@ -249,6 +294,7 @@ def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
     if "$undo" in rule:
         undo = (scope.fill(rule["$undo"]) or ("",))[0]
     command = Command(text, undo, rule, [*line[1], *read, *filter(None, [own])], is_replaced=rest[:1] == ["||"])
+    command.pointer = scope.mappings[-1].pointer
     earlier = commands.setdefault((name[0], sum({value.hidden for value in name[1]})), command)
     if earlier is not command and earlier.text == command.text:
         earlier.values += command.values

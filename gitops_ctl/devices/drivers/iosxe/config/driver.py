@@ -11,6 +11,7 @@ from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG
 from gitops_ctl.devices.drivers.iosxe.config.impact import assess_impact
+from gitops_ctl.devices.drivers.iosxe.config.listing.builder import build_listing, digest_listing_rules
 from gitops_ctl.devices.drivers.iosxe.config.management import (
     NativeManagementPath,
     find_management_path,
@@ -67,6 +68,9 @@ class IosXeDriver(NetconfDriver):
     def compute_digest(payload: etree._Element | None, key: bytes) -> str:
         # An address that the switch learns during a write must not look like a change by somebody else.
         return NetconfDriver.compute_digest(None if payload is None else drop_learned_addresses(payload), key)
+
+    build_listing = staticmethod(build_listing)
+    digest_listing_rules = staticmethod(digest_listing_rules)
 
     def split_edit(self, edit: EditNode) -> EditStages:
         return OrderedStages(edit)

@@ -51,7 +51,7 @@ CHANGES = {
     "secret": ("aaa: {usernames: [{name: a, privilege: 15, secret: tr0ub4dor}]}", "aaa: {usernames: [{name: a, privilege: 15, secret: other}]}", ["username a privilege 15 secret [redacted]"]),
     "option that stays": ("aaa: {usernames: [{name: a, privilege: 15, description: b}]}", "aaa: {usernames: [{name: a, description: b}]}", ["username a", "! - aaa.usernames[name=a].privilege: 15"]),
     "line break": ("{}", 'banner: {motd: "a\\nreload"}', ['banner motd ^C"a\\nreload"^C']),
-    "no rendering": ("{}", "system: {hostname: a, ethernet_cfm_alarm_config_delay: 3000}", ["hostname a", "! + system.ethernet_cfm_alarm_config_delay: 3000"]),
+    "no rendering": ("{}", "system: {hostname: a, cef_ipv4_include_ports_source: true}", ["hostname a", "! + system.cef_ipv4_include_ports_source: true"]),
 }  # fmt: skip
 
 
@@ -99,12 +99,12 @@ def test_every_key_of_the_table_is_one_of_the_data():
                 used.add(name := (template, str(variable)))
                 known.update([name] if shape else [])
         for key, children in rule.items():
-            for child in children if key == "$command" or key[0] != "$" else ():
-                shape = shapes[-1] if key == "$command" else shapes[-1].children.get(key)
+            for child in children if key in ("$command", "$inner") or key[0] != "$" else ():
+                shape = shapes[-1] if key[0] == "$" else shapes[-1].children.get(key)
                 used.add(name := (child.get("$line", ""), key))
                 if shape:
                     known.add(name)
-                    visit(child, shapes if "$line" in child else (*shapes, shape))
+                    visit(child, shapes if "$line" in child or key == "$inner" else (*shapes, shape))
 
     visit(load_command_table(), (Shape(children={key: TABLES.load(key).shape for key in TABLES.keys}),))
     assert used - known == set()

@@ -1,0 +1,31 @@
+arp:
+  incomplete_entries: ip arp incomplete entries | {.}
+  proxy_disable: ip arp proxy disable
+  entry_learn: ip arp entry learn | {.}
+  inspection_vlan: ip arp inspection vlan {.}
+  # Each such command replaces the one before it, so it has all four words.
+  inspection_validate_src_mac: &validate
+    $line: ip arp inspection validate | {inspection_validate_src_mac?src-mac} {inspection_validate_dst_mac?dst-mac} {inspection_validate_ip?ip} {inspection_validate_allow_zeros?allow zeros}
+    $when: .=true
+  inspection_validate_dst_mac: *validate
+  inspection_validate_ip: *validate
+  inspection_log_buffer_entries: ip arp inspection log-buffer entries | {.}
+  inspection_log_buffer_logs_entries: ip arp inspection log-buffer logs | {.} interval {inspection_log_buffer_logs_interval}
+
+errdisable:
+  detect_cause:
+    $flags: [errdisable detect cause, all, arp-inspection, dhcp-rate-limit, dtp-flap, gbic-invalid, inline-power, l2ptguard, link-flap, loopback,
+             loopdetect, mlacp-minlink, pagp-flap, pppoe-ia-rate-limit, security-violation shutdown vlan, sfp-config-mismatch, small-frame]
+  flap_setting_cause:
+    dtp_flap_max_flaps: errdisable flap-setting cause dtp-flap | max-flaps {.} time {dtp_flap_time}
+    link_flap_max_flaps: errdisable flap-setting cause link-flap | max-flaps {.} time {link_flap_time}
+    pagp_flap_max_flaps: errdisable flap-setting cause pagp-flap | max-flaps {.} time {pagp_flap_time}
+  recovery_cause:
+    $flags: [errdisable recovery cause, all, udld, bpduguard, security-violation, channel-misconfig, pagp-flap, dtp-flap, link-flap,
+             sfp-config-mismatch, gbic-invalid, l2ptguard, psecure-violation, port-mode-failure, dhcp-rate-limit, pppoe-ia-rate-limit, mac-limit,
+             vmps, storm-control, inline-power, arp-inspection, link-monitor-failure, oam-remote-failure, loopback, psp, mrp-miscabling,
+             loopdetect, mlacp-minlink, small-frame, unicast-flood]
+  recovery_interval: errdisable recovery interval | {.}
+
+udld:
+  recovery_interval: udld recovery interval | {.}
