@@ -17,6 +17,8 @@ def describe_differences(last: StoredState, new: ChassisSettings, profile: Devic
     yield f"With the data of Git, the new switch {verdict} the old one as recorded at {when}."
     if last.profile != profile:
         yield "The release or platform differs, so the defaults may differ too. They are not compared."
+    if diff.lost and new.listing is not None:
+        yield "The first list can be pasted after `configure terminal`. Its lines with ! need your own words or secret."
     yield from _format_section("Only on the old switch. Enter what you need by hand:", diff.lost)
     yield from _format_section("Only on the new switch. Remove what you do not want:", diff.added)
     yield from _format_section("Another value on the new switch:", diff.changed)
@@ -41,4 +43,4 @@ def describe_gaps(new: ChassisSettings, unread: Sequence[str]) -> Iterator[str]:
 def _format_section(title: str, lines: Sequence[str]) -> list[str]:
     if not lines:
         return []
-    return ["", title, *(f"  {line}" for line in lines)]
+    return ["", title, *(part for line in lines for part in f"  {line}".split("\n"))]

@@ -1,7 +1,8 @@
 """Predicts what a new chassis has after its first write, and compares that with the old chassis. No I/O.
 
-Settings with a key are compared as data, because two releases can keep one setting in different YANG nodes. The others
-are compared as lines. Both configurations are masked first, so no result holds a secret.
+Two releases can keep one setting in different YANG nodes, so the commands are compared. For a driver without commands,
+settings with a key are compared as data, and the others as lines. Both configurations are masked first, so no result
+holds a secret.
 """
 
 import os
@@ -16,11 +17,14 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces
+from gitops_ctl.devices.drivers.base import CommandLister
 from gitops_ctl.devices.drivers.importing import load_importer
+from gitops_ctl.devices.onboarding.command_diff import CommandDiff
 from gitops_ctl.devices.yang.data.diff import diff_data, fold_entries, format_data_change
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode, build_data_tree
 from gitops_ctl.devices.yang.encoding.coverage import ConfigLine, format_lines
 from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.listing import ListedLine
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
@@ -39,11 +43,15 @@ class ChassisSettings:
     Attributes:
         left_out: the settings that `data` cannot hold.
         undefined: a message for each name, such as that of an ACL, that the chassis uses and does not define.
+        listing: its commands, or None if the driver has none.
+        keyed_secrets: the fingerprints of the secrets that have a key. `device replace` asks for those separately.
     """
 
     data: DataNode
     left_out: tuple[ConfigLine, ...]
     undefined: tuple[str, ...]
+    listing: list[ListedLine] | None
+    keyed_secrets: frozenset[str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,15 +83,27 @@ def read_settings(masked: bytes, driver: str, profile: DeviceProfile, new_profil
     importer = load_importer(driver)
     running = load_driver(driver).decode(masked)
     observed = importer.parse(running, profile)
-    _remove_defaults(observed, new_profile.schema)
+    keyed_secrets = frozenset(_list_secrets(observed))
+    listing = None
+    if isinstance(lister := load_driver(driver), CommandLister):
+        # From the tree, so that the lists of VLANs are split in the same way on both chassis.
+        listing = lister.build_listing(build_xml(observed, redact=False), profile, defaults=new_profile.schema)
 
+    _remove_defaults(observed, new_profile.schema)
     imported = import_resolvable(observed, profile)
     data = build_data_tree(profile.dialect.tables, imported.configuration)
     left_out = importer.measure_coverage(running, imported.unmapped, profile).left_out
 
     problems = profile.dialect.check_data(imported.configuration, profile, ())
     undefined = (redact_masked(problem.message) for problem in problems if problem.code is ErrorCode.REFERENCE)
-    return ChassisSettings(data, left_out, tuple(dict.fromkeys(undefined)))
+    return ChassisSettings(data, left_out, tuple(dict.fromkeys(undefined)), listing, keyed_secrets)
+
+
+def _list_secrets(node: ConfigNode) -> Iterator[str]:
+    for child in node.children.values():
+        if child.secret and not child.keys:
+            yield child.value
+        yield from _list_secrets(child)
 
 
 def _remove_defaults(node: ConfigNode, schema: YangNode) -> None:
@@ -98,6 +118,15 @@ def _remove_defaults(node: ConfigNode, schema: YangNode) -> None:
 
 def compare_settings(old: ChassisSettings, new: ChassisSettings) -> ChassisDiff:
     """Return every difference between two chassis. No value is cut off, and no interface is only counted."""
+    if old.listing is None or new.listing is None:
+        return _compare_data(old, new)
+    diff = CommandDiff(old.listing, new.listing)
+    return ChassisDiff(
+        diff.format_lost(), diff.format_added(), diff.format_changed(), diff.format_hidden(old.keyed_secrets)
+    )
+
+
+def _compare_data(old: ChassisSettings, new: ChassisSettings) -> ChassisDiff:
     changes = fold_entries([change for change in diff_data(old.data, new.data) if not _is_secret_type(change, new)])
     before = _count_lines(old.left_out) + _count_lines(_select_lines(changes, "remove"))
     after = _count_lines(new.left_out) + _count_lines(_select_lines(changes, "create"))

@@ -1,5 +1,7 @@
 """`device replace` with a spare that has a configuration, an identity and a release of its own."""
 
+import re
+
 import pytest
 
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -32,7 +34,7 @@ def test_the_spare_keeps_its_serial_number_and_its_leftovers_are_named(network):
     declare(network, "license: {udi_sn: OLD2}")
     done = network.run(*REPLACE, *serve_spare(network, "17.15"))
     assert read_configuration(network, "access-2")["license"] == {"udi_sn": "NEW2"}
-    assert "aaa.usernames[name=bench].privilege: 15" in done.out
+    assert "username bench privilege 15" in done.out
 
 
 def test_a_release_that_cannot_take_the_first_write_is_refused_before_the_commit(network):
@@ -54,4 +56,4 @@ def test_half_of_a_command_is_refused_until_it_leaves_the_data(network, tmp_path
     assert "minpoll 4" in refuse(network, *command).err
 
     network.checkout.edit(OWN_FILE, f"        {half}\n", "")
-    assert "192.0.2.77 minpoll 4" in network.run(*command).out
+    assert re.search("ntp peer 192.0.2.77 .*minpoll 4", network.run(*command).out)

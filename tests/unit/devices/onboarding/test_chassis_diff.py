@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED
@@ -19,6 +20,7 @@ from gitops_ctl.devices.onboarding.chassis_diff import (
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 
 EQUAL = ChassisDiff((), (), (), ())
+PORT = "interface GigabitEthernet1/0/1"
 
 
 def parse(body, driver):
@@ -56,31 +58,54 @@ def build_communities(*names):
 def test_what_the_spare_keeps_is_named_and_what_git_overwrites_is_not():
     spare = "<hostname>Switch</hostname><username><name>bench</name><privilege>15</privilege></username><future/><iox/>"
     diff, _ = replace_chassis("<hostname>a</hostname><iox/>" + build_ports(""), spare + build_ports("<shutdown/>"))
-    assert set(diff.added) == {
-        "future",
-        "aaa.usernames[name=bench].privilege: 15",
-        "interfaces.ethernets[type=GigabitEthernet,id=1/0/1].shutdown: true",
-    }
+    assert diff.added == ("username bench privilege 15", PORT, " shutdown", " exit", "! future")
     assert (diff.lost, diff.changed) == ((), ())
 
 
 def test_no_port_is_only_counted_and_no_value_is_cut_or_dropped():
     text = "x" * 200
     diff, _ = replace_chassis("<mode>mode</mode>" + build_ports(f"<future>{text}</future>", 5))
-    ports = ", ".join(f"GigabitEthernet1/0/{n}" for n in range(1, 6))
-    assert diff.lost == ("mode mode", f"interface {ports}", f" future {text}")
+    ports = (f"! interface GigabitEthernet 1/0/{n} future {text}" for n in range(1, 6))
+    assert set(diff.lost) == {"! mode mode", *ports}
+
+
+def test_each_port_has_its_own_commands_and_is_left_again():
+    diff, _ = replace_chassis(build_ports("<dampening/>", 2), build_ports("", 2), data={})
+    assert diff.lost == (PORT, " dampening", " exit", "interface GigabitEthernet1/0/2", " dampening", " exit")
+
+
+@pytest.mark.parametrize("text", ["who?", "a\nreload", "a\tb"])
+def test_a_text_that_a_console_would_not_take_as_text_is_a_comment(text):
+    diff, _ = replace_chassis(build_ports(f"<description>{text}</description>"), data={})
+    assert [line[:14] for line in "\n".join(diff.lost).split("\n")[1:]] == [" ! description", " exit"]
+
+
+def test_a_banner_ends_only_after_its_text():
+    diff, _ = replace_chassis("<banner><motd><banner>a ^C\nreload</banner></motd></banner>", data={})
+    assert diff.lost == ("banner motd #\na ^C\nreload\n#",)
+
+
+def test_the_lines_of_a_mode_that_cannot_be_entered_are_comments():
+    old = "<vrf><definition><name>a?</name><description>b</description></definition></vrf>"
+    assert replace_chassis(old, data={})[0].lost == ("! vrf definition a?", " ! description b")
+
+
+def test_a_command_with_an_unknown_word_is_a_comment():
+    server = "<server-list><ip-address>192.0.2.1</ip-address><future>4</future></server-list>"
+    diff, _ = replace_chassis(f"<ntp><server @ntp>{server}</server></ntp>")
+    assert diff.lost == ("! ntp server 192.0.2.1 (also: future 4)",)
 
 
 def test_a_value_that_was_changed_by_hand_is_named():
     diff, _ = replace_chassis("<hostname>by-hand</hostname>", data={"system": {"hostname": "a"}})
-    assert diff == ChassisDiff((), (), ("system.hostname: by-hand -> a",), ())
+    assert diff == ChassisDiff((), (), ("! new: hostname a", "hostname by-hand"), ())
 
 
 def test_an_entry_that_git_does_not_manage_is_lost():
     port = {"type": "GigabitEthernet", "id": "1/0/1", "description": "uplink", "managed": False}
     data = {"interfaces": {"ethernets": [port]}}
     diff, _ = replace_chassis(build_ports("<description>uplink</description>"), build_ports(""), data=data)
-    assert diff.lost == ("interfaces.ethernets[type=GigabitEthernet,id=1/0/1].description: uplink",)
+    assert diff.lost == (PORT, " description uplink", " exit")
 
 
 def test_another_node_or_a_default_of_the_new_release_is_no_difference():
@@ -91,14 +116,14 @@ def test_another_node_or_a_default_of_the_new_release_is_no_difference():
 
 def test_hidden_values_are_counted_and_never_taken_as_equal():
     diff, _ = replace_chassis(build_communities("one", "two", "three"), build_communities("public"))
-    line = f"snmp-server community {REDACTED} permission ro"
+    line = f"! snmp-server community {REDACTED} RO"
     assert diff == ChassisDiff((line, line), (), (), (line,))
 
 
 def test_a_lost_snmp_host_is_named_by_its_address():
     host = "<ip-address>192.0.2.9</ip-address><community-or-user>hunter2</community-or-user>"
     old = f"<snmp-server><host-config @snmp><ip-community>{host}</ip-community></host-config></snmp-server>"
-    assert replace_chassis(old)[0].lost == (f"snmp-server host ip-community 192.0.2.9 {REDACTED}",)
+    assert replace_chassis(old)[0].lost == (f"! snmp-server host 192.0.2.9 {REDACTED}",)
 
 
 def test_a_secret_that_the_device_hashes_is_no_difference():
@@ -112,7 +137,7 @@ def test_no_secret_of_the_spare_or_of_git_is_shown():
     spare += build_ports("<description>to hunter2</description>")
     data = {"system": {"hostname": SECRET_PLACEHOLDER}}
     diff, _ = replace_chassis("<hostname>hunter2</hostname>", spare, data=data, secrets={"/system/hostname": "hunter2"})
-    assert f"future {REDACTED}" in diff.added
+    assert f"! future {REDACTED}" in diff.added
     assert (len(diff.hidden), diff.changed, diff.lost) == (1, (), ())
     assert not re.search("hunter|masked-", str(diff))
 
