@@ -163,8 +163,8 @@ def _build_netconf_client(settings: DeviceWorkerSettings, max_sessions: int = MA
     return NetconfClient(max_sessions=max_sessions)
 
 
-def _build_history(settings: DeviceWorkerSettings, reader: SecretReader) -> HistoryDependencies:
-    from gitops_ctl.devices.config.history import queries, remote, repository  # noqa: PLC0415 - only these need libgit2
+def _build_history(settings: DeviceWorkerSettings, reader: SecretReader, clock: Clock) -> HistoryDependencies:
+    from gitops_ctl.devices.config.history import queries, remote, repository, search  # noqa: PLC0415 - need libgit2
 
     store, push = repository.HistoryRepository(settings.journal_dir / repository.DIRECTORY_NAME), None
     if settings.history != HISTORY_LOCAL:
@@ -176,7 +176,8 @@ def _build_history(settings: DeviceWorkerSettings, reader: SecretReader) -> Hist
         pack=store.pack,
         list_outdated=store.list_outdated,
         rename=store.rename,
-        answer=partial(queries.answer_query, store),
+        answer=partial(queries.answer_query, store, clock=clock),
+        update_index=partial(search.update_index, store),
         push=push,
         netconf=netconf,
         max_subscriptions=settings.history_sessions,
@@ -274,7 +275,9 @@ def add_config_controller(
     if isinstance(worker, NodeWorker):
         return worker
     history = (
-        _build_history(settings, worker.deps.secrets) if settings.history not in ("", HISTORY_OFF_OPTION) else None
+        _build_history(settings, worker.deps.secrets, worker.deps.clock)
+        if settings.history not in ("", HISTORY_OFF_OPTION)
+        else None
     )
     netconf = _build_netconf_client(settings)
     commands = CommandClient(netconf.route) if isinstance(netconf, LabNetconfClient) else CommandClient()

@@ -12,7 +12,7 @@ from gitops_ctl.core.repository.git_cli import run_git_unattended
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.history.location import open_location
 from gitops_ctl.devices.config.history.model import HistoryEntry
-from gitops_ctl.devices.config.history.states import diff_states
+from gitops_ctl.devices.config.history.states import diff_commands
 
 _MAX_ENTRIES: Final = 10
 _MAX_LINES: Final = 200
@@ -51,7 +51,7 @@ def read_timeline(device: NamespacedName, *, location: str) -> DeviceTimeline:
             states = [repository.read_state(entry) for entry in entries[: _MAX_ENTRIES + 1]]
     except GitopsError as error:
         return DeviceTimeline(error=error.message)
-    changes = [*(diff_states(old, new) for new, old in pairwise(states)), []]
+    changes = [*(diff_commands(old, new) for new, old in pairwise(states)), []]
     shown = tuple(
         ShownEntry(state.entry, to_rfc3339(state.entry.at), tuple(lines[:_MAX_LINES]), len(lines[_MAX_LINES:]))
         for state, lines in zip(states[:_MAX_ENTRIES], changes, strict=False)

@@ -14,11 +14,17 @@ from typing import Final
 from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_DEVICES
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry
+from gitops_ctl.devices.config.history.model import (
+    HistoryAnswer,
+    HistoryEntry,
+    describe_missing_commands,
+    group_matches,
+)
 from gitops_ctl.devices.config.history.queries import DEFAULT_MATCHES
 from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.config.history.repository import HistoryRepository
-from gitops_ctl.devices.config.history.states import diff_states
+from gitops_ctl.devices.config.history.states import diff_commands
+from gitops_ctl.devices.yang.listing import format_paths
 from gitops_ctl.web.devices import sort_keys
 from gitops_ctl.web.page_request import PageRequest, Values
 from gitops_ctl.web.snapshot import Key
@@ -51,17 +57,17 @@ async def build_search(request: PageRequest) -> Values:
             answers += await _search_devices(_open_history(request, namespace), text, names)
         except GitopsError as error:
             errors.append(error)
-    lines: dict[Key, list[str]] = {}
-    for match in (match for answer in answers for match in answer.matches):
-        lines.setdefault(match.device, []).append(match.line)
+    paths = group_matches(match for answer in answers for match in answer.matches)
     searched = {device for answer in answers for device in answer.searched}
     visible = {None, *readable}
     gaps = (gap for answer in answers for gap in answer.gaps if gap.device in visible)
     return {
         "text": text,
         "errors": list({error.message: error for error in errors}.values()),
-        "results": [(key, lines[key]) for key in sort_keys(lines)],
-        "match_count": sum(answer.match_count for answer in answers),
+        "results": [(key, format_paths(paths[NamespacedName(*key)])) for key in sort_keys(paths)],
+        "shown": sum(map(len, paths.values())),
+        "missing_commands": describe_missing_commands(answers),
+        "match_count": sum(answer.match_count - answer.merged_count for answer in answers),
         "matching_devices": sum(answer.matching_devices for answer in answers),
         "searched": len(searched),
         "unsearched": [key for key in readable if key not in searched] if answers else [],
@@ -118,7 +124,7 @@ async def build_comparison(request: PageRequest) -> Values:
                 new = replace(new, chosen=(last := _choose(new, query.get("to-version", ""), default=0)))
                 previous = new.entries.index(last) + 1 if old_name == new_name else 0
                 old = replace(old, chosen=(first := _choose(old, query.get("from-version", ""), default=previous)))
-                lines = await asyncio.to_thread(lambda: diff_states(before.read_state(first), after.read_state(last)))
+                lines = await asyncio.to_thread(lambda: diff_commands(before.read_state(first), after.read_state(last)))
         except GitopsError as caught:
             error = caught
     return {

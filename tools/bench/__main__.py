@@ -46,6 +46,7 @@ from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
 from tools.bench.router_apply import measure_router_apply
 from tools.bench.scaling import USUAL_SIZES, measure_growth
+from tools.bench.search import measure_search
 from tools.bench.server import measure_server
 from tools.bench.topology import topology
 from tools.bench.verification import measure_verification
@@ -168,6 +169,10 @@ async def history(report: Report, sizes: Sizes, directory: Path) -> None:
         await measure_history(report, made, devices=sizes.of(200))
 
 
+async def search(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_search, report, directory, devices=sizes.of(2000))
+
+
 async def network_check(report: Report, sizes: Sizes, _directory: Path) -> None:
     await measure_network_check(report, peers=sizes.of(1000), rounds=sizes.rounds)
 
@@ -251,6 +256,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "server": idle_server,
     "config-worker": config_worker,
     "history": history,
+    "search": search,
     "fleet-change": fleet_change,
     "fleet-ports": fleet_ports,
     "fleet-growth": partial(fleet_growth, 20),
@@ -263,7 +269,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "write-cost": write_cost,
     **SCALING,
 }
-HEADLINE = ("fleet-change", "campus", "nac-resolve", "onboard", "check", "cold-configmaps", "image-transfer")
+HEADLINE = ("fleet-change", "campus", "nac-resolve", "onboard", "check", "cold-configmaps", "image-transfer", "search")
 """What users wait for, chosen to fit into 20 minutes."""
 
 

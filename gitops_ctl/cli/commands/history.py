@@ -19,14 +19,23 @@ from gitops_ctl.cli.nac.history_source import list_locations, location_option, p
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.history.model import LOSS_NOTE, DeviceChange, HistoryAnswer, clean_text
+from gitops_ctl.devices.config.history.model import (
+    LOSS_NOTE,
+    DeviceChange,
+    HistoryAnswer,
+    LineMatch,
+    clean_text,
+    describe_missing_commands,
+    group_matches,
+)
 from gitops_ctl.devices.config.history.queries import DEFAULT_CHANGES, DEFAULT_MATCHES, require_search_text
 from gitops_ctl.devices.config.history.reader import HistoryReader
+from gitops_ctl.devices.yang.listing import format_paths
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import open_checkout
 
@@ -86,9 +95,12 @@ def history(devices: tuple[str, ...], since: str, limit: int, output: OutputForm
 def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output: OutputFormat, **source: Any) -> int:
     """Search the running configurations of all devices, as they were last read. No device is contacted.
 
-    A line matches if it has every word of TEXT, ignoring case and order. A number matches only as a whole. Secrets are
-    stored as fingerprints, so they are not found. A value that was read before it became a secret is found until the
-    device changes again; `gitops-ctl nac mask-history` removes it.
+    TEXT is a line as `show running-config` prints it, or some of its words in their order, such as `permit ip any any`.
+    It may start with words of the parent line. The names of the YANG model match too, in any order. Case is ignored, and
+    a number matches only as a whole.
+
+    Secrets are stored as fingerprints, so they are not found. A value that was read before it became a secret is found
+    until the device changes again; `gitops-ctl nac mask-history` removes it.
 
     Exit code: 0 if the result is complete, even without a match; 2 if it may lack something, for example because a
     device is unreachable.
@@ -97,19 +109,32 @@ def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output:
     require_search_text(text)
     answer = _ask(lambda reader: reader.search(text, names, limit=limit), **source)
     data: JsonObject = {
-        "matches": [{"namespace": m.device.namespace, "device": m.device.name, "line": m.line} for m in answer.matches],
+        "matches": [_format_match_json(match) for match in answer.matches],
         "matchCount": answer.match_count,
         "matchingDevices": answer.matching_devices,
+        "searchedLines": answer.line_count,
+        "linesWithoutCommand": answer.without_command,
         **_format_coverage_json(answer),
     }
-    rows = tuple((match.device.name, match.line) for match in answer.matches)
+    groups = group_matches(answer.matches)
+    rows = tuple((device.name, line) for device, paths in groups.items() for line in format_paths(paths))
     if rows or not output.is_table:
         matching = tuple(dict.fromkeys(row[0] for row in rows))
         write_result(CommandResult("Search", data, Table(("DEVICE", "LINE"), rows), matching), form=output)
     if output.is_table:
-        lines = "1 line" if answer.match_count == 1 else f"{answer.match_count} lines"
+        lines = pluralize(answer.match_count - answer.merged_count, "line")
         echo(*([""] if rows else []), f"Found {lines} on {answer.matching_devices} of {len(answer.searched)} devices.")
+        echo(*filter(None, [describe_missing_commands([answer])]))
     return _report_coverage(answer, cut=f"only the first {limit} lines are listed; add a word, or raise --limit")
+
+
+def _format_match_json(match: LineMatch) -> JsonObject:
+    return {
+        "namespace": match.device.namespace,
+        "device": match.device.name,
+        "line": match.line,
+        "listing": list(match.path or (match.line,)),
+    }
 
 
 def _parse_devices(devices: Sequence[str]) -> list[str]:
@@ -179,8 +204,11 @@ def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> 
     what = what.removesuffix(LOSS_NOTE) + LOSS_NOTE * entry.follows_loss
     devices = format_list(sorted({item.device.name for item in group}), limit=3)
     yield to_rfc3339(entry.at), devices, entry.id[:12] if len(group) == 1 else "", who, what
-    more = change.line_count - len(change.lines)
-    for line in (*change.lines, *([f"and {more} more lines"] if more else [])):
+
+    # A worker of an earlier release sends no listing.
+    lines = change.listing or change.lines
+    more = (change.listing_count or change.line_count) - len(lines)
+    for line in (*lines, *([f"and {more} more lines"] if more else [])):
         yield "", "", "", "", f"  {line}"
 
 
@@ -195,6 +223,7 @@ def _format_change_json(change: DeviceChange, subjects: Mapping[str, str]) -> Js
         "subject": subjects.get(entry.origin.commit),
         "lines": list(change.lines),
         "lineCount": change.line_count or None,
+        "listing": list(change.listing),
     }
 
 

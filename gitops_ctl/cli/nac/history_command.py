@@ -10,7 +10,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.history.model import HistoryEntry
-from gitops_ctl.devices.config.history.states import diff_states
+from gitops_ctl.devices.config.history.states import diff_commands, diff_states
 
 
 @click.command("history")
@@ -47,17 +47,21 @@ def command(show: str | None, start: str | None, end: str | None, output: Output
 
 def _write_difference(history: DeviceHistory, old: HistoryEntry | None, new: HistoryEntry, form: OutputFormat) -> None:
     state = history.read_state(new)
-    lines = diff_states(history.read_state(old), state) if old else [f"+ {line}" for line in state.lines]
+    earlier = history.read_state(old) if old else None
+    listing = diff_commands(earlier, state)
     if form.is_table:
         sides = (("from", old), ("to", new))
         heads = (f"{word:4} {item.id[:12]}  {to_rfc3339(item.at)}  {item.describe()}" for word, item in sides if item)
-        echo(*heads, "", *(lines or ["No difference."]))
+        echo(*heads, "", *(listing or ["No difference."]))
         return
+
+    lines = diff_states(earlier, state) if earlier else [f"+ {line}" for line in state.lines]
     data: JsonObject = {
         **_name_device(history),
         "from": format_entry_json(old) if old else None,
         "to": format_entry_json(new),
         "lines": [*lines],
+        "listing": [*listing],
     }
     write_result(CommandResult("NacHistoryDiff", data, Table((), ())), form=form)
 

@@ -151,7 +151,7 @@ async def test_the_search_finds_lines_and_names_the_devices_that_it_could_not_se
     for device, name in (("access-1", "old-guests"), ("access-1", "users"), ("access-2", "guests")):
         record_vlan(tmp_path, f"team-a/{device}", name)
     page = await view.read("search?q=vlan+GUESTS")
-    assert read_text(page.partition('id="matches">')[2]) == "access-2 vlan vlan-list 10 name guests"
+    assert read_text(page.partition('id="matches">')[2]) == "access-2 vlan 10 name guests"
     assert re.findall("Not searched: (.*?)[.]", read_text(page)) == ["access-3, access-4, dist-1"]
     assert 'id="error"' in await view.read(f"search?q={'x' * 201}")
 
@@ -192,7 +192,7 @@ async def test_any_two_versions_are_compared_also_of_two_devices(view, campus, t
         ("from=access-2", []),
     ):
         page = await view.read(f"compare?{query}")
-        expected = [f"{sign} vlan vlan-list 10 name {name}" for sign, name in zip("-+", names, strict=False)]
+        expected = ["  vlan 10", f"-  name {names[0]}", f"+  name {names[1]}"] if names else []
         assert (read_lines(page, "diff"), 'id="error"' in page) == (expected, False), query
     for query in (f"from=access-1&from-version={other}", "from=access-3", "from=nobody"):
         page = await view.read(f"compare?{query}")

@@ -141,7 +141,7 @@ async def test_the_page_of_a_device_has_its_history_as_text(view, tmp_path):
         state = {"vlan": {"vlans": [{"id": 10, "name": name}]}}
         record_state(tmp_path / "history.git", state, device=link.removeprefix("devices/"), users=("<b>",))
     section = (await view.read(link)).partition('<section class="history">')[2].partition("</section>")[0]
-    assert read_lines(section, "diff") == ["- vlan vlan-list 10 name users", "+ vlan vlan-list 10 name <i>"]
+    assert read_lines(section, "diff") == ["  vlan 10", "-  name users", "+  name <i>"]
     assert ("&lt;b&gt;" in section, "<b>" in section, "<i>" in section) == (True, False, False)
 
 

@@ -16,7 +16,7 @@ from gitops_ctl.core.repository.objects import compute_object_id, parse_links
 from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject
 from gitops_ctl.devices.config.history.model import FIRST_READ, LOSS_TRAILER, HistoryEntry, StateOrigin, parse_message
 from gitops_ctl.devices.config.history.pack_file import GitObject
-from gitops_ctl.devices.config.history.states import list_lines
+from gitops_ctl.devices.config.history.states import StoredState, list_lines
 
 FILE_NAME: Final = "running-config.xml"
 LINES_FILE: Final = "running-config.txt"
@@ -137,6 +137,11 @@ def read_lines(files: GitFiles, commit: EntryCommit) -> str:
     if blob and (stored := files.find(blob)):
         return stored.data.decode(errors="replace")
     return _format_lines(read_content(files, commit), commit.origin)
+
+
+def read_state(files: GitFiles, commit: EntryCommit) -> StoredState:
+    """Return an entry with its XML and its stored lines."""
+    return StoredState(commit.to_entry(), read_content(files, commit), read_lines(files, commit))
 
 
 def build_tree(content: bytes, origin: StateOrigin) -> list[GitObject]:

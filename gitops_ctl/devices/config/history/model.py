@@ -1,5 +1,6 @@
 """An entry of a device's history, the commit message that stores it, and the answers to queries. No I/O."""
 
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
@@ -9,6 +10,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 
 _MAX_TEXT_LENGTH: Final = 128
+_MAX_LINE_LENGTH: Final = 500
 _TRAILERS: Final = {
     "trigger": "Written-For",
     "commit": "Applied-Commit",
@@ -93,20 +95,30 @@ class DeviceChange:
     """A history entry with its device.
 
     For a recent change that the worker did not make, `lines` has the first lines of its diff, of `line_count` in all.
+    `listing` and `listing_count` are the same for its commands.
     """
 
     device: NamespacedName
     entry: HistoryEntry
     lines: tuple[str, ...] = ()
     line_count: int = 0
+    listing: tuple[str, ...] = ()
+    listing_count: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class LineMatch:
-    """A line of a device's latest recorded configuration that matches a search."""
+    """A line of a device's latest recorded configuration that matches a search.
+
+    Attributes:
+        line: the stored line, or the command after its parents if only that matches.
+        path, position: the line of the device's listing that shows it, and its number. `path` is empty if none does.
+    """
 
     device: NamespacedName
     line: str
+    path: tuple[str, ...] = ()
+    position: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,6 +149,8 @@ class HistoryAnswer:
     Attributes:
         searched: the devices whose entries were read.
         match_count, matching_devices: of a search, also beyond its limit.
+        merged_count: the matches that share their line of the listing with an earlier one.
+        line_count, without_command: the lines of the searched listings, and those that are no whole command.
         is_cut: there are more changes or matches than the limit.
         complete_until: no change before this time is missing, apart from `gaps`. None if that is not known.
         workers: the number of network workers that share the devices.
@@ -147,11 +161,36 @@ class HistoryAnswer:
     matches: tuple[LineMatch, ...] = ()
     match_count: int = 0
     matching_devices: int = 0
+    merged_count: int = 0
+    line_count: int = 0
+    without_command: int = 0
     pack: HistoryPack | None = None
     is_cut: bool = False
     gaps: tuple[HistoryGap, ...] = ()
     complete_until: datetime | None = None
     workers: int = 1
+
+
+def group_matches(matches: Iterable[LineMatch]) -> dict[NamespacedName, list[tuple[str, ...]]]:
+    """Return the distinct lines that show each device's matches, with their parents, in the order of its listing."""
+    groups: dict[NamespacedName, dict[tuple[str, ...], None]] = {}
+    for match in sorted(matches, key=lambda match: (match.device, not match.path, match.position)):
+        groups.setdefault(match.device, {})[match.path or (match.line,)] = None
+    return {device: list(paths) for device, paths in groups.items()}
+
+
+def describe_missing_commands(answers: Sequence[HistoryAnswer]) -> str:
+    """Return a note on the lines in which a search cannot find a command, or "" if there are none."""
+    missing = sum(answer.without_command for answer in answers)
+    total = sum(answer.line_count for answer in answers)
+    if not missing:
+        return ""
+    return f"No IOS command is known for {missing} of {total} lines. They have YANG names, so try a single keyword too."
+
+
+def shorten_line(line: str) -> str:
+    """Cut off a line that is too long for an answer."""
+    return line if len(line) <= _MAX_LINE_LENGTH else f"{line[:_MAX_LINE_LENGTH]}…"
 
 
 def clean_text(text: str) -> str:

@@ -4,33 +4,44 @@ Both read only what is stored, which has fingerprints in place of secrets. The k
 here, so a search cannot confirm a guessed secret.
 """
 
-import re
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_RESULTS, MAX_SEARCH_LENGTH, HistoryQuery
+from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_RESULTS, MAX_SEARCH_LENGTH, RUN_WITHIN_S, HistoryQuery
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.history.model import DAMAGE_MESSAGE, DeviceChange, HistoryAnswer, HistoryGap, LineMatch
+from gitops_ctl.devices.config.history.model import (
+    DAMAGE_MESSAGE,
+    DeviceChange,
+    HistoryAnswer,
+    HistoryGap,
+    shorten_line,
+)
 from gitops_ctl.devices.config.history.repository import HistoryRepository
-from gitops_ctl.devices.config.history.states import diff_lines
+from gitops_ctl.devices.config.history.search import SearchResults, read_latest
+from gitops_ctl.devices.config.history.search_text import SearchText
+from gitops_ctl.devices.config.history.states import StoredState, diff_commands, diff_states
 
 DEFAULT_CHANGES: Final = MAX_HISTORY_RESULTS
 DEFAULT_MATCHES: Final = 1000
 _DESCRIBED_CHANGES: Final = 100
 """So many of the newest changes by hand come with their first lines."""
 _SHOWN_LINES: Final = 6
-_MAX_LINE_LENGTH: Final = 500
-_INTERFACE_TYPE_ENDS: Final = "ethernet|gige|eth|channel|ether|loopback|vlan|tunnel"
-"""How the name of a type of interface ends, in IOS-XE and IOS-XR."""
+_INDEXING_S: Final = RUN_WITHIN_S / 2
+"""How long a worker builds missing indexes for one search, so that it still answers in time."""
 
 
 def answer_query(
-    repository: HistoryRepository, query: HistoryQuery, includes: Callable[[NamespacedName], bool]
+    repository: HistoryRepository,
+    query: HistoryQuery,
+    includes: Callable[[NamespacedName], bool],
+    *,
+    clock: Clock | None = None,
 ) -> HistoryAnswer:
     """Answer a history query for those of its devices that `includes` accepts.
 
@@ -41,7 +52,7 @@ def answer_query(
     if not devices:
         return HistoryAnswer()
     if query.read == "Search":
-        return search_configurations(repository, devices, query.text, limit=query.limit or DEFAULT_MATCHES)
+        return search_configurations(repository, devices, query.text, limit=query.limit or DEFAULT_MATCHES, clock=clock)
     if query.read == "Changes":
         since = from_rfc3339(query.since) if query.since else None
         return list_changes(repository, devices, since=since, limit=query.limit or DEFAULT_CHANGES)
@@ -72,53 +83,56 @@ def list_changes(
     changes = [change for _, change in ordered[:limit]]
 
     by_hand = [index for index, change in enumerate(changes) if change.entry.is_outside_change][:_DESCRIBED_CHANGES]
-    states = repository.read_lines_around([changes[index].entry for index in by_hand])
+    states = repository.read_states_around([changes[index].entry for index in by_hand])
     for index, around in zip(by_hand, states, strict=True):
         if around is None:
             damaged.add(changes[index].device)
             continue
-        lines = diff_lines(*around)
-        shown = tuple(map(_shorten, lines[:_SHOWN_LINES]))
-        changes[index] = replace(changes[index], lines=shown, line_count=len(lines))
+        changes[index] = _describe_change(changes[index], *around)
 
     gaps = _report_damage(repository, damaged)
     return HistoryAnswer(searched=searched, changes=tuple(changes), is_cut=len(ordered) > limit, gaps=gaps)
 
 
-def search_configurations(
-    repository: HistoryRepository, devices: Iterable[NamespacedName], text: str, *, limit: int = DEFAULT_MATCHES
-) -> HistoryAnswer:
-    """Return up to `limit` lines of the devices' latest configurations that have every word of `text`, ignoring case.
+def _describe_change(change: DeviceChange, old: StoredState, new: StoredState) -> DeviceChange:
+    lines = diff_states(old, new)
+    listing = diff_commands(old, new)
+    return replace(
+        change,
+        lines=tuple(map(shorten_line, lines[:_SHOWN_LINES])),
+        line_count=len(lines),
+        listing=tuple(map(shorten_line, listing[:_SHOWN_LINES])),
+        listing_count=len(listing),
+    )
 
-    All matches are counted, also beyond `limit`.
+
+def search_configurations(
+    repository: HistoryRepository,
+    devices: Iterable[NamespacedName],
+    text: str,
+    *,
+    limit: int = DEFAULT_MATCHES,
+    clock: Clock | None = None,
+) -> HistoryAnswer:
+    """Return up to `limit` lines of the devices' latest configurations that match `text`. All matches are counted.
+
+    With a `clock`, the devices that cannot be indexed in time are gaps of the answer.
 
     Raises:
         Refused: USAGE, the text is empty, too long or unprintable.
     """
-    patterns, longest = _compile_words(text)
-    searched: list[NamespacedName] = []
-    matches: list[LineMatch] = []
-    counts: list[int] = []
-    damaged: list[NamespacedName] = []
-    for device, stored in repository.read_latest_lines(devices):
-        if stored is None:
+    require_search_text(text)
+    words = SearchText(text)
+    deadline_s = clock.boot_s() + _INDEXING_S if clock else 0.0
+
+    results = SearchResults(words, limit)
+    damaged = []
+    for device, entry in read_latest(repository, devices, lambda: clock is None or clock.boot_s() < deadline_s):
+        if entry is None:
             damaged.append(device)
-            continue
-        searched.append(device)
-        # Comparing plain text first keeps the patterns away from most devices and lines.
-        lines = [line for line in stored.split("\n") if longest in line.lower()] if longest in stored.lower() else []
-        for pattern in patterns:
-            lines = list(filter(pattern.search, lines))
-        matches += (LineMatch(device, _shorten(line)) for line in lines[: limit - len(matches)])
-        counts += [len(lines)] if lines else []
-    return HistoryAnswer(
-        searched=tuple(searched),
-        matches=tuple(matches),
-        match_count=sum(counts),
-        matching_devices=len(counts),
-        is_cut=sum(counts) > limit,
-        gaps=_report_damage(repository, damaged),
-    )
+        else:
+            results.add(entry)
+    return results.build_answer(_report_damage(repository, damaged))
 
 
 def _report_damage(repository: HistoryRepository, devices: Collection[NamespacedName]) -> tuple[HistoryGap, ...]:
@@ -132,26 +146,3 @@ def require_search_text(text: str) -> None:
     if not text.strip() or len(text) > MAX_SEARCH_LENGTH or not text.isprintable():
         hint = f"give 1 to {MAX_SEARCH_LENGTH} printable characters, such as: vlan 10"
         raise Refused("the text to search for is empty, too long, or not one line", code=ErrorCode.USAGE, hint=hint)
-
-
-def _compile_words(text: str) -> tuple[list[re.Pattern[str]], str]:
-    """Return a pattern for each word of a search, and the longest lower-case text that any matching line contains.
-
-    A number is matched whole, so `10` is not in `100`. `Vlan10` also matches `Vlan 10`, as stored lines spell it. The
-    type of an interface may be short, as on a console: `Gi1/0/2` matches `GigabitEthernet 1/0/2`.
-    """
-    require_search_text(text)
-    words = [re.split(r"(?<=[a-z])(?=[0-9])", word) for word in dict.fromkeys(text.lower().split())]
-    patterns = []
-    for parts in words:
-        start, end = "(?<![0-9])" * parts[0][0].isdigit(), "(?![0-9])" * parts[-1][-1].isdigit()
-        pattern = start + " ?".join(map(re.escape, parts))
-        if re.fullmatch(r"[a-z]{2,}[0-9][0-9/.:]*", "".join(parts)):
-            kind, number = parts
-            pattern += rf"|(?<![\w-])(?={kind})[a-z-]*(?:{_INTERFACE_TYPE_ENDS}) ?{re.escape(number)}"
-        patterns.append(re.compile(f"(?:{pattern}){end}", re.IGNORECASE))
-    return patterns, max((part for parts in words for part in parts), key=len)
-
-
-def _shorten(line: str) -> str:
-    return line if len(line) <= _MAX_LINE_LENGTH else f"{line[:_MAX_LINE_LENGTH]}…"

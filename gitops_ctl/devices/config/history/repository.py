@@ -51,6 +51,7 @@ from gitops_ctl.devices.config.history.model import (
     StateOrigin,
     format_message,
 )
+from gitops_ctl.devices.config.history.search_index import IndexFiles
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.history.survey import HistorySurvey
 
@@ -130,6 +131,7 @@ class HistoryRepository:
             renamed = EntryCommit(last.tree, int(at.timestamp()), format_message(device.name, origin, is_first=False))
             files.write_ref(format_ref(device), write_commit(files, renamed, parent=tip).id)
             files.delete_ref(format_ref(former))
+            IndexFiles(self.path).delete(former)
 
     def export_branches(self, devices: Iterable[NamespacedName]) -> HistoryPack:
         """Return all entries of these devices, for another machine."""
@@ -192,6 +194,7 @@ class HistoryRepository:
             if read_tree(files, commit)[FILE_NAME] != read_tree(files, head)[FILE_NAME]:
                 head = write_commit(files, commit, parent=head.id)
         files.write_ref(format_ref(device), head.id)
+        IndexFiles(self.path).delete(device)
         return head.id
 
     def copy_unpushed(self, device: NamespacedName, tip: str, pushed: str | None, target: GitFiles) -> bool:
@@ -219,6 +222,7 @@ class HistoryRepository:
                 tree = commit.tree if content is None else write_tree(files, content, commit.origin)
                 tip = write_commit(files, replace(commit, tree=tree), parent=tip).id
             files.write_ref(format_ref(device), tip)
+            IndexFiles(self.path).delete(device)
 
     def purge_replaced(self) -> None:
         """Delete replaced entries from the disk. What the repair of another device could need is kept."""
@@ -296,24 +300,13 @@ class HistoryRepository:
                 else:
                     yield device, found, False
 
-    def read_latest_lines(self, devices: Iterable[NamespacedName]) -> Iterator[tuple[NamespacedName, str | None]]:
-        """Yield each device that has an entry, with the lines of its newest one as one text; None if it is damaged."""
-        with self.open() as files:
-            for device in devices:
-                try:
-                    if tip := read_tip(files, device):
-                        yield device, branches.read_lines(files, read_commit(files, tip))
-                except UnreadableObject:
-                    yield device, None
-
-    def read_lines_around(self, entries: Iterable[HistoryEntry]) -> Iterator[tuple[list[str], list[str]] | None]:
-        """Yield the whole configuration as lines before and after each entry, or None if one of them is damaged."""
+    def read_states_around(self, entries: Iterable[HistoryEntry]) -> Iterator[list[StoredState] | None]:
+        """Yield the state before and after each entry, or None if one of them is damaged. No entry may be the first."""
         with self.open() as files:
             for entry in entries:
                 try:
-                    commit = read_commit(files, entry.id)
-                    before = branches.read_lines(files, read_commit(files, commit.parent)) if commit.parent else ""
-                    yield before.splitlines(), branches.read_lines(files, commit).splitlines()
+                    commits = reversed(list(islice(walk(files, entry.id), 2)))
+                    yield [branches.read_state(files, commit) for commit in commits]
                 except UnreadableObject:
                     yield None
 

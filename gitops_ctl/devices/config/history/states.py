@@ -1,14 +1,15 @@
 """Reads the stored states of a device: as lines to compare, and as data. No I/O."""
 
-import difflib
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
 
 from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin
+from gitops_ctl.devices.drivers.base import CommandLister
 from gitops_ctl.devices.yang.data.tree import DataNode, DataStep, build_data_tree, format_key
+from gitops_ctl.devices.yang.listing import ListedLine, diff_listings
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask, has_masked
 from gitops_ctl.devices.yang.tables.importer import ImportResult
@@ -17,10 +18,14 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 @dataclass(frozen=True)
 class StoredState:
-    """An entry of a device's history, and the running configuration that it stores, with secrets masked."""
+    """An entry of a device's history, and the running configuration that it stores, with secrets masked.
+
+    `stored_lines` saves deriving `lines` from `content`, if they were read too.
+    """
 
     entry: HistoryEntry
     content: bytes
+    stored_lines: str = ""
 
     @property
     def profile(self) -> DeviceProfile:
@@ -29,7 +34,7 @@ class StoredState:
 
     @cached_property
     def lines(self) -> list[str]:
-        return list_lines(self.content, self.entry.origin)
+        return self.stored_lines.splitlines() or list_lines(self.content, self.entry.origin)
 
     @cached_property
     def imported(self) -> ImportResult:
@@ -44,6 +49,31 @@ class StoredState:
         driver = load_driver(self.entry.origin.driver)
         return driver.parse(driver.decode(self.content), SecretMask(b""), self.profile)
 
+    def build_listing(self, unlike: "StoredState | None" = None) -> list[ListedLine]:
+        """Return the configuration as people read it. Sections that are the same in `unlike` may be left out."""
+        lister = find_lister(self.entry.origin.driver)
+        if lister is None:
+            return _list_as_stored(self)
+        decode = load_driver(self.entry.origin.driver).decode
+        return lister.build_listing(
+            decode(self.content), self.profile, unlike=decode(unlike.content) if unlike else None
+        )
+
+
+@cache
+def find_lister(driver_name: str) -> CommandLister | None:
+    """Return the driver with this name if it can list a configuration as commands."""
+    driver = load_driver(driver_name)
+    return driver if isinstance(driver, CommandLister) else None
+
+
+def diff_commands(old: StoredState | None, new: StoredState) -> list[str]:
+    """Return the `-` and `+` commands that differ between two stored configurations, below their parent lines."""
+    if old is None:
+        return diff_listings([], new.build_listing())
+    # Two states can have the same commands, for example in other nodes. The difference is then shown as it is stored.
+    return diff_listings(old.build_listing(unlike=new), new.build_listing(unlike=old)) or diff_states(old, new)
+
 
 def list_lines(content: bytes, origin: StateOrigin) -> list[str]:
     """Return a stored configuration with one line for each value."""
@@ -56,19 +86,11 @@ def diff_states(old: StoredState, new: StoredState) -> list[str]:
 
     All stored values are compared, whether or not Git declares them.
     """
-    return diff_lines(old.lines, new.lines)
+    return diff_listings(_list_as_stored(old), _list_as_stored(new))
 
 
-def diff_lines(old: list[str], new: list[str]) -> list[str]:
-    """Return a line that starts with `-` or `+` for each value that differs or has moved."""
-    blocks = difflib.SequenceMatcher(None, old, new).get_opcodes()
-    return [
-        f"{sign} {line}"
-        for operation, old_start, old_end, new_start, new_end in blocks
-        if operation != "equal"
-        for sign, lines in (("-", old[old_start:old_end]), ("+", new[new_start:new_end]))
-        for line in lines
-    ]
+def _list_as_stored(state: StoredState) -> list[ListedLine]:
+    return [ListedLine((line,), (line,)) for line in state.lines]
 
 
 def list_differences_without_data(old: StoredState, new: StoredState) -> Iterator[tuple[str, str]]:

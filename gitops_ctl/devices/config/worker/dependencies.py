@@ -58,6 +58,7 @@ class HistoryDependencies:
         pack: see `HistoryRepository.pack`.
         list_outdated: see `HistoryRepository.list_outdated`.
         rename: see `HistoryRepository.rename`.
+        update_index: see `history.search.update_index`.
         push: sends a device's entries to the remote, if there is one.
         netconf: a client for subscriptions to changes, so that they never take the sessions of reads and writes.
     """
@@ -71,6 +72,7 @@ class HistoryDependencies:
     list_outdated: Callable[[], set[str]] = set
     rename: Callable[[NamespacedName, NamespacedName, datetime], None] | None = None
     answer: HistoryAnswerer | None = None
+    update_index: Callable[[NamespacedName], None] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -33,6 +33,7 @@ from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.history_indexer import HistoryIndexer
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
 from gitops_ctl.devices.drivers.base import ChangeSession, digest_payload
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -131,13 +132,16 @@ class HistoryRecorder:
         self._reads = asyncio.Semaphore(_CONCURRENT_READS)
         self._unpushed: dict[str, None] = {}
         self._pusher = PeriodicTask("history push", self._push, clock=self._worker.clock, retry_s=_PUSH_RETRY_S)
+        self._indexer = HistoryIndexer(history.update_index, self._worker.clock) if history.update_index else None
 
     async def run(self) -> None:
-        """Pack the history, and push it to any Git remote, until cancelled. Then cancel all device tasks."""
+        """Pack and index the history, and push it to any Git remote, until cancelled. Then cancel all device tasks."""
         if self._history.pack is not None:
             pack = partial(_pack, self._history.pack)
             packer = PeriodicTask("history pack", pack, clock=self._worker.clock, retry_s=POLL_S)
             self._track(asyncio.create_task(packer.run(delay_s=_FIRST_PACK_S)))
+        if self._indexer is not None:
+            self._track(asyncio.create_task(self._indexer.run()))
         try:
             await self._pusher.run()
         finally:
@@ -368,6 +372,8 @@ class HistoryRecorder:
             return self._history.append(device.context.key, content, masked, self._worker.clock.wall(), mask_again)
 
         entry, followed.digest = await asyncio.to_thread(store), digest
+        if self._indexer is not None:
+            self._indexer.note_read(device.context.key, is_changed=entry is not None)
         return entry
 
     async def _subscribe(self, device: DeviceAccess, followed: _FollowedDevice) -> None:

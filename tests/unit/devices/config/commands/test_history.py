@@ -219,7 +219,7 @@ def test_history_has_one_row_for_a_commit_with_its_subject_and_the_lines_of_a_ch
     options = ("--since", "2026-03-01T00:00Z", "--history", str(site.history))
     done = site.run("history", *options)
     by_hand, line, applied, first = done.out.splitlines()[1:]
-    assert ("tester" in by_hand, line.strip(), first.endswith("first read")) == (True, "+ vlan vlan-list 40", True)
+    assert ("tester" in by_hand, line.strip(), first.endswith("first read")) == (True, "+ vlan 40", True)
     assert all(word in applied for word in ("sw1", "sw2", "author", commit[:12], subject))
     assert (done.code, "incomplete" in done.err) == (2, True)
     data = site.run("history", "SW2", *options, "-o", "json").json

@@ -1,0 +1,141 @@
+"""Searches the newest entries of many devices, by their commands and by their stored lines. All calls block."""
+
+import shutil
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from itertools import islice
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.history import branches
+from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject
+from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryGap, LineMatch, shorten_line
+from gitops_ctl.devices.config.history.repository import MIN_FREE_BYTES, HistoryRepository
+from gitops_ctl.devices.config.history.search_index import NOT_LISTED, DeviceIndex, IndexFiles, build_index
+from gitops_ctl.devices.config.history.search_text import SearchText
+from gitops_ctl.devices.config.history.states import StoredState, find_lister
+
+_PENDING_MESSAGE: Final = "its commands are not indexed yet, so only the words of its YANG model were searched"
+
+
+@dataclass(frozen=True, slots=True)
+class SearchedEntry:
+    """The stored lines of a device's newest entry. It has no `index` if its driver has no commands, or if `is_pending`."""
+
+    device: NamespacedName
+    stored: str
+    index: DeviceIndex | None = None
+    is_pending: bool = False
+
+    @property
+    def line_count(self) -> int:
+        return self.index.line_count if self.index else self.stored.count("\n")
+
+    @property
+    def without_command(self) -> int:
+        return self.index.without_command if self.index else self.line_count
+
+
+class SearchResults:
+    """Collects the matches of a search: each stored line that matches, and each further command that does."""
+
+    def __init__(self, text: SearchText, limit: int) -> None:
+        self._text = text
+        self._limit = limit
+        self._counts: dict[NamespacedName, int] = {}
+        self._matches: list[LineMatch] = []
+        self._gaps: list[HistoryGap] = []
+        self._merged_count = 0
+        self._line_count = 0
+        self._without_command = 0
+
+    def add(self, entry: SearchedEntry) -> None:
+        self._line_count += entry.line_count
+        self._without_command += entry.without_command
+        if entry.is_pending:
+            self._gaps.append(HistoryGap(entry.device, "IndexPending", _PENDING_MESSAGE))
+
+        values = self._text.find_values(entry.stored.lower())
+        commands: set[int] = set()
+        if index := entry.index:
+            listed = [position for number in values if (position := index.value_positions[number]) != NOT_LISTED]
+            self._merged_count += len(listed) - len(set(listed))
+            commands = {index.command_positions[number] for number in self._text.find_commands(index.commands)}
+            commands.difference_update(listed)
+
+        self._counts[entry.device] = len(values) + len(commands)
+        if values or commands:
+            self._matches += islice(_list_matches(entry, values, commands), self._limit - len(self._matches))
+
+    def build_answer(self, gaps: Iterable[HistoryGap]) -> HistoryAnswer:
+        count = sum(self._counts.values())
+        return HistoryAnswer(
+            searched=tuple(self._counts),
+            matches=tuple(self._matches),
+            match_count=count,
+            matching_devices=sum(map(bool, self._counts.values())),
+            merged_count=self._merged_count,
+            line_count=self._line_count,
+            without_command=self._without_command,
+            is_cut=count > self._limit,
+            gaps=(*gaps, *self._gaps),
+        )
+
+
+def _list_matches(entry: SearchedEntry, values: list[int], commands: set[int]) -> Iterator[LineMatch]:
+    """Yield the stored lines with the numbers `values`, and then the lines of the listing at the positions `commands`."""
+    index = entry.index
+    stored = entry.stored.split("\n")
+    paths = index.unpack_paths() if index else []
+    found = [(stored[number], index.value_positions[number] if index else NOT_LISTED) for number in values]
+    found += ((paths[position].replace("\t", " "), position) for position in sorted(commands))
+    for line, position in found:
+        path = [] if position == NOT_LISTED else paths[position].split("\t")
+        yield LineMatch(entry.device, shorten_line(line), tuple(map(shorten_line, path)), position)
+
+
+def read_latest(
+    repository: HistoryRepository, devices: Iterable[NamespacedName], may_build: Callable[[], bool]
+) -> Iterator[tuple[NamespacedName, SearchedEntry | None]]:
+    """Yield each device that has an entry, with its newest one; None if that is damaged.
+
+    A missing index is built as long as `may_build` returns True.
+    """
+    with repository.open() as files:
+        for device in devices:
+            try:
+                if tip := branches.read_tip(files, device):
+                    yield device, _read_entry(files, device, tip, may_build)
+            except UnreadableObject:
+                yield device, None
+
+
+def update_index(repository: HistoryRepository, device: NamespacedName) -> None:
+    """Build the index of a device if it is missing, so that no search has to."""
+    for _, entry in read_latest(repository, [device], lambda: True):
+        if entry is None:
+            repository.note_damage(device)
+
+
+def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Callable[[], bool]) -> SearchedEntry:
+    commit = branches.read_commit(files, tip)
+    stored = branches.read_lines(files, commit)
+    lister = find_lister(commit.origin.driver)
+    if lister is None:
+        return SearchedEntry(device, stored)
+
+    # Damaged lines are derived again, and can then be others than those of an earlier release.
+    indexes = IndexFiles(files.path)
+    version = f"{tip} {len(stored)} {lister.digest_listing_rules()}"
+    if index := indexes.read(device, version):
+        return SearchedEntry(device, stored, index)
+    if not may_build():
+        return SearchedEntry(device, stored, is_pending=True)
+
+    state = StoredState(commit.to_entry(), branches.read_content(files, commit))
+    index = build_index(state.build_listing(), stored.removesuffix("\n").split("\n"))
+    if shutil.disk_usage(files.path).free > MIN_FREE_BYTES:
+        indexes.write(device, version, index)
+    if branches.read_tip(files, device) != tip:
+        indexes.delete(device)  # a secret in it may have been masked meanwhile
+    return SearchedEntry(device, stored, index)
