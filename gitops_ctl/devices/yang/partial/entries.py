@@ -56,7 +56,7 @@ def find_partial_entries(
     former = [
         msgspec.structs.replace(entry, is_former=True)
         for entry in owned.partial
-        if entry.kind != "neighbor" and entry.path not in paths and not _is_settled(entry, observed, desired.mask)
+        if entry.kind != "neighbor" and entry.path not in paths and not _is_settled(entry, desired, observed)
     ]
     return [*present, *former[:MAX_FORMER_ENTRIES]]
 
@@ -81,11 +81,15 @@ def has_left(entry: PartialEntry, desired: DesiredConfig) -> bool:
     return entry.kind != "neighbor" and (declared is None or not declared.exists)
 
 
-def _is_settled(entry: PartialEntry, observed: ConfigNode, mask: SecretMask) -> bool:
-    """Return True if the device has a remembered entry without its further words, because a person removed them."""
-    node = find_node(observed, entry.path, mask)
+def _is_settled(entry: PartialEntry, desired: DesiredConfig, observed: ConfigNode) -> bool:
+    """Return True if a remembered entry has no further words now, because a person removed or declared them."""
+    node = find_node(observed, entry.path, desired.mask)
     if node is None or list_unmapped_words(node):
         return False
+
+    declared = find_node(desired, entry.path, desired.mask)
+    if declared is not None and not entry.is_former and hash_content(declared) == hash_content(node):
+        return True
     # A sequence number may have gone to another entry.
     return not is_sequence(node.schema) or hash_content(node) == entry.content
 

@@ -23,6 +23,7 @@ def describe_losses(losses: Sequence[WordLoss]) -> str:
     return (
         f"the data lacks a part of what the device has or had: {format_list(list(map(str, losses)), limit=_MAX_NAMED)}. "
         "Take the edit back, or make this change on the device by hand; the write then goes on. "
+        "Where those words have keys, `gitops-ctl nac adopt --missing` adds them once the edit is taken back. "
         "If a new entry has nothing to do with a deleted one, commit the deletion first"
     )
 
@@ -48,11 +49,12 @@ def find_replacement_losses(
     `old` is the last known configuration of the old chassis, if there is one, and `owned` is its ownership record.
     """
     desired = first_write.desired
-    old = old or ConfigNode(desired.schema)
-    commands = [entry for entry in find_partial_entries(desired, old, owned, modes) if entry.kind == "command"]
+    plan = compute_plan(desired, old or ConfigNode(desired.schema), owned)
+    entries = find_partial_entries(desired, plan.observed, owned, modes)
+    commands = [entry for entry in entries if entry.kind == "command"]
 
     # The data may hold a move that was never written to the old chassis.
-    losses = {loss.path: loss for loss in find_losses(compute_plan(desired, old, owned), commands)}
+    losses = {loss.path: loss for loss in find_losses(plan, commands)}
     for entry in commands:
         if not entry.is_former and not has_left(entry, desired):
             trail = find_trail(desired, entry.path, desired.mask)

@@ -17,6 +17,7 @@ from msgspec.structs import replace
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, list_edit_changes
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
+from gitops_ctl.devices.yang.plan.later_words import ShortenedNode
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ordering import order_entries
 from gitops_ctl.devices.yang.plan.originals import (
@@ -33,6 +34,7 @@ from gitops_ctl.devices.yang.plan.ownership import (
     find_owned_id,
     hash_content,
     is_written,
+    list_tag_records,
 )
 from gitops_ctl.devices.yang.plan.secrets import fill_kept_secrets, is_changed_by_hand, note_shown_secrets
 from gitops_ctl.devices.yang.schema import NodeRules
@@ -109,8 +111,8 @@ class TreePlanner:
                 plans[owned_id] = self._plan_node(None, child, record, observed, trail)
             elif is_atomic and _has_settings(child):
                 plans[owned_id] = NodePlan(EditNode("remove", None, child))
-        for tag in observed.unmapped or () if observed else ():
-            if record := owned.children.get(tag):
+        if observed is not None and not owned.children.keys() <= plans.keys():
+            for tag, record in list_tag_records(observed, owned):
                 plans[tag] = NodePlan(owned=record, pending=record)
         return _combine_plans(plans, desired, observed)
 
@@ -191,6 +193,7 @@ class TreePlanner:
         preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
         keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
         after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
+        after.whole = desired.atomic and not isinstance(observed, ShortenedNode)
         self.owned_entries += bool(owned and desired.keys)
         edit = None
         if (observed is None and not is_container) or any(map(is_change, edits)):
@@ -236,6 +239,8 @@ class TreePlanner:
         if not (observed.unmapped or {}).keys() <= owned.children.keys():
             return True
         for child, record in self._pair_children(observed, owned):
+            if child.schema.tag in owned.children:
+                continue  # the device added it, before a table named it
             if record is None or not is_written(child, record):
                 if _has_settings(child) or has_unmapped(child):
                     return True
@@ -282,7 +287,7 @@ class PlanningRules(NodeRules):
         return plan
 
     def assume_written(self, observed: ConfigNode, owned: Ownership, desired: DesiredConfig) -> ConfigNode:
-        """Hook to return `observed` with the written nodes added that a device has but does not show.
+        """Hook to return `observed` as it is planned, such as with the written nodes that a device does not show.
 
         It is called only on the root's rules. The default adds nothing.
         """

@@ -99,6 +99,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
             this hash. "?" for an entry of which only what is below can be ours.
         toggled: what the data has added to a set that the device keeps, such as the VLANs of a trunk, and what it has removed.
         originals, forms, partial: in the root only.
+        whole: the data has had every word of this atomic node, so a further one is drift; see `plan.later_words`.
     """
 
     children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
@@ -115,6 +116,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     originals: tuple[Original, ...] = msgspec.field(default=(), name="o")
     forms: tuple[DeviceForm, ...] = msgspec.field(default=(), name="d")
     partial: tuple[PartialEntry, ...] = msgspec.field(default=(), name="h")
+    whole: bool = msgspec.field(default=False, name="w")
 
 
 def encode_ownership(ownership: Ownership) -> str:
@@ -158,6 +160,13 @@ def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[
         return None, False
     owned_id = find_owned_id(node, parent, mask)
     return parent.children.get(owned_id), _HIDDEN in owned_id
+
+
+def list_tag_records(observed: ConfigNode, owned: Ownership) -> Iterator[tuple[str, Ownership]]:
+    """Yield the records of a device's children that no table named when they were recorded, by their XML tag."""
+    for tag in (*(observed.unmapped or ()), *(child.schema.tag for child in observed.children.values())):
+        if record := owned.children.get(tag):
+            yield tag, record
 
 
 def hash_content(node: ConfigNode) -> str:
