@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS_FILE, PLATFORMS, RELEASES, find_platform
+from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS_FILE, PLATFORMS, find_platform
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES, Profile
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import MANAGEMENT_PORT, check_routed_ports
 from gitops_ctl.devices.selftest.rows.cases import generate_cases
@@ -26,7 +26,7 @@ from tools.conformance.row_checks import check_alone
 from tools.conformance.yang_copies import copy_for_libyang, find_platform_modules
 from tools.yang.facts import build_facts
 from tools.yang.module_sets import FILE_NAMES
-from tools.yang.releases import find_release_directories
+from tools.yang.releases import READ_RELEASES, find_release_directories
 
 YANG = Path(os.environ.get("GITOPS_CTL_YANG_RELEASES", "GITOPS_CTL_YANG_RELEASES is not set"))
 NAC = Path(os.environ.get("GITOPS_CTL_NAC", "GITOPS_CTL_NAC is not set"))
@@ -39,7 +39,7 @@ PROFILES = [
         id=f"{release}-{platform}",
         marks=() if platform == "C9000" or (release, platform) == ROUTER else pytest.mark.soak,
     )
-    for release in RELEASES
+    for release in READ_RELEASES
     for platform in PLATFORMS
 ]
 
@@ -69,7 +69,7 @@ def test_each_published_hello_shows_its_platform():
         for name in names
         for file in YANG.glob(f"*/capability-{name}.xml")
     }
-    assert len(hellos) >= len(RELEASES) * len(PLATFORMS)
+    assert len(hellos) >= len(READ_RELEASES) * len(PLATFORMS)
     for file, platform in hellos.items():
         capabilities = re.findall("<capability>(.*?)<", file.read_text().replace("&amp;", "&"), re.DOTALL)
         assert find_platform(capabilities) == platform, file

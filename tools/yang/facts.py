@@ -21,6 +21,7 @@ from gitops_ctl.devices.yang.facts import OTHER_PLATFORM, NodeRecord, Target
 from gitops_ctl.devices.yang.schema import Converter, YangType
 from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, PathTemplate, StepTemplate, TableError, TableTemplate
 from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, TableSet, find_shape
+from tools.yang import release_26
 from tools.yang.releases import MergedNode, load_releases
 from tools.yang.types import resolve_default, resolve_type
 
@@ -173,6 +174,10 @@ def _read_forms(node: MergedNode, store_type: Callable[[tuple[YangType, ...]], s
 
     @cache
     def read(release: str, platform: str) -> dict[str, Any]:
+        if release == release_26.RELEASE:
+            base = read(release_26.BASE_RELEASE, platform)
+            return base | {"default": release_26.DEFAULTS.get(node.path, base["default"])}
+
         source = node.by_release[release]
         return {
             "module": source.modules.shorten(source.place.module),

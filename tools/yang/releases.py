@@ -6,7 +6,11 @@ from pathlib import Path
 
 from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS, PLATFORMS, RELEASES
 from gitops_ctl.devices.yang.facts import Target, YangFacts
+from tools.yang import release_26
 from tools.yang.schema import Modules, SchemaNode
+
+READ_RELEASES = tuple(release for release in RELEASES if release != release_26.RELEASE)
+"""The releases whose facts come from their own modules."""
 
 
 @dataclass(eq=False)
@@ -24,6 +28,10 @@ class MergedNode:
     @property
     def name(self) -> str:
         return self.newest.name
+
+    @cached_property
+    def path(self) -> str:
+        return f"{self.parent.path}/{self.name}" if self.parent else ""
 
     @cached_property
     def kind(self) -> str:
@@ -50,12 +58,15 @@ class MergedNode:
                 # A node keeps its name when a later release adds a sibling of the same name.
                 merged_name = names.setdefault((child.place.module, child.name), name)
                 children.setdefault(merged_name, MergedNode(self, {}, self.facts)).by_release.setdefault(release, child)
+        for name, merged in children.items():
+            if f"{self.path}/{name}".endswith(release_26.REMOVED):
+                merged.by_release.pop(release_26.RELEASE, None)
         return children
 
 
 def find_release_directories(directory: Path) -> dict[str, Path]:
     """Return the folder of each release, such as `17.9.1` for 17.9, the newest first."""
-    found = {release: max(directory.glob(f"{release}.*"), default=None) for release in reversed(RELEASES)}
+    found = {release: max(directory.glob(f"{release}.*"), default=None) for release in reversed(READ_RELEASES)}
     if missing := [release for release, path in found.items() if path is None]:
         raise SystemExit(f"{directory} has no folder for {', '.join(missing)}; see docs/howto/conformance.md")
     return {release: path for release, path in found.items() if path}
@@ -69,4 +80,4 @@ def load_releases(directory: Path) -> MergedNode:
         if missing := set(PLATFORMS) - modules.module_sets.keys():
             raise SystemExit(f"{path} has no yang-set or capability file for {', '.join(sorted(missing))}")
         natives[release] = modules.native
-    return MergedNode(None, natives)
+    return MergedNode(None, {release_26.RELEASE: natives[release_26.BASE_RELEASE], **natives})

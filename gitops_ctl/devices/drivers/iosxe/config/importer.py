@@ -10,10 +10,16 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.importing import NetconfImporter
 from gitops_ctl.devices.drivers.iosxe.config.driver import IosXeDriver
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_MODULE, NATIVE_TAG, TELEMETRY_TAG, load_facts
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native, read_moved_nodes
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import IMPLIED, NODE_PAIRS, REPLACED_LEAVES, read_older_nodes
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native, read_known_nodes
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import (
+    IMPLIED,
+    NODE_PAIRS,
+    REPLACED_LEAVES,
+    read_shown_defaults,
+)
 from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
+from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage, get_name, list_leaves, list_left_out
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode
@@ -27,7 +33,7 @@ class NativeImporter(NetconfImporter):
     """The importer of IOS-XE, which also reads the nodes of older releases."""
 
     unread = (
-        "private keys, certificates and SNMPv3 users",
+        "private keys, certificates, SNMPv3 users and learned sticky MAC addresses",
         "the VLANs of a VTP server or client, and the priorities of stack members",
         "settings outside the native YANG model, such as app-hosting, netconf-yang, NACM, smart licensing and wireless",
     )
@@ -40,6 +46,8 @@ class NativeImporter(NetconfImporter):
         return native, self.build_profile(native.findtext("{*}version", ""), "")
 
     def parse(self, running: etree._Element | None, profile: DeviceProfile) -> ConfigNode:
+        if running is not None:
+            running = read_shown_defaults(running, profile)
         return parse_native(running, None, profile)
 
     def measure_coverage(
@@ -48,7 +56,8 @@ class NativeImporter(NetconfImporter):
         return measure_coverage(running, unmapped, profile)
 
     def check_import(self, configuration: JsonObject) -> Iterable[ObjectDiagnostic]:
-        return check_addresses(configuration, self._driver.profile_type.dialect)
+        yield from check_addresses(configuration, self._driver.profile_type.dialect)
+        yield from check_interfaces(configuration, self.build_profile("", ""))
 
 
 IMPORTER: Final = NativeImporter(IosXeDriver())
@@ -64,7 +73,9 @@ def measure_coverage(
     """
     if native is None:
         return ImportCoverage(0, 0, 0, ())
-    native, schema = read_older_nodes(read_moved_nodes(native), profile), load_facts(profile)
+
+    native, second_nodes = read_known_nodes(read_shown_defaults(native, profile), profile)
+    schema = load_facts(profile)
     found = list_leaves(native, schema, "", frozenset(unmapped), REPLACED_LEAVES)
     leaves = {leaf: is_imported for leaf, is_imported in found if leaf.get(IMPLIED) is None}
     if profile.release and (version := native.find("{*}version")) is not None:
@@ -73,7 +84,13 @@ def measure_coverage(
     index = _ImportedLeaves(leaves)
     missing = [leaf for leaf in left if not index.has_same_setting(leaf)]
     lines = list_left_out(native, schema, missing)
-    return ImportCoverage(len(leaves), len(leaves) - len(missing), len(left) - len(missing), lines)
+
+    # These second nodes were taken out of the XML, and count as their known nodes do.
+    total = len(leaves) + sum(second.repeated for second in second_nodes)
+    repeated = sum(
+        second.repeated for second in second_nodes if all(leaves.get(leaf, True) for leaf in second.known.iter("*"))
+    )
+    return ImportCoverage(total, len(leaves) - len(missing) + repeated, len(left) - len(missing) + repeated, lines)
 
 
 class _ImportedLeaves:

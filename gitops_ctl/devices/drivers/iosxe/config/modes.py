@@ -37,6 +37,8 @@ _MODES: Final = (
     "cdp/list",
     "dhcp/list",
     "lldp/list",
+    "aaa/common-criteria",
+    "sla/entry",
     "native/control-plane",
     "native/redundancy",
     "native/stackwise-virtual",
@@ -49,6 +51,8 @@ _MODES: Final = (
     "pim/vrf",
     "spanning-tree/vlan",
     "service/timestamps",
+    "forward-protocol-v2/udp",
+    "platform/qfp",
     "enable-choice/traps",
     "traps/mpls",
     "device-tracking/logging",
@@ -56,6 +60,8 @@ _MODES: Final = (
 )
 _COMMANDS: Final = (
     "dot1x/default",
+    "track/tracked-object",
+    "track/tracked-object-v2",
     "identity/default",
     "encapsulation/dot1Q",
     "instance/encapsulation",

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
+from itertools import zip_longest
 from typing import Any, Final, Literal
 
 from lxml import etree
@@ -70,10 +71,11 @@ NODE_PAIRS: Final = (
     NodePair("trustpoint/enrollment/selfsigned", "trustpoint/enrollment/enrollment-method/selfsigned", "value"),
     NodePair("multicast/route-limit", "multicast/route-limit-container/routelimit", "value"),
     NodePair("logging/console-conf/console", "logging/console-config/console", "value"),
+    NodePair("logging/monitor-conf/monitor", "logging/monitor-config/monitor", "value"),
     NodePair("std-ace/ipv4-prefix", "std-ace/ipv4-address-prefix", "value"),
-    NodePair("std-ace/host", "std-ace/host-address", "value", is_repeat=False),
-    NodePair("ace-rule/host", "ace-rule/host-address", "value", is_repeat=False),
-    NodePair("ace-rule/dst-host", "ace-rule/dst-host-address", "value", is_repeat=False),
+    NodePair("std-ace/host", "std-ace/host-address", "value"),
+    NodePair("ace-rule/host", "ace-rule/host-address", "value"),
+    NodePair("ace-rule/dst-host", "ace-rule/dst-host-address", "value"),
     NodePair("ip/ssh/version", "ip/ssh/ssh-version", "value", is_repeat=False),
     NodePair("ip/routing", "ip/routing-conf/routing", "value", is_repeat=False),
     NodePair("bfd/interval", "bfd/interval-interface", "value", is_repeat=False),
@@ -99,6 +101,22 @@ NODE_PAIRS: Final = (
     NodePair("subscriber-config/template-config/templating", "subscriber/templating"),
     NodePair("tacacs-server/host/name", "tacacs/server/name"),
     NodePair("applet/action", "applet/action-config/action"),
+    NodePair("ip/gratuitous-arps-conf", "ip/gratuitous-arps-only"),
+    NodePair("tcp/ack-tuning", "tcp/ack-tuning-default/ack-tuning"),
+    NodePair("cfm/alarm/delay", "cfm/alarm-config/delay"),
+    NodePair("cfm/alarm/reset", "cfm/alarm-config/reset"),
+    NodePair("logging/console/severity", "logging/console-config/common-config/console/severity"),
+    NodePair("logging/monitor/severity", "logging/monitor-config/common-config/monitor/severity"),
+    NodePair("key/cryptographic-algorithm", "key/cryptographic-algorithm-choice/default"),
+    NodePair("inside/source/list", "inside/source/list-interface/list"),
+    NodePair("source/list/interface/overload", "source/list-interface/list/interface/overload-new"),
+    NodePair("enrollment/url", "enrollment/enrollment-method/url"),
+    NodePair("config/hidekeys", "config/hidekeys-new"),
+    NodePair("ssh/logging/events", "ssh/logging/events-enable"),
+    NodePair("pathcost/method", "pathcost/method/long-short"),
+    NodePair("instance-range/priority", "instance-range/priority-root/priority"),
+    NodePair("spanning-tree/portfast-v2/access", "spanning-tree/portfast"),
+    NodePair("spanning-tree/portfast-v2", "spanning-tree/portfast"),
 )
 _FLAGS: Final = tuple(f"/{pair.known}" for pair in NODE_PAIRS if pair.reading == "flag")
 
@@ -114,13 +132,40 @@ def read_older_nodes(native: etree._Element, profile: DeviceProfile | None) -> e
     native, schema = deepcopy(native), load_facts(profile)
     for pair in NODE_PAIRS:
         if pair.reading:
-            _move_pair(pair, native, schema)
+            for element, parent, steps in _find_older_nodes(pair, native, schema):
+                _move(pair, element, parent, steps)
     return native
 
 
-def _move_pair(pair: NodePair, native: etree._Element, root: YangNode) -> None:
+def read_shown_defaults(native: etree._Element, profile: DeviceProfile) -> etree._Element:
+    """Return the configuration with each default that a known release shows only in an older node at its newer path.
+
+    The device omits the newer node while it has its default, so an import would leave out the setting.
+    """
+    if profile.is_older:
+        return native
+
+    native = deepcopy(native)
+    for pair in NODE_PAIRS:
+        for element, parent, steps in _find_older_nodes(pair, native, load_facts(profile)):
+            value = (element.text or "").strip() or "true"
+            if steps[-1].default == value and not _has_other_case(parent, steps):
+                _move(pair, element, parent, steps)
+    etree.strip_attributes(native, MOVED)  # this release has the newer node, so it can be written
+    return native
+
+
+def _has_other_case(parent: etree._Element, steps: tuple[YangNode, ...]) -> bool:
+    """Return True if the leaf at `steps` is a case of a choice, and the device shows something beside it."""
+    return bool(steps[-1].cases) and parent.find("/".join((*(step.tag for step in steps[:-1]), "*"))) is not None
+
+
+def _find_older_nodes(
+    pair: NodePair, native: etree._Element, root: YangNode
+) -> Iterator[tuple[etree._Element, etree._Element, tuple[YangNode, ...]]]:
+    """Yield each older node of a pair, the ancestor that it shares with the known node, and the steps from there."""
     shown, known = pair.shown.split("/"), pair.known.split("/")
-    shared = next(depth for depth, (old, new) in enumerate(zip(shown, known, strict=False)) if old != new)
+    shared = next(depth for depth, (old, new) in enumerate(zip_longest(shown, known)) if old != new)
     for element in list(native.iter(f"{{*}}{shown[-1]}")):
         trail = [*reversed(list(element.iterancestors())), element]
         trail = trail[trail.index(native) :]
@@ -129,7 +174,7 @@ def _move_pair(pair: NodePair, native: etree._Element, root: YangNode) -> None:
         depth = len(trail) - len(shown) + shared
         steps = _find_steps(root, tuple(str(item.tag) for item in trail[1:depth]), tuple(known[shared:]))
         if steps and not (steps[-1].kind == "leaf" and len(element)):
-            _move(pair, element, trail[depth - 1], steps)
+            yield element, trail[depth - 1], steps
 
 
 @lru_cache(maxsize=1024)

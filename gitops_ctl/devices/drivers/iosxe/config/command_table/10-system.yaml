@@ -7,8 +7,21 @@ system:
   diagnostic_bootup_level: diagnostic bootup level | {.}
   memory_free_low_watermark_processor: memory free low-watermark processor | {.}
   enable_secret: enable secret [level {enable_secret_level}] | [{enable_secret_type}] {.}
+  enable_password: enable password [level {enable_password_level}] | [{enable_password_type}] {.}
+  control_plane: {$line: control-plane, $undo: ""}
+  iox: iox
+  file_prompt: file prompt | {.}
+  temperature_threshold_yellow: system environment temperature threshold yellow | {.}
+  scheduler_allocate: {$command: "scheduler allocate | {interrupt_time} {process_time}"}
+  exec_aliases: {command: "alias exec {name} | {.}"}
+  platform:
+    console: platform console | {.}
+    qfp_utilization_monitor_load: platform qfp utilization monitor load | {.}
+    sslvpn_use_pd: platform sslvpn use-pd
   security_passwords_min_length: security passwords min-length | {.}
   login_delay: login delay | {.}
+  login_block: {$command: "login block-for | {seconds} attempts {attempts} within {within}"}
+  login_quiet_mode_access_class: login quiet-mode access-class | {.}
   login_on_failure: login on-failure | {login_on_failure_log?log}
   login_on_success: login on-success | {login_on_success_log?log}
   ip_routing: ~ip routing
@@ -16,6 +29,18 @@ system:
   ip_default_gateway: ip default-gateway | {.}
   ip_source_route: ~ip source-route
   ip_forward_protocol_nd: ~ip forward-protocol nd
+  ip_forward_protocol_udp:
+    enable: {$line: ip forward-protocol udp, $undo: ""}
+    domain: ~ip forward-protocol udp domain
+    nameserver: ~ip forward-protocol udp nameserver
+    netbios_dgm: ~ip forward-protocol udp netbios-dgm
+    netbios_ns: ~ip forward-protocol udp netbios-ns
+    tacacs: ~ip forward-protocol udp tacacs
+    tftp: ~ip forward-protocol udp tftp
+    time: ~ip forward-protocol udp time
+  ip_gratuitous_arps: ~ip gratuitous-arps
+  ip_icmp_rate_limit_unreachable: ip icmp rate-limit unreachable | {.}
+  fhrp_version_vrrp: fhrp version vrrp | {.}
   ip_bgp_community_new_format: ip bgp-community new-format
   ip_multicast_routing: ip multicast-routing | {ip_multicast_routing_distributed?distributed}
   multicast_routing_switch: ip multicast-routing
@@ -32,13 +57,29 @@ system:
   ip_hosts: {ips: "ip host [vrf {vrf}] {name} | {.}"}
   ip_scp_server_enable: ip scp server enable
   ip_ftp_passive: ~ip ftp passive
+  ftp:
+    source_interface_id: ip ftp source-interface | {source_interface_type}{.}
+    username: ip ftp username | {.}
+    password: ip ftp password | [{encryption}] {.}
+  ip_bootp_server: ~ip bootp server
+  ip_rcmd_domain_lookup: ~ip rcmd domain-lookup
+  ip_telnet_comport_enable: ~ip telnet comport enable
   ip_tcp_path_mtu_discovery: ip tcp path-mtu-discovery
   ip_tcp_mss: ip tcp mss | {.}
   ip_tcp_window_size: ip tcp window-size | {.}
+  ip_tcp_synwait_time: ip tcp synwait-time | {.}
+  ip_tcp_selective_ack: ip tcp selective-ack
+  ip_tcp_ack_tuning: ~ip tcp ack-tuning
+  ip_tcp_rst_count: ip tcp RST-count | {.} [RST-window {ip_tcp_rst_window}]
+  tftp_blocksize: ip tftp blocksize | {.}
   tftp_source_interface_id: ip tftp source-interface | {tftp_source_interface_type}{.}
   ip_radius_source_interface_id: ip radius source-interface {ip_radius_source_interface_type}{.} [vrf {ip_radius_source_interface_vrf}]
   ip_tacacs_source_interface_id: ip tacacs source-interface {ip_tacacs_source_interface_type}{.} [vrf {ip_tacacs_source_interface_vrf}]
   mac_address_table_aging_time: mac address-table aging-time | {.}
+  mac_address_table_notification_change_interval: mac address-table notification change interval | {.}
+  mac_address_table_notification_change_history_size: mac address-table notification change history-size | {.}
+  mac_address_table_notification_change: mac address-table notification change
+  mac_address_table_notification_mac_move: mac address-table notification mac-move
   port_channel_load_balance: port-channel load-balance | {.}
   port_channel: {load_balance: "port-channel load-balance | {.}"}
   multilink_ppp_bundle_name: multilink bundle-name | {.}
@@ -54,10 +95,24 @@ system:
     authentication_retries: ip ssh authentication-retries | {.}
     bulk_mode: ip ssh bulk-mode | [{bulk_mode_window_size}]
     source_interface_id: ip ssh source-interface | {source_interface_type}{.}
+    dh_min_size: ip ssh dh min size | {.}
+    max_startups: ip ssh maxstartups | {.}
+    logging_events: ~ip ssh logging events
+    server_algorithm_encryption: ip ssh server algorithm encryption | {.}
+    server_algorithm_mac: ip ssh server algorithm mac | {.}
+    server_algorithm_kex: ip ssh server algorithm kex | {.}
+    client_algorithm_encryption: ip ssh client algorithm encryption | {.}
+    client_algorithm_mac: ip ssh client algorithm mac | {.}
+    client_algorithm_kex: ip ssh client algorithm kex | {.}
+    public_keys:
+      $within: ip ssh pubkey-chain
+      hashes: {$within: "username {^username}", $command: "key-hash {type} {hash}"}
   http:
     server: ~ip http server
     secure_server: ~ip http secure-server
     access_class: ip http access-class | {.}
+    access_class_ipv4: ip http access-class ipv4 | {.}
+    timeout_policy: {$command: "ip http timeout-policy | idle {idle} life {life} requests {requests}"}
     authentication_local: ip http authentication local
     authentication_aaa: ip http authentication aaa
     authentication_aaa_login_authentication: ip http authentication aaa login-authentication | {.}
@@ -76,13 +131,28 @@ system:
     maximum: maximum | {.}
     time_period: time-period | {.}
     write_memory: write-memory
-  track_objects: {ip_sla_number: "track {number} | ip sla {.} {ip_sla_reachability?reachability}"}
+  track_objects:
+    - ip_sla_number: track {number} | ip sla {.} {ip_sla_reachability?reachability} {ip_sla_state?state}
+      ip_route_prefix: track {number} | ip route {.} {ip_route_mask} {ip_route_reachability?reachability}
+      list_boolean: track {number} | list boolean {.}
+      interface_id: track {number} | interface {interface_type}{.} {interface_protocol} {interface_routing?routing}
+    - $within: track {number}
+      ip_vrf: ip vrf | {.}
+      objects: {$command: "object {number} | {negate?not}"}
+      delay_down: delay | down {.} [up {delay_up}]
+      delay_up: {$line: "delay | up {.}", $when: "!delay_down"}
   ip_sla:
-    entries: {$mode: "ip sla {number}", icmp_echo_destination: "icmp-echo {.} [source-ip {icmp_echo_source_ip}]"}
+    entries:
+      $mode: ip sla {number}
+      icmp_echo_destination: icmp-echo {.} [source-ip {icmp_echo_source_ip}] [source-interface {icmp_echo_source_interface_type}{icmp_echo_source_interface_id}]
+      icmp_echo_vrf: vrf | {.}
+      icmp_echo_threshold: threshold | {.}
+      icmp_echo_timeout: timeout | {.}
+      icmp_echo_frequency: frequency | {.}
     schedules: {$command: "ip sla schedule {entry_number} || [life {life}] {start_time_now?start-time now}"}
 
 service:
-  $flags: [service, password-encryption, tcp-keepalives-in, tcp-keepalives-out, compress-config, sequence-numbers, call-home]
+  $flags: [service, password-encryption, tcp-keepalives-in, tcp-keepalives-out, compress-config, sequence-numbers, call-home, internal, unsupported-transceiver]
   pad: ~service pad
   dhcp_config: ~service dhcp
   timestamps:

@@ -2,12 +2,24 @@ aaa:
   new_model: {$line: aaa new-model, $undo: ""}
   session_id: aaa session-id | {.}
   local_authentication_max_fail_attempts: aaa local authentication attempts max-fail | {.}
+  common_criteria_policies:
+    $mode: aaa common-criteria policy {name}
+    min_length: min-length | {.}
+    max_length: max-length | {.}
+    numeric_count: numeric-count | {.}
+    upper_case: upper-case | {.}
+    lower_case: lower-case | {.}
+    special_case: special-case | {.}
+    char_changes: char-changes | {.}
   usernames:
     $command: username {name} | [privilege {privilege}] [secret [{secret_encryption}] {secret}] [password [{password_encryption}] {password}]
     description: username {name} description | {.}
   radius:
     dead_criteria_time: radius-server dead-criteria | time {.} [tries {dead_criteria_tries}]
     deadtime: radius-server deadtime | {.}
+    retransmit: radius-server retransmit | {.}
+    timeout: radius-server timeout | {.}
+    attributes: {access_request_include: "radius-server attribute {number} access-request include"}
     servers:
       $mode: radius server {name}
       ip: address ipv4 | {.} [auth-port {authentication_port}] [acct-port {accounting_port}]
@@ -49,6 +61,8 @@ aaa:
     networks: {methods: "aaa authorization network {name} | {.:local=local,*=group *}"}
   accounting:
     update_newinfo_periodic: aaa accounting update | newinfo periodic {.}
+    system_default_start_stop_groups: "aaa accounting system default | start-stop {.:*=group *}"
+    commands_local: aaa accounting commands local
     identity_default_start_stop_groups: "aaa accounting identity default | start-stop {.:*=group *}"
     identities: {start_stop_groups: "aaa accounting identity {name} | start-stop {.:*=group *}"}
     dot1x_defaults: "aaa accounting dot1x default | start-stop {.:*=group *}"

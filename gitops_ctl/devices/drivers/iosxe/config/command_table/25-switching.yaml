@@ -20,6 +20,7 @@ lldp:
   holdtime: lldp holdtime | {.}
 
 dhcp:
+  excluded_addresses: {$command: "ip dhcp excluded-address [vrf {vrf}] {from} [{to}]"}
   snooping: ip dhcp snooping
   snooping_vlans: {$line: "ip dhcp snooping vlan | {.}", $undo: "no ip dhcp snooping vlan {.}", $delta: [ip dhcp snooping vlan, no ip dhcp snooping vlan]}
   snooping_information_option: ~ip dhcp snooping information option
@@ -39,13 +40,18 @@ dhcp_pools:
   lease_days: lease | {.} [{lease_hours} [{lease_minutes}]]
 
 spanning_tree:
-  $flags: [spanning-tree, logging, loopguard default, portfast default, portfast bpduguard default]
+  $flags: [spanning-tree, logging, loopguard default, portfast default, portfast bpduguard default, portfast bpdufilter default, backbonefast, uplinkfast]
   mode: spanning-tree mode | {.}
   extend_system_id: {$line: spanning-tree extend system-id, $undo: ""}
+  etherchannel_guard_misconfig: ~spanning-tree etherchannel guard misconfig
+  pathcost_method: spanning-tree pathcost method | {.}
   mst_instances: {$within: spanning-tree mst configuration, vlans: "instance {id} || vlan {.}"}
+  mst_priorities: {priority: "spanning-tree mst {instances} priority | {.}"}
   vlans: {priority: "spanning-tree vlan [{id}][{vlans}] priority | {.}"}
 
 vlan:
+  internal_allocation_policy: vlan internal allocation policy | {.}
+  dot1q_tag_native: vlan dot1q tag native
   vlans:
     - $mode: vlan {id}
       $permanent: id=1|1002|1003|1004|1005

@@ -4,6 +4,7 @@ logging:
   console_severity: logging console | {.}
   console: {$line: ~logging console, $when: "!console_severity"}
   monitor_severity: logging monitor | {.}
+  monitor: {$line: ~logging monitor, $when: "!monitor_severity"}
   history_size: logging history size | {.}
   history_severity: logging history | {.}
   trap_severity: logging trap | {.}
@@ -11,6 +12,8 @@ logging:
   origin_id_type: logging origin-id | {.}
   origin_id_name: logging origin-id | string {.}
   count: logging count
+  userinfo: logging userinfo
+  snmp_trap_severities: {$line: "logging snmp-trap {.}", $each: true}
   rate_limit_all: logging rate-limit | all {.}
   persistent_url: logging persistent | url {.} [size {persistent_size}] [filesize {persistent_filesize}]
   source_interface_id: logging source-interface | {source_interface_type}{.}

@@ -12,7 +12,7 @@ snmp_server:
         [priv {privacy.aes.enable?aes} {privacy.aes.algorithm} {privacy.aes.password}] [priv {privacy.des.enable?des} {privacy.des.password}]
         [priv {privacy.des3.enable?3des} {privacy.des3.password}]
   snmp_communities: {$command: "snmp-server community {name} | [view {view}] [{permission:ro=RO,rw=RW}] [ipv6 {ipv6_acl}] [{ipv4_acl}]"}
-  source_interface_traps_id: snmp-server source-interface traps | {source_interface_traps_type}{.}
+  source_interface_traps_id: snmp-server trap-source | {source_interface_traps_type}{.}
   source_interface_informs_id: snmp-server source-interface informs | {source_interface_informs_type}{.}
   packet_size: snmp-server packetsize | {.}
   queue_length: snmp-server queue-length | {.}
@@ -20,6 +20,8 @@ snmp_server:
   contact: snmp-server contact | {.}
   chassis_id: snmp-server chassis-id | {.}
   system_shutdown: snmp-server system-shutdown
+  manager: snmp-server manager
+  ip_dscp: snmp-server ip dscp | {.}
   ifindex_persist: snmp-server ifindex persist
   contexts: {$line: "snmp-server context {.}", $each: true}
   traps:
@@ -27,8 +29,8 @@ snmp_server:
       [snmp-server enable traps, snmp authentication, snmp linkdown, snmp linkup, snmp coldstart, snmp warmstart, auth-framework sec-violation,
        bfd, bgp, bridge newroot, bridge topologychange, config, config-copy, config-ctid, cpu threshold, dhcp, eigrp, entity, entity-sensor,
        entity-state, envmon, errdisable, event-manager, flash insertion, flash lowspace, flash removal, fru-ctrl, hsrp, ipsla, isis, license,
-       mac-notification change, mac-notification move, mac-notification threshold, memory bufferpeak, mpls ldp, mpls vpn, msdp,
+       mac-notification change, mac-notification move, mac-notification threshold, memory bufferpeak, mpls ldp, mpls rfc traffic-eng, mpls vpn, msdp,
        pim neighbor-change, pim rp-mapping-change, pim invalid-pim-message, pki, port-security, power-ethernet police, rep, rf, smart-license,
        stackwise, stpx inconsistency, stpx loop-inconsistency, stpx root-inconsistency, syslog, transceiver all, tty, udld link-fail-rpt,
        udld status-change, vlan-membership, vlancreate, vlandelete, vrrp, vtp]
-  hosts: {$command: "snmp-server host {ip} [vrf {vrf}] [version {version}] [{security_level}] [[{encryption}] {community}][{user}]"}
+  hosts: {$command: "snmp-server host {ip} [vrf {vrf}] {informs?} {traps?} [version {version}] [{security_level}] [[{encryption}] {community}][{user}]"}

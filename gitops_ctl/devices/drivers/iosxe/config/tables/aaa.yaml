@@ -31,6 +31,15 @@ session_id: session-id
 local_authentication_type: local/authentication/authorization/authen-type
 local_authorization: local/authentication/authorization/authorization
 local_authentication_max_fail_attempts: local/authentication/attempts/max-fail
++common_criteria_policies:
+  $list: common-criteria[policy={name}]
+  min_length: min-length
+  max_length: max-length
+  numeric_count: numeric-count
+  upper_case: upper-case
+  lower_case: lower-case
+  special_case: special-case
+  char_changes: char-changes
 radius_dynamic_author: server/radius/dynamic-author
 radius_dynamic_author_clients:
   $list: server/radius/dynamic-author/client[ip={ip}]
@@ -51,6 +60,8 @@ accounting:
   $at: accounting
   update_newinfo_periodic: update/newinfo/periodic
   system_guarantee_first: system/guarantee-first
+  +system_default_start_stop_groups: {$items: "system/default/start-stop/group-config/group{#}/group"}
+  +commands_local: commands-local/commands/local
   identities:
     $list: identity/accounting-list[name={name}]
     <<: *start_stop_group_config
@@ -133,10 +144,13 @@ radius:
   $at: /radius-server
   dead_criteria_time: dead-criteria/time
   dead_criteria_tries: dead-criteria/tries
+  +retransmit: retransmit
+  +timeout: timeout
   deadtime: deadtime
   attributes:
     $list: attribute[number={number}]
     send_attributes: {$items: send-attribute}
+    +access_request_include: access-request/include
     attribute_31_parameters:
       $list: attri31/attri31-list[calling-station-id={calling_station_id}]
       id_mac_format: id-mac/format

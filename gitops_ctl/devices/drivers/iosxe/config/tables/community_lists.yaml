@@ -1,11 +1,13 @@
-$at: ip/community-list
+$at: ip
 standard:
-  $list: standard[name={name}]
+  $list: community-list/standard[name={name}]
   entries:
     $list: "{action:permit|deny}"
     $shared: true
     communities: {$items: "{action:permit|deny}-list", $convert: community}
 expanded:
-  $list: expanded[name={name}]
+  $first:
+    - $list: community-list/expanded[name={name}]
+    - $list: ip-community-list/community-list/expanded[name={name}]
   entries:
     $list: extended-grouping/extended_grouping[action={action}][string={regex}]

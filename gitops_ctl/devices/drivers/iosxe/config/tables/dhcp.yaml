@@ -5,6 +5,11 @@ relay_information_trust_all: relay/information/trust-all
 relay_information_option_default: relay/information/option/option-default
 relay_information_option_vpn: relay/information/option/vpn
 relay_bootp_ignore: relay/bootp/ignore
++excluded_addresses:
+  - {$list: "excluded-address/low-address-list[low-address={from}]", $when: "!vrf && !to"}
+  - {$list: "excluded-address/low-high-address-list[low-address={from}][high-address={to}]", $when: "!vrf && to"}
+  - {$list: "excluded-address/vrf-low-address-list[vrf={vrf}][low-address={from}]", $when: "vrf && !to"}
+  - {$list: "excluded-address/vrf-low-high-address-list[vrf={vrf}][low-address={from}][high-address={to}]", $when: vrf && to}
 snooping: snooping
 snooping_information_option: snooping-conf/snooping/information/option
 snooping_information_option_allow_untrusted: snooping-conf/snooping/information/options/option/allow-untrusted

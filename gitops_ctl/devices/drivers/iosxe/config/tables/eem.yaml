@@ -50,6 +50,9 @@ applets:
       - $list: action[name={sequence}]
     cli_command: cli-choice/command
     wait: wait
+    +syslog_msg: syslog-option/msg
+    +syslog_priority: syslog-option/priority
+    +syslog_facility: syslog-option/facility
     # Upstream takes any value here; true and an empty mapping both write the statement.
     continue_statement: [continue, {$also: continue}]
     else_statement: [else, {$also: else}]

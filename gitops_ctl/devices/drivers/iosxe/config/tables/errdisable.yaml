@@ -1,24 +1,24 @@
 $at: errdisable
 recovery_interval: recovery/interval
 detect_cause:
-  $at: detect/cause
-  all: all
-  arp_inspection: arp-inspection
-  bpduguard: bpduguard
-  dhcp_rate_limit: dhcp-rate-limit
-  dtp_flap: dtp-flap
-  gbic_invalid: gbic-invalid
-  inline_power: inline-power
-  l2ptguard: l2ptguard
-  link_flap: link-flap
-  loopback: loopback
-  loopdetect: loopdetect
-  mlacp_minlink: mlacp-minlink
-  pagp_flap: pagp-flap
-  pppoe_ia_rate_limit: pppoe-ia-rate-limit
-  security_violation_shutdown_vlan: security-violation/shutdown/vlan
-  sfp_config_mismatch: sfp-config-mismatch
-  small_frame: small-frame
+  $at: detect
+  all: {$first: [cause/all, cause-config/all]}
+  arp_inspection: {$first: [cause/arp-inspection, cause-config/arp-inspection]}
+  bpduguard: cause/bpduguard
+  dhcp_rate_limit: {$first: [cause/dhcp-rate-limit, cause-config/dhcp-rate-limit]}
+  dtp_flap: {$first: [cause/dtp-flap, cause-config/dtp-flap]}
+  gbic_invalid: {$first: [cause/gbic-invalid, cause-config/gbic-invalid]}
+  inline_power: {$first: [cause/inline-power, cause-config/inline-power]}
+  l2ptguard: {$first: [cause/l2ptguard, cause-config/l2ptguard]}
+  link_flap: {$first: [cause/link-flap, cause-config/link-flap]}
+  loopback: {$first: [cause/loopback, cause-config/loopback]}
+  loopdetect: {$first: [cause/loopdetect, cause-config/loopdetect]}
+  mlacp_minlink: {$first: [cause/mlacp-minlink, cause-config/mlacp-minlink]}
+  pagp_flap: {$first: [cause/pagp-flap, cause-config/pagp-flap]}
+  pppoe_ia_rate_limit: {$first: [cause/pppoe-ia-rate-limit, cause-config/pppoe-ia-rate-limit]}
+  security_violation_shutdown_vlan: {$first: [cause/security-violation/shutdown/vlan, cause-config/security-violation/shutdown/vlan]}
+  sfp_config_mismatch: {$first: [cause/sfp-config-mismatch, cause-config/sfp-config-mismatch]}
+  small_frame: {$first: [cause/small-frame, cause-config/small-frame]}
 flap_setting_cause:
   $at: flap-setting/cause
   dtp_flap_max_flaps: dtp-flap/max-flaps

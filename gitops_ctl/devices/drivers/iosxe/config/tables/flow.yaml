@@ -3,6 +3,7 @@ exporters:
   $list: exporter[name={name}]
   description: description
   destination_ip: destination/ipdest/ip
+  +destination_ip_vrf: destination/ipdest/vrf
   export_protocol: export-protocol
   option_application_attributes_timeout: option/application-attributes/timeout
   option_application_table_timeout: option/application-table/timeout
@@ -77,4 +78,8 @@ records:
     interface_output: interface/output
     timestamp_absolute_first: timestamp/absolute/first
     timestamp_absolute_last: timestamp/absolute/last
+    +timestamp_sys_uptime_first: timestamp/sys-uptime/first
+    +timestamp_sys_uptime_last: timestamp/sys-uptime/last
+    +application_name: application/name
+    +interface_input: interface/input
     transport_tcp_flags: transport/tcp/flags

@@ -1,5 +1,5 @@
 $at: license
-boot_level: boot/level/{.:network-advantage|network-essentials}
+boot_level: boot/level/{.:network-advantage|network-essentials|ax|appx|security|appxk9|securityk9|adventerprise|ipbase|ipbasek9|ipservices|ipservicesk9|lanbase|lanbasek9}
 boot_level_network_advantage_addon: boot/level/network-advantage/addon
 boot_level_network_essentials_addon: boot/level/network-essentials/addon
 smart_transport_type: smart/transport-type

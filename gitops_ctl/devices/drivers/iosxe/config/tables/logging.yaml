@@ -14,6 +14,7 @@ $blocks:
 
 $at: logging
 monitor_severity: monitor-config/common-config/monitor/severity
++monitor: {$to: monitor-config/monitor, $when: "!monitor_severity"}
 buffered_size: {$first: [buffered-config/common-config/buffered/size-value, buffered/size-value]}
 buffered_severity: {$first: [buffered-config/common-config/buffered/severity-level, buffered/severity-level]}
 buffered_size_legacy: buffered/size-value
@@ -32,6 +33,8 @@ file_max_size: file/max-size
 file_min_size: file/min-size
 file_severity: file/severity
 count: count
++userinfo: userinfo
++snmp_trap_severities: {$items: "snmp-trap/{.:emergencies|alerts|critical|errors|warnings|notifications|informational|debugging}"}
 persistent_url: persistent/url
 persistent_size: persistent/size
 persistent_filesize: persistent/filesize

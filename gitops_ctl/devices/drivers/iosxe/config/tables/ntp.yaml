@@ -3,6 +3,8 @@ $blocks:
     key: key
     prefer: prefer
     version: version
+    +minpoll: minpoll
+    +maxpoll: maxpoll
   server: &server
     <<: *peer
     burst: burst-opt

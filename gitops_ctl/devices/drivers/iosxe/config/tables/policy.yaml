@@ -71,6 +71,7 @@ class_maps:
     authorizing_method_priority_greater_than: {$items: authorizing-method-priority/greater-than}
     class_maps: {$items: class-map}
     dscp: {$items: dscp}
+    +cos: {$items: cos}
     ip_dscp: {$items: ip/dscp}
     ip_precedence: {$items: ip/precedence}
     authorization_status_authorized: authorization-status/authorized
@@ -107,6 +108,8 @@ policy_maps:
       bandwidth_remaining_ratio: bandwidth/remaining/ratio
       priority_level: priority/level
       priority_burst: priority/burst
+      +priority_percent: priority/percent
+      +priority_kbps: priority/kilo-bits
       queue_limit: queue-limit/queue-limit-value
       queue_limit_type: queue-limit/queue-limit-type
       shape_average_bit_rate: shape/average/bit-rate
@@ -129,8 +132,11 @@ policy_maps:
       police_cir_conform_transmit: police-policy-map/police/actions/conform-transmit/conform-action/transmit
       police_cir_exceed_drop: police-policy-map/police/actions/exceed-drop/exceed-action/drop
       police_rate_percent: police-rate-percent/police/rate/percent/percentage
+      +police_rate: police-rate-unit/police/rate/units
+      +police_rate_unit: police-rate-unit/police/rate/xps
       queue_buffers_ratio: queue-buffers/ratio
       set_dscp: set/dscp/dscp-val
+      +set_cos: set/cos/val
       service_policy: service-policy
   events:
     $list: event[event-type={event_type}]

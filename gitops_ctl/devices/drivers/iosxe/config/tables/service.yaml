@@ -9,6 +9,8 @@ tcp_keepalives_out: tcp-keepalives-out
 compress_config: compress-config
 sequence_numbers: sequence-numbers
 call_home: call-home
++internal: internal
++unsupported_transceiver: unsupported-transceiver
 timestamps:
   $at: timestamps
   enable: .

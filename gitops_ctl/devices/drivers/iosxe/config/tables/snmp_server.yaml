@@ -2,6 +2,8 @@ $blocks:
   host: &host
     encryption: {$to: encryption, $writeonly: true}
     version: version
+    +informs: informs
+    +traps: traps
     security_level: security-level
   community: &community
     community: {$secret: true}
@@ -29,6 +31,8 @@ location: location
 packet_size: packetsize
 queue_length: queue-length
 system_shutdown: system-shutdown
++manager: manager
++ip_dscp: ip/dscp
 source_interface_informs_id:
   - source-interface/informs/{source_interface_informs_type:@interface}
   - source-interface/informs/{source_interface_informs_type:PortChannelSubinterface=Port-channel-subinterface}/Port-channel
@@ -150,6 +154,7 @@ traps:
   memory_bufferpeak: memory/bufferpeak
   mpls_ldp: mpls/ldp
   mpls_rfc_ldp: mpls/rfc/ldp
+  +mpls_rfc_traffic_eng: mpls/rfc/traffic-eng
   mpls_traffic_eng: mpls/traffic-eng
   mpls_vpn: mpls/vpn
   msdp: msdp

@@ -5,6 +5,16 @@ loopguard_default: loopguard/default
 portfast_default: portfast/default
 portfast_bpduguard_default: portfast/bpduguard/default
 extend_system_id: {$to: extend/system-id, $permanent: always}
++portfast_bpdufilter_default: portfast/bpdufilter/default
++backbonefast: backbonefast
++uplinkfast: uplinkfast
++etherchannel_guard_misconfig: etherchannel/guard/misconfig
++pathcost_method: {$first: ["pathcost/method/long-short/{.:long|short}", "pathcost/method/{.:long|short}"]}
++mst_name: mst/configuration/name
++mst_revision: mst/configuration/revision
++mst_priorities:
+  $list: mst/instance-range[id={instances}]
+  priority: {$first: [priority-root/priority, priority]}
 mst_instances:
   $list: mst/configuration/instance[id={id}]
   vlans: {$first: [{$items: vlan-ids}, {$items: vlan}], $convert: vlan_ids, $default: 1-4093}

@@ -1,4 +1,6 @@
 $at: vlan
++internal_allocation_policy: internal/allocation/policy
++dot1q_tag_native: dot1q/tag/native
 vlans:
   $list: vlan-list[id={id}]
   $permanent: id=1|1002|1003|1004|1005  # a switch refuses to delete its default VLANs

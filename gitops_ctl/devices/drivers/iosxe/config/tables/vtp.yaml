@@ -11,4 +11,4 @@ mode:
 password: {$to: password/password, $secret: true}
 password_hidden: password/hidden
 password_secret: {$to: password/secret, $writeonly: true}
-pruning: pruning
+pruning: {$first: [pruning, pruning-config]}
