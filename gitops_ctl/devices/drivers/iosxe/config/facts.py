@@ -23,6 +23,7 @@ from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
 from gitops_ctl.devices.yang.encoding.tree import ReadingRules
 from gitops_ctl.devices.yang.facts import YangFacts
 from gitops_ctl.devices.yang.plan.diff import NodePlan, PlanningRules, TreePlanner
+from gitops_ctl.devices.yang.plan.later_words import LaterWords
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.partial_reads import PartialReadRules
@@ -31,6 +32,7 @@ from gitops_ctl.devices.yang.schema import NodeId, NodeRules, YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 FACTS_FILE: Final = Path(__file__).parent / "yang-facts.json"
+_LATER_WORDS: Final = LaterWords(Path(__file__).parent / "first-words.json")
 MODULE_PREFIX: Final = "Cisco-IOS-XE-"
 NAMESPACE_PREFIX: Final = f"http://cisco.com/ns/yang/{MODULE_PREFIX}"
 NATIVE_MODULE: Final = f"{MODULE_PREFIX}native"
@@ -42,7 +44,7 @@ _IRREGULAR_NAMESPACES: Final = {name: f"http://cisco.com/ns/yang/ios-xe/{name}" 
 _SETS: Final = frozenset(
     {"input", "output", "community-list", "extcommunity-list", "permit-list", "deny-list", "asn-nn"}
 )
-RELEASES: Final = ("17.9", "17.12", "17.15", "17.18")
+RELEASES: Final = ("17.9", "17.12", "17.15", "17.18", "26.1")
 PLATFORM_NAMES: Final = {"C9000": "Catalyst 9000", "C8000V": "Catalyst 8000V", "ISR": "ISR"}
 PLATFORMS: Final = tuple(PLATFORM_NAMES)
 PLATFORM_MODULES: Final = {
@@ -69,7 +71,7 @@ class _NativeRules(PlanningRules):
 
 class _RootRules(_NativeRules, ReadingRules):
     def assume_written(self, observed: ConfigNode, owned: Ownership, desired: DesiredConfig) -> ConfigNode:
-        return assume_users(observed, owned, desired)
+        return assume_users(_LATER_WORDS.set_aside(observed, owned, desired), owned, desired)
 
     def finish_reading(self, observed: ConfigNode) -> None:
         split_vlan_entries(observed)
