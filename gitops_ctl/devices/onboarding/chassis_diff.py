@@ -30,7 +30,7 @@ from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
-from gitops_ctl.devices.yang.secret_mask import redact_masked
+from gitops_ctl.devices.yang.secret_mask import SecretMask, redact_masked
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER, is_secret_type_key
@@ -81,13 +81,16 @@ def predict_settings(plan: ConfigPlan, driver: str, profile: DeviceProfile, secr
 def read_settings(masked: bytes, driver: str, profile: DeviceProfile, new_profile: DeviceProfile) -> ChassisSettings:
     """Import a masked configuration of a chassis with `profile`, without the defaults of the new chassis."""
     importer = load_importer(driver)
-    running = load_driver(driver).decode(masked)
+    codec = load_driver(driver)
+
+    # An earlier release may have stored a value that the tables now know as a secret.
+    running = codec.decode(codec.format_masked(codec.decode(masked), SecretMask(os.urandom(32)), profile))
     observed = importer.parse(running, profile)
     keyed_secrets = frozenset(_list_secrets(observed))
     listing = None
-    if isinstance(lister := load_driver(driver), CommandLister):
+    if isinstance(codec, CommandLister):
         # From the tree, so that the lists of VLANs are split in the same way on both chassis.
-        listing = lister.build_listing(build_xml(observed, redact=False), profile, defaults=new_profile.schema)
+        listing = codec.build_listing(build_xml(observed, redact=False), profile, defaults=new_profile.schema)
 
     _remove_defaults(observed, new_profile.schema)
     imported = import_resolvable(observed, profile)

@@ -51,6 +51,7 @@ from gitops_ctl.devices.config.history.model import (
     StateOrigin,
     format_message,
 )
+from gitops_ctl.devices.config.history.revealed import has_revealed
 from gitops_ctl.devices.config.history.search_index import IndexFiles
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.history.survey import HistorySurvey
@@ -93,13 +94,15 @@ class HistoryRepository:
         """Commit a device's configuration to its branch and return the entry, or None if the last one has this content.
 
         The last entry also counts as equal if it is so after `mask_again`, which masks it as `content` was masked. A
-        value that has become a secret is no change of the device. A damaged last entry stays in the branch.
+        value that has become a secret is no change of the device. One that is no longer masked gives a first read, so
+        that a search finds it. A damaged last entry stays in the branch.
         """
         with self.open_to_write(device) as files:
             tip = read_tip(files, device)
             last = _find_content(files, tip)
             outdated = self.path.joinpath(_OUTDATED_DIRECTORY, *device)
-            if last is not None and (last == content or mask_again(last) == content):
+            is_same = last is not None and (last == content or mask_again(last) == content)
+            if last == content or (last and is_same and not has_revealed(last, content)):
                 outdated.unlink(missing_ok=True)
                 return None
 
@@ -111,7 +114,7 @@ class HistoryRepository:
                 self.note_damage(device)
 
             # After damage, only a report of the device shows that this is a change.
-            is_first = not tip or (last is None and not origin.users)
+            is_first = not tip or is_same or (last is None and not origin.users)
             message = format_message(device.name, origin, is_first=is_first) + LOSS_TRAILER * outdated.exists()
             commit = write_commit(files, EntryCommit(tree, int(at.timestamp()), message), parent=tip)
             files.write_ref(format_ref(device), commit.id)

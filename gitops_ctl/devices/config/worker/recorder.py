@@ -29,6 +29,7 @@ from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.history.model import HistoryDamaged, HistoryEntry, HistoryGap, StateOrigin, clean_text
+from gitops_ctl.devices.config.history.revealed import reveal_values
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
@@ -367,7 +368,10 @@ class HistoryRecorder:
             for secret in device.endpoint.login.secrets:
                 mask.remember(secret)
             content = device.driver.format_masked(running.payload, mask, profile)
-            mask_again = partial(secrets.mask_stored, key=key, origin=origin)
+
+            def mask_again(stored: bytes) -> bytes:
+                return reveal_values(secrets.mask_stored(stored, key=key, origin=origin), content, mask)
+
             masked = replace(origin, users=_mask_users(origin.users, mask))
             return self._history.append(device.context.key, content, masked, self._worker.clock.wall(), mask_again)
 

@@ -12,6 +12,7 @@ from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin, group_matches
 from gitops_ctl.devices.config.history.queries import search_configurations
 from gitops_ctl.devices.config.history.repository import HistoryRepository
+from gitops_ctl.devices.config.history.revealed import reveal_values
 from gitops_ctl.devices.config.history.search import update_index
 from gitops_ctl.devices.config.history.search_index import DIRECTORY_NAME
 from gitops_ctl.devices.config.history.states import StoredState, diff_commands
@@ -171,6 +172,15 @@ def test_a_device_that_is_not_indexed_in_time_is_a_gap(tmp_path):
     update_index(repository, SWITCH)
     indexed = search_configurations(repository, [SWITCH], "permit ip any any", clock=clock)
     assert (indexed.match_count, indexed.gaps) == (1, ())
+
+
+@pytest.mark.parametrize(("hidden", "is_change"), [("a&b", False), ("other", True)])
+def test_a_value_that_an_earlier_release_masked_is_found_after_the_next_read(tmp_path, hidden, is_change):
+    mask = SecretMask(b"key")
+    repository = record(tmp_path, ports(f"<description>{mask.format_masked(hidden)}</description>"))
+    content = build_state(ports("<description>a&amp;b</description>")).content
+    entry = repository.append(SWITCH, content, StateOrigin(), START, lambda last: reveal_values(last, content, mask))
+    assert (entry.is_outside_change, search(repository, "a&b")) == (is_change, [PORT, " description a&b"])
 
 
 def test_a_difference_has_whole_commands_below_their_parent():

@@ -1,5 +1,6 @@
 """What the worker records, when it reads, and whom it names."""
 
+import asyncio
 from functools import partial
 
 import pytest
@@ -9,6 +10,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history import repository as repositories
 from gitops_ctl.devices.config.history.model import HistoryDamaged
 from gitops_ctl.devices.config.history.states import StoredState, diff_states
+from gitops_ctl.devices.config.worker.history_indexer import HistoryIndexer
 from gitops_ctl.devices.config.worker.recorder import POLL_S
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.secret_mask import is_masked
@@ -52,6 +54,22 @@ def test_a_change_by_hand_is_kept_with_its_user_although_it_is_repaired_within_s
         assert list_changes(rig)[1] == ["- vlan vlan-list 10 name users-10", "+ vlan vlan-list 10 name mine"]
         events = (await rig.admin.list_all(EVENTS)).items
         assert ["night-shift" in event["note"] for event in events if event["reason"] == "DriftDetected"] == [True]
+
+    run(tmp_path, scenario)
+
+
+def test_the_search_index_is_updated_once_after_a_series_of_changes(tmp_path):
+    async def scenario(rig):
+        updated = []
+        indexer = HistoryIndexer(updated.append, rig.clock)
+        running = asyncio.create_task(indexer.run())
+        for _ in range(3):
+            indexer.note_read(KEY, is_changed=True)
+            await rig.clock.sleep(5)
+        assert updated == []
+        await rig.clock.sleep(30)
+        running.cancel()
+        assert updated == [KEY]
 
     run(tmp_path, scenario)
 
