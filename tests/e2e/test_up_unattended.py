@@ -5,6 +5,7 @@ SOAK_MINUTES    the least length: 45. The test goes on until each fault is over
 SOAK_FAULTS     names from `FAULTS`, with commas between them: all
 """
 
+import json
 import os
 import signal
 import socket
@@ -21,16 +22,20 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.talos.labels import LABEL_LOCAL_WORKER
+from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from gitops_ctl.lab.simulators.logins import AaaServer
 from gitops_ctl.server.replacements import read_replacements
+from tests.support.api.talos import a_cluster
 from tests.support.app.notify.endpoints import Receiver, write_settings
-from tests.support.cluster.server import run_server
+from tests.support.cluster.server import NAMESPACE, run_server
 from tests.support.cluster.unattended import (
     WATCHDOG_S,
     Author,
+    CountingAaaServer,
     UsageMeter,
     Watchdog,
+    has_started,
     have_saved,
     list_pids,
     read_commit,
@@ -38,6 +43,7 @@ from tests.support.cluster.unattended import (
     serve_receiver,
 )
 from tests.support.cluster.watched_site import CONTROLLER_WORKER, Site, start_controller_worker
+from tests.support.clusters.talos.pki import TalosPki
 from tests.support.runner.processes import until
 
 SWITCHES = int(os.environ.get("SOAK_SWITCHES", "50"))
@@ -53,7 +59,7 @@ class Soak:
 
     site: Site
     author: Author
-    aaa: AaaServer
+    aaa: CountingAaaServer
     receiver: Receiver
     threads: list[Future] = field(default_factory=list)
     frozen: list[str] = field(default_factory=list)
@@ -65,6 +71,7 @@ class Soak:
             assert not self.aaa.is_locked(USER)
             for thread in filter(Future.done, self.threads):
                 thread.result()
+            time.sleep(1)  # the switches run in this process, and a look at all of them takes their time
             return condition()
 
         until(is_met, timeout_s=timeout_s, what=what)
@@ -92,11 +99,30 @@ class Soak:
         self.wait(f"the receiver has {reason} {process}", partial(self.list_starts, reason, process))
         self.announced.append(self.list_starts(reason, process)[0])
 
+    def count_fingerprints(self, *, ended: bool) -> Counter[str]:
+        return Counter(item["fingerprint"] for item in self.list_trouble(ended=ended))
+
+    def list_outages(self) -> list[Any]:
+        """A process is also replaced for the faults of others. Each of the other reasons had one cause."""
+        return [item for item in self.announced if item["reason"] != "ProcessReplaced"]
+
+    def wait_until_outages_end(self) -> None:
+        started = {item["fingerprint"] for item in self.list_outages()}
+        self.wait("the receiver has the end of each outage", lambda: started <= {*self.count_fingerprints(ended=True)})
+
     def get_pid(self, name: str) -> int:
         return list_pids(self.site.server.wait_for_state()).get(name, 0)
 
+    def wait_until_started(self, name: str) -> None:
+        self.wait(f"{name} runs", lambda: has_started(self.site.server.wait_for_state(), name))
+
+    def has_open_incident(self, process: str) -> bool:
+        ended = self.count_fingerprints(ended=True)
+        lasting = [item for item in self.list_trouble(ended=False) if item["fingerprint"] not in ended]
+        return any(item["message"].startswith(process) for item in lasting)
+
     def strike(self, name: str, number: signal.Signals) -> None:
-        self.wait(f"{name} runs", partial(self.get_pid, name))
+        self.wait_until_started(name)
         pid = self.get_pid(name)
         assert pid
         os.kill(pid, number)
@@ -104,10 +130,15 @@ class Soak:
 
 
 def freeze_and_kill(name: str, soak: Soak) -> None:
+    # A process that an earlier fault has ended is not announced again until it has stayed well.
+    soak.wait(f"{name} has no open incident", lambda: not soak.has_open_incident(name))
+    soak.earlier_starts = len(soak.list_trouble(ended=False))
+
     soak.frozen.append(name)
     soak.strike(name, signal.SIGSTOP)
     soak.wait_until_announced("ProcessReplaced", name)
     soak.strike(name, signal.SIGKILL)
+    soak.wait_until_started(name)
     soak.wait_until_saved()
     assert len(soak.list_starts("ProcessReplaced", name)) == 1
 
@@ -116,6 +147,34 @@ def fail_controller_worker(soak: Soak) -> None:
     start_controller_worker(soak.site.server)
     freeze_and_kill(CONTROLLER_WORKER, soak)
     soak.site.server.run_kubectl("delete", "networkcontrollers", "--all")
+
+
+def fail_node_worker(soak: Soak) -> None:
+    """It runs only while a rollout is unfinished. This one fails its checks, because the switch has no SCP."""
+    server = soak.site.server
+    image = write_image(server.home, "17.18.03.0.1.1")
+    server.run("server", "add-image", str(image.path), "--directory", str(server.directory.path))
+    with soak.author.lock:
+        server.run("upgrade", str(image.path), "sw0", "--plan-only", "--yes", "--timeout=600", code=1)
+
+    freeze_and_kill("worker-node", soak)
+    with soak.author.lock:
+        server.run("upgrade", "--cancel", "--yes", "--timeout=600")
+
+
+def fail_cluster_worker(soak: Soak) -> None:
+    """It runs only for a TalosCluster. This one has no machines."""
+    server = soak.site.server
+    file = server.home / "talosconfig"
+    file.write_bytes(TalosPki(server.home / "talos").talosconfig())
+    server.run_kubectl("create", "secret", "generic", "talosconfig", f"--from-file={file}")
+    server.run_kubectl("label", "secret", "talosconfig", f"{LABEL_LOCAL_WORKER}=true")
+    cluster = server.home / "cluster.json"
+    cluster.write_text(json.dumps(a_cluster(namespace=NAMESPACE)))
+    server.run_kubectl("create", "-f", str(cluster))
+
+    freeze_and_kill(f"worker-cluster-{NAMESPACE}", soak)
+    server.run_kubectl("delete", "talosclusters", "--all", "--timeout=300s")
 
 
 def fail_scheduler(soak: Soak) -> None:
@@ -131,6 +190,7 @@ def fill_disk(soak: Soak) -> None:
     soak.wait_until_announced("DiskFilling")
     soak.wait_for_commit()
     (soak.site.server.directory.path / "filler").unlink()
+    soak.wait_until_saved()
 
 
 def cut_off_site(soak: Soak) -> None:
@@ -147,6 +207,7 @@ def cut_off_site(soak: Soak) -> None:
     assert list_outcomes(soak)["devices"] == "Problem"
     for switch in switches[:size]:
         switch.set_power(is_on=True)
+    soak.wait_until_saved()
 
 
 def remove_git(soak: Soak) -> None:
@@ -155,6 +216,7 @@ def remove_git(soak: Soak) -> None:
     soak.wait_until_announced("FetchFailing")
     assert list_outcomes(soak)["sources"] == "Problem"
     soak.author.move_remote(remote)
+    soak.wait_until_saved()
 
 
 def change_password(soak: Soak) -> None:
@@ -170,6 +232,7 @@ def change_password(soak: Soak) -> None:
     assert list_outcomes(soak)["devices"] == "Problem"
     with soak.author.lock:
         server.run("device", "login", "--stored-only", "--yes", "--password-file", str(file))
+    soak.wait_until_saved()
 
 
 def wait_until_quiet(soak: Soak) -> None:
@@ -187,6 +250,8 @@ def list_outcomes(soak: Soak) -> dict[str, str]:
 # A process comes before those whose failure also ends it. The faults that end none come last, so that a leak can grow.
 PROCESSES = ("worker-network", "manager", "kube-controller-manager", "kube-apiserver", "etcd", "supervisor")
 FAULTS = {
+    "worker-node": fail_node_worker,
+    "worker-cluster": fail_cluster_worker,
     "worker-controller": fail_controller_worker,
     "kube-scheduler": fail_scheduler,
     **{name: partial(freeze_and_kill, name) for name in PROCESSES},
@@ -198,7 +263,7 @@ FAULTS = {
 
 
 def start_soak(stack: ExitStack, home: Path, receiver: Receiver) -> Soak:
-    aaa = AaaServer({USER: "first-password"})
+    aaa = CountingAaaServer({USER: "first-password"})
     switches = stack.enter_context(SwitchServer(aaa=aaa))
     endpoints = write_settings(home / "notifications.yaml", receiver.webhook("pager"))
     # The disk counts as filling below 1 GiB.
@@ -221,7 +286,6 @@ def run_faults(soak: Soak, faults: list[Callable[[Soak], None]]) -> None:
         for fault in faults:
             soak.earlier_starts = len(soak.list_trouble(ended=False))
             fault(soak)
-            soak.wait_until_saved()
         soak.wait("the time is over", lambda: time.monotonic() > end_s, timeout_s=LENGTH_S + 60)
     wait_until_quiet(soak)
 
@@ -234,18 +298,19 @@ def check_switches(soak: Soak) -> None:
             read_commit(configuration)
 
 
+def print_figures(soak: Soak, meter: UsageMeter) -> None:
+    notifications = soak.receiver.list_verified("pager")
+    print(f"{SWITCHES} switches, {soak.author.commits} commits, {soak.aaa.failed_logins} failed logins")
+    print(f"{len(notifications)} notifications:")
+    for item in notifications:
+        print(" ", item["fingerprint"][:8], item["topic"], item["reason"], item["message"])
+    print(*meter.describe_use(), sep="\n", flush=True)
+
+
 def check_notifications(soak: Soak) -> None:
-    def count_fingerprints(*, ended: bool) -> Counter[str]:
-        return Counter(item["fingerprint"] for item in soak.list_trouble(ended=ended))
-
-    # A process is also replaced for the faults of others. Each of the other reasons had one cause.
-    outages = [item for item in soak.announced if item["reason"] != "ProcessReplaced"]
-    fingerprints = {item["fingerprint"] for item in outages}
-    soak.wait("the receiver has the end of each outage", lambda: fingerprints <= count_fingerprints(ended=True).keys())
-
     reasons = {"DiskFilling", "DevicesUnreachable", "FetchFailing", "LoginRefused"}
-    assert [item for item in soak.list_trouble(ended=False) if item["reason"] in reasons] == outages
-    assert {*count_fingerprints(ended=False).values(), *count_fingerprints(ended=True).values()} == {1}
+    assert [item for item in soak.list_trouble(ended=False) if item["reason"] in reasons] == soak.list_outages()
+    assert {*soak.count_fingerprints(ended=False).values(), *soak.count_fingerprints(ended=True).values()} == {1}
 
 
 def run_soak(home: Path, receiver: Receiver, systemd: socket.socket) -> None:
@@ -257,14 +322,19 @@ def run_soak(home: Path, receiver: Receiver, systemd: socket.socket) -> None:
         meter = UsageMeter(server)
         soak.threads.append(stack.enter_context(repeat(watchdog.check, period_s=1)))
 
-        with repeat(meter.sample, period_s=5):
-            run_faults(soak, faults)
+        try:
+            with repeat(meter.sample, period_s=5):
+                run_faults(soak, faults)
+            soak.wait_until_outages_end()
+        finally:
+            print_figures(soak, meter)
+        growing = meter.list_growing()
 
         check_switches(soak)
         check_notifications(soak)
         hung = [item.name for item in read_replacements(server.directory) if item.was_hung]
         assert sorted(hung + ["supervisor"] * watchdog.kills) == sorted(soak.frozen)
-        assert meter.list_growing() == []
+        assert growing == []
         server.run("doctor", "--directory", str(server.directory.path))
 
 

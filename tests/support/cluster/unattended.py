@@ -13,10 +13,12 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from statistics import median
+from urllib.parse import urlsplit
 
 import yaml
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.lab.simulators.logins import AaaServer
 from gitops_ctl.server.service.installation import render_unit
 from gitops_ctl.server.state import SystemState
 from tests.support.app.notify.endpoints import Receiver, run_receiver
@@ -67,6 +69,30 @@ def serve_receiver() -> Iterator[Receiver]:
 
 def list_pids(state: SystemState) -> dict[str, int]:
     return {"supervisor": state.supervisor, **{name: status["pid"] for name, status in state.processes.items()}}
+
+
+def has_started(state: SystemState, name: str) -> bool:
+    """Return True if a process runs, and has opened its health port if it has one."""
+    if not list_pids(state).get(name):
+        return False
+    probe = urlsplit(state.processes.get(name, {}).get("probe", ""))
+    if not probe.port:
+        return True
+
+    with suppress(OSError), socket.create_connection((probe.hostname, probe.port), timeout=1):
+        return True
+    return False
+
+
+class CountingAaaServer(AaaServer):
+    """Also counts the failed logins that a later success makes it forget."""
+
+    failed_logins = 0
+
+    def check(self, username: str, password: str) -> bool:
+        is_right = super().check(username, password)
+        self.failed_logins += not is_right
+        return is_right
 
 
 class Author:
@@ -134,7 +160,7 @@ class Watchdog:
 
 
 class UsageMeter:
-    """Samples the memory and the descriptors of each process of a server."""
+    """Samples the memory and the descriptors of each process of a server, once it has loaded its code."""
 
     def __init__(self, server: Server) -> None:
         self._server = server
@@ -143,10 +169,22 @@ class UsageMeter:
     def sample(self) -> None:
         state = self._server.directory.state()
         for name, pid in list_pids(state).items() if state else ():
+            if (name, pid) not in self._samples and not has_started(state, name):
+                continue
             process = Path(f"/proc/{pid}")
             with suppress(OSError):  # it has just ended
                 if memory := re.search(r"RssAnon:\s+(\d+)", (process / "status").read_text()):
                     self._samples[name, pid].append((int(memory[1]) // 1024, len(list((process / "fd").iterdir()))))
+
+    def describe_use(self) -> Iterator[str]:
+        """Yield the first and the last sample of each process, across its replacements."""
+        by_name = defaultdict(list)
+        for (name, _), samples in self._samples.items():
+            by_name[name] += samples
+
+        for name, samples in by_name.items():
+            mib, descriptors = zip(*samples, strict=True)
+            yield f"{name}, start to end: {mib[0]} to {mib[-1]} MiB, {descriptors[0]} to {descriptors[-1]} descriptors"
 
     def list_growing(self) -> list[str]:
         """Return the processes whose use grew in the last third of their longest run. The first third warms it up.
@@ -162,7 +200,7 @@ class UsageMeter:
             third = len(samples) // 3
             mib, descriptors = map(median, zip(*samples[third:-third], strict=True))
             last_mib, last_descriptors = map(min, zip(*samples[-third:], strict=True))
-            print(f"{name}: {mib} to {last_mib} MiB, {descriptors} to {last_descriptors} descriptors")
+            print(f"{name}, longest run: {mib} to {last_mib} MiB, {descriptors} to {last_descriptors} descriptors")
             if last_mib > mib * 1.1 + 16 or last_descriptors > descriptors + 4:
                 growing.append(name)
         return growing
