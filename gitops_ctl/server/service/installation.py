@@ -100,7 +100,7 @@ def plan_install(
 def run_install(steps: Sequence[InstallationStep], *, verify: Callable[[], str]) -> str:
     """Run the steps of `plan_install`, and return the result of `verify`, which raises unless the service works.
 
-    If any of that fails, an earlier installation gets its programs, options and unit back, and runs as before.
+    After a failure, Ctrl-C or SIGTERM, an earlier installation gets its programs, options and unit back.
     """
     directory = SystemDirectory(SERVER_DIRECTORY)
     if not SERVER_UNIT.exists() or not directory.path.exists():
@@ -114,6 +114,7 @@ def run_install(steps: Sequence[InstallationStep], *, verify: Callable[[], str])
     act_as_user = partial(act_as_owner, directory.path)
     was_stopped = False
     on_hangup = signal.signal(signal.SIGHUP, signal.SIG_IGN)  # a lost SSH session must not end it halfway
+    on_terminate = signal.signal(signal.SIGTERM, _interrupt_once)
     try:
         with put_back_on_failure(installed), put_back_on_failure(settings, act_as_user=act_as_user):
             for step in preparations:
@@ -122,12 +123,22 @@ def run_install(steps: Sequence[InstallationStep], *, verify: Callable[[], str])
             restart.run()
             return verify()
     except BaseException as error:
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)
         outcome = _return_to_earlier(restart=was_stopped)
         if isinstance(error, GitopsError):
             error.hint = "; ".join(filter(None, (error.hint, outcome)))
+        else:
+            stderr_progress().update(outcome)
         raise
     finally:
         signal.signal(signal.SIGHUP, on_hangup)
+        signal.signal(signal.SIGTERM, on_terminate)
+
+
+def _interrupt_once(number: int, _frame: object) -> None:
+    """Act like Ctrl-C. `timeout` sends its signal twice, and the second must not end the rollback."""
+    signal.signal(number, signal.SIG_IGN)
+    raise KeyboardInterrupt
 
 
 def _return_to_earlier(*, restart: bool) -> str:

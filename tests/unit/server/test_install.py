@@ -2,6 +2,7 @@
 
 import os
 import pwd
+import signal
 from contextlib import nullcontext
 from types import SimpleNamespace
 
@@ -86,6 +87,26 @@ def test_a_failed_upgrade_leaves_the_old_release_running(machine, failing, resta
     assert run(INSTALL) == 0
     assert read_files(machine.root).keys() == before.keys()
     assert "new" in (installation.PROGRAM_DIRECTORY / "etcd").read_text()
+
+
+def test_a_terminated_upgrade_leaves_the_old_release_running(machine, monkeypatch):
+    def terminate_at_each_restart(*argv):
+        if "restart" in argv:
+            assert signal.getsignal(signal.SIGTERM) != handler
+            signal.raise_signal(signal.SIGTERM)
+        run_command(*argv)
+
+    assert run(INSTALL) == 0
+    before = read_files(machine.root)
+    handler = signal.getsignal(signal.SIGTERM)
+    run_command = installation.run_command
+
+    machine.provide_release("new")
+    monkeypatch.setattr(installation, "run_command", terminate_at_each_restart)
+    assert run([*INSTALL, "--audit"]) == 130
+    assert read_files(machine.root) == before
+    assert machine.started == [machine.started[0]] * 2
+    assert signal.getsignal(signal.SIGTERM) == handler
 
 
 def test_the_schedule_is_previewed_kept_and_ended(machine, capsys):
