@@ -1,6 +1,7 @@
 """`gitops-ctl nac mask-history`: rewrites the configuration history without the values of Secrets."""
 
 import os
+import sys
 import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -16,12 +17,14 @@ from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, r
 from gitops_ctl.cli.nac.history_source import location_option, require_locations
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.config.explain.device_spec import read_device_specs
 from gitops_ctl.devices.config.history.branches import format_ref
 from gitops_ctl.devices.config.history.location import open_location
+from gitops_ctl.devices.config.history.model import DAMAGE_MESSAGE, REPAIR_HINT, HistoryDamaged
 from gitops_ctl.devices.config.history.repair import LOST_DIRECTORY
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.rewrite import plan_rewrite
@@ -37,7 +40,8 @@ from gitops_ctl.trust.checkout import open_checkout
 class _BranchRewrite:
     """A planned rewrite of one device's history branch: `contents` has the masked content by entry id.
 
-    `remote` is the URL to push to. It is empty for a worker's own repository, which is edited in place.
+    `remote` is the URL to push to. It is empty for a worker's own repository, which is edited in place. A branch
+    that `is_damaged` is left as it is.
     """
 
     repository: HistoryRepository
@@ -45,6 +49,7 @@ class _BranchRewrite:
     device: NamespacedName
     tip: str
     contents: dict[str, bytes]
+    is_damaged: bool = False
 
 
 @click.command("mask-history")
@@ -66,6 +71,8 @@ def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, *
     It masks the values that the Secrets have now, and whatever stood at a place that the data fills from a Secret or
     did in an applied commit. Entries keep their time and cause, and get new ids. A history on a Git server is
     replaced by a forced push, with your Git credentials. No device is contacted.
+
+    A device with a damaged history is left out, and the exit code is then 1.
     """
     target, directory = options["target"], options["directory"]
     values = [line.strip() for line in values_file or ()]
@@ -79,15 +86,21 @@ def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, *
             raise NotFound(
                 f"the history has no device {device}".strip(), hint="check the name, --namespace and --history"
             )
+
+        damaged = [str(rewrite.device) for rewrite in rewrites if rewrite.is_damaged]
         due = [rewrite for rewrite in rewrites if rewrite.contents]
         echo(*(f"{item.device}: a secret is in {', '.join(entry[:12] for entry in item.contents)}" for item in due))
-        if not due:
+        if not due and not damaged:
             echo(f"No entry has the value of a Secret. Devices checked: {len(rewrites)}.")
         if not dry_run:
             _rewrite(due, yes=yes)
             # Also without a rewrite, to finish one that was interrupted.
             for repository in {rewrite.repository for rewrite in rewrites if not rewrite.remote}:
                 repository.purge_replaced()
+
+    if damaged:
+        message = f"the history of {format_list(damaged)} was left out: {DAMAGE_MESSAGE}"
+        raise HistoryDamaged(message, hint=f"{REPAIR_HINT}; then run this command again")
 
 
 def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> tuple[HistoryRepository, str]:
@@ -129,8 +142,13 @@ def _plan_rewrites(
         key, origins = run_async(_fetch_secrets(target, namespace, wanted.name))
         for device in (device for device in devices if device.namespace == namespace):
             known = origins.get(device.name, SecretOrigins()).extend(values, places[device])
-            tip, contents = repository.find_tip(device), plan_rewrite(repository, device, known, key=key)
-            rewrites.append(_BranchRewrite(repository, remote, device, tip, contents))
+            tip = repository.find_tip(device)
+            try:
+                contents = plan_rewrite(repository, device, known, key=key)
+            except HistoryDamaged:
+                rewrites.append(_BranchRewrite(repository, remote, device, tip, {}, is_damaged=True))
+            else:
+                rewrites.append(_BranchRewrite(repository, remote, device, tip, contents))
     return rewrites
 
 
@@ -158,8 +176,8 @@ def _load_applied_places(
     The current data may no longer have those keys. A commit that the checkout lacks is skipped, with a warning.
     """
     applied: dict[str, set[NamespacedName]] = {}
-    for device in devices:
-        for commit in filter(None, (entry.origin.commit for entry in repository.list_entries(device))):
+    for device, entries, _ in repository.walk_branches(devices, since=None, limit=sys.maxsize):
+        for commit in filter(None, (entry.origin.commit for entry in entries)):
             applied.setdefault(commit, set()).add(device)
     places: dict[NamespacedName, list[SecretPlaces]] = {device: [] for device in devices}
     try:

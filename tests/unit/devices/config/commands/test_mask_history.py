@@ -14,6 +14,7 @@ from gitops_ctl.api.names import WORKER_KEY_SECRET
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.devices.config.history.remote import HistoryRemote
+from gitops_ctl.devices.config.history.repair import apply_repair, plan_repair
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.worker.masking import KEY_FILE
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -114,6 +115,21 @@ def test_the_history_of_another_user_is_left_alone(site, monkeypatch):
         1,
         [*MARKS],
     )
+
+
+@pytest.mark.parametrize("part", ["", "^{tree}"])
+def test_a_damaged_device_is_named_and_the_others_are_masked(site, part):
+    damaged = subprocess.check_output(["git", "-C", site.history, "rev-parse", f"history/net/sw2{part}"], text=True)
+    (site.history / "objects" / damaged[:2] / damaged[2:].strip()).unlink()
+    command = (*site.command, f"--history={site.history}", "--yes")
+
+    done = site.run(*command)
+    assert (done.code, "net/sw2" in done.err) == (1, True)
+    assert find_marks(site.history) == []
+
+    repository = HistoryRepository(site.history)
+    apply_repair(repository, plan_repair(repository))
+    assert (site.run(*command).code, find_marks(site.history)) == (0, [])
 
 
 def test_a_device_that_the_history_lacks_is_an_error(site):
