@@ -62,6 +62,7 @@ class Backup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         gaps: descriptions of what could not be saved.
         objects: the objects as the API server returned them.
         history: the configuration history of each namespace. A file of an earlier release has none.
+        endpoints: a local system's file of notification endpoints, if it has one.
     """
 
     format: int
@@ -76,6 +77,7 @@ class Backup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     gaps: list[str] = []
     objects: list[dict[str, Any]] = []
     history: list[HistoryPack] = []
+    endpoints: bytes = b""
 
     def __repr__(self) -> str:
         return f"Backup({self.created})"

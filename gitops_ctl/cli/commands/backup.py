@@ -41,6 +41,8 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.server.backup_schedule import LastBackup
+from gitops_ctl.server.endpoints_backup import add_endpoints, restore_endpoints
+from gitops_ctl.server.hints import format_restart_hint
 from gitops_ctl.server.history_backup import add_history, count_devices, restore_history
 from gitops_ctl.server.owner import act_as_owner
 from gitops_ctl.server.state import SystemDirectory
@@ -86,8 +88,8 @@ def backup(  # noqa: PLR0913 - one for each option
 ) -> None:
     """Save everything that is not in Git to FILE, encrypted with age.
 
-    That includes the Secrets, and on the machine of the system also the history of configurations. If FILE is a
-    directory, the time names a new file in it. Without a recipient, it asks for a passphrase.
+    That includes the Secrets, and on the machine of the system also the history of configurations and the notification
+    endpoints. If FILE is a directory, the time names a new file in it. Without a recipient, it asks for a passphrase.
 
     Exit code: 0 if the backup is complete, 1 otherwise.
     """
@@ -98,6 +100,7 @@ def backup(  # noqa: PLR0913 - one for each option
     config = run_async(load_installation(**installation))
     system = find_system_at(config.host, installation["system"], installation["kubeconfig"])
     saved = add_history(run_async(_collect(config, move=move, yes=yes)), system)
+    saved = add_endpoints(saved, system)
 
     data = encrypt_backup(saved, key)
     file = _write_backup(file, saved, data, max_mib=max_mib)
@@ -134,6 +137,8 @@ def _report_backup(saved: Backup, file: Path, data: bytes, system: SystemDirecto
     echo(f"Saved {saved.server} to {file}", f"  {digest_bytes(data)}")
     echo(f"  {', '.join(f'{count} {kind}' for kind, count in sorted(counts.items()))}")
     echo(*_describe_saved_history(saved, system))
+    if saved.endpoints:
+        echo("  the notification endpoints")
     for source in saved.list_kind("GitSource"):
         if (url := get_str(source, "spec", "url")).startswith("file:"):
             echo(f"The repository of {format_name(source)} is on the manager's machine, and not in this file: {url}")
@@ -311,6 +316,7 @@ async def _restore(config: ClusterConfig, request: _RestoreRequest) -> int:
         else:
             echo(*_describe_plan(request.backup, plan, server=config.host))
             echo(*_describe_restored_history(request.backup, request.system))
+            echo(*_describe_restored_endpoints(request.backup, request.system))
             if not request.dry_run:
                 await _confirm_and_apply(client, request, plan)
         if request.dry_run:
@@ -337,6 +343,9 @@ async def _confirm_and_apply(client: KubeClient, request: _RestoreRequest, plan:
     except GitopsError as error:
         error.hint = "; ".join(filter(None, (error.hint, "the manager stays stopped until you run this again")))
         raise
+
+    if request.system is not None and restore_endpoints(request.backup, request.system):
+        echo(f"warning: to send notifications, wait for the end and {format_restart_hint(request.system)}", err=True)
     echo("Restored. Waiting until the devices are compared with Git.")
 
 
@@ -353,6 +362,17 @@ def _describe_restored_history(backup: Backup, system: SystemDirectory | None) -
     yield f"The history of {count} devices is restored. Entries that this system has already are kept."
     if (state := system.state()) and state.history in ("", HISTORY_OFF_OPTION):
         yield "This system adds nothing to it until you start it with `--history local`."
+
+
+def _describe_restored_endpoints(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
+    if not backup.endpoints:
+        return
+    if system is None:
+        yield f"The notification endpoints are not restored, because the system is not on this machine; {_ELSEWHERE}."
+    elif system.endpoints.exists():
+        yield "This system keeps its own notification endpoints."
+    else:
+        yield f"The notification endpoints are restored to {system.endpoints}."
 
 
 def _read_passphrase(file: BinaryIO | None, *, prompt: str = "Passphrase", confirm: bool = False) -> str:

@@ -18,6 +18,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.kube.telemetry.logs import get_logger
+from gitops_ctl.server.hints import format_restart_hint
 from gitops_ctl.server.state import SystemDirectory
 
 _SOCKET: Final = "test.sock"
@@ -56,9 +57,7 @@ async def request_trial(directory: SystemDirectory, names: Sequence[str]) -> dic
                 writer.write(msgspec.json.encode(names) + b"\n")
                 return msgspec.json.decode(await reader.read(), type=dict[str, str])
     except (OSError, msgspec.MsgspecError) as error:
-        hint = f"run `{directory.format_command('down')}`, then `{directory.format_command('up')}`"
-        if directory.is_server:
-            hint = "run `sudo systemctl restart gitops-ctl`"
+        hint = format_restart_hint(directory)
         message = "the system sends no notifications: it is stopped, hangs, or has not read its endpoints"
         raise BlockedError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(directory.path), hint=hint) from error
 
