@@ -37,6 +37,11 @@ REMOVED: Final = (
     "/accounting/commands/group-config",
     "/track/tracked-object",
     "/vtp/pruning",
+    "/mst/instance-range/priority",
+    "/pathcost/method/long",
+    "/pathcost/method/short",
+    "Ethernet/keepalive",
+    "GigE/keepalive",
     "/errdisable/detect/cause",
     "/router/bgp/bgp/graceful-restart",
     "/traps/frame-relay",
@@ -49,6 +54,7 @@ REMOVED: Final = (
 """The ends of the paths of the nodes that became obsolete. The published replies of 26.1 devices do not show them."""
 DEFAULTS: Final = {
     "/ip/arp/inspection/log-buffer/entries": "32",
+    "/ip/bootp/server": "false",
     "/ip/source-route": "false",
     "/ip/tcp/mss": "1460",
     "/ipv6/dhcp/pool/address/prefix/lifetime/valid-lifetime": "172800",

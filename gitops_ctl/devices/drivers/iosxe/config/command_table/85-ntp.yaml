@@ -9,6 +9,6 @@ ntp:
   access_group_serve_only_acl: ntp access-group serve-only | {.}
   access_group_query_only_acl: ntp access-group query-only | {.}
   master: ntp master | [{master_stratum}]
-  peers: {$command: "ntp peer [vrf {vrf}] {ip} || [key {key}] [minpoll {minpoll}] [maxpoll {maxpoll}] {prefer?} [source {source_interface_type}{source_interface_id}] [version {version}]"}
+  peers: {$command: "ntp peer [vrf {vrf}] {ip} || [key {key}] {prefer?} [source {source_interface_type}{source_interface_id}] [version {version}]"}
   servers:
-    $command: ntp server [vrf {vrf}] {ip} || {burst?} {iburst?} [key {key}] [minpoll {minpoll}] [maxpoll {maxpoll}] {periodic?} {prefer?} [source {source_interface_type}{source_interface_id}] [version {version}]
+    $command: ntp server [vrf {vrf}] {ip} || {burst?} {iburst?} [key {key}] {periodic?} {prefer?} [source {source_interface_type}{source_interface_id}] [version {version}]

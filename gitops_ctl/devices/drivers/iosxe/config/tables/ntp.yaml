@@ -3,8 +3,6 @@ $blocks:
     key: key
     prefer: prefer
     version: version
-    +minpoll: minpoll
-    +maxpoll: maxpoll
   server: &server
     <<: *peer
     burst: burst-opt

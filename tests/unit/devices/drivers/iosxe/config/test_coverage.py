@@ -6,7 +6,7 @@ from lxml import etree
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX
-from gitops_ctl.devices.drivers.iosxe.config.importer import measure_coverage
+from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER, measure_coverage
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage
@@ -25,15 +25,15 @@ def build_port(name: str, body: str) -> str:
 
 
 def test_leaves_are_counted_and_ports_with_the_same_lines_appear_once() -> None:
-    ports = "".join(build_port(f"1/0/{n}", "<mop><enabled>false</enabled></mop>") for n in range(1, 6))
-    group = "<VirtualPortGroup><name>0</name><shutdown/></VirtualPortGroup>"
-    coverage = measure(f"<version>17.15</version><hostname>a</hostname><iox/><interface>{ports}{group}</interface>")
+    ports = "".join(build_port(f"1/0/{n}", "<rmon><enabled>false</enabled></rmon>") for n in range(1, 6))
+    group = "<Multilink><name>0</name><shutdown/></Multilink>"
+    coverage = measure(f"<version>17.15</version><hostname>a</hostname><avb/><interface>{ports}{group}</interface>")
     assert (coverage.leaves, coverage.imported, coverage.percent) == (15, 7, 46)
     assert coverage.lines == (
-        "iox",
+        "avb",
         "interface GigabitEthernet1/0/1, GigabitEthernet1/0/2, GigabitEthernet1/0/3 and 2 more",
-        " mop enabled false",
-        "interface VirtualPortGroup0",
+        " rmon enabled false",
+        "interface Multilink0",
         " shutdown",
     )
 
@@ -74,9 +74,26 @@ def test_a_default_that_only_a_deprecated_leaf_shows_is_imported_if_that_changes
 
 
 @pytest.mark.parametrize(
+    ("ftp", "is_passive"), [("<passive/>", True), ("<passive/><passive-enable>false</passive-enable>", False)]
+)
+def test_an_older_node_is_imported_while_its_successor_has_its_default(ftp: str, is_passive: bool) -> None:
+    profile = Profile("17.9", "C8000V")
+    ip = f"<ip><ftp>{ftp}</ftp><multicast><route-limit>5</route-limit></multicast></ip>"
+    native = etree.fromstring(f'<native xmlns="{NAMESPACE_PREFIX}native">{ip}</native>')
+    imported = import_resolvable(IMPORTER.parse(native, profile), profile)
+    assert imported.configuration == {"system": {"ip_ftp_passive": is_passive}}
+
+
+def test_a_probe_is_imported_beside_the_defaults_of_its_history() -> None:
+    echo = "<icmp-echo><destination>192.0.2.1</destination><history><buckets-kept>15</buckets-kept></history></icmp-echo>"
+    coverage = measure(f'<ip><sla xmlns="{NAMESPACE_PREFIX}sla"><entry><number>1</number>{echo}</entry></sla></ip>')
+    assert (coverage.leaves, coverage.imported) == (3, 2)
+
+
+@pytest.mark.parametrize(
     "body",
     [
-        "<enable><password><secret>hunter2</secret></password></enable>",
+        "<ldap><password><secret>hunter2</secret></password></ldap>",
         "<standby><authentication><word>hunter2</word></authentication></standby>",
         "<snmp-server><old><name>hunter2</name><RO/></old></snmp-server>",
         "<kron><cli>username backup password hunter2</cli></kron>",
