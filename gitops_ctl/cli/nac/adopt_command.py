@@ -10,6 +10,7 @@ import click
 from gitops_ctl.api.write_holds import parse_pauses
 from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, run_with_client
+from gitops_ctl.cli.nac.adopt_missing import adopt_missing
 from gitops_ctl.cli.nac.history_edit import DeviceData, edit_options
 from gitops_ctl.cli.nac.history_source import DeviceHistory, open_history, parse_time
 from gitops_ctl.cli.output import echo
@@ -25,18 +26,38 @@ if TYPE_CHECKING:
 
 
 @click.command("adopt")
+@click.argument("device", required=False)
 @edit_options
 @click.option("--change", "when", metavar="WHEN", help="The entry, as in `nac history`. Default: the last by hand.")
 @click.option("--since", metavar="WHEN", help="Also the changes by hand before it, from this time. Default: the pause.")
-def command(when: str | None, since: str | None, project: Path | None, dry_run: bool, **source: Any) -> None:
+@click.option("--missing", is_flag=True, help="Add every setting that the data lacks. Without DEVICE: on all devices.")
+def command(
+    when: str | None, since: str | None, missing: bool, project: Path | None, dry_run: bool, **source: Any
+) -> None:
     """Edit the data of a device so that it includes a change that was made by hand. Nothing is committed or sent.
 
     The change is taken from the history, so it can be adopted after it was repaired as drift. If the device is paused,
     all changes by hand since the pause began are taken. Only the device's own configuration is edited, not groups or
     templates. What cannot be adopted so is listed.
 
+    With --missing, each device is read, and all that it has and the data lacks is added, such as the commands that got
+    a key in a newer gitops-ctl. Declared values stay as they are, and the additions cause no write.
+
     Exit code: 0 if everything is adopted, 1 if something is left out.
     """
+    if missing and (when or since):
+        raise click.UsageError("--missing takes the present configuration; leave out --change and --since")
+    if missing:
+        adopt_missing(source.pop("device"), project, source, dry_run=dry_run)
+    elif source["device"] is None:
+        raise click.UsageError("give a DEVICE, or --missing")
+    else:
+        _adopt_change(when, since, project, source, dry_run=dry_run)
+
+
+def _adopt_change(
+    when: str | None, since: str | None, project: Path | None, source: dict[str, Any], *, dry_run: bool
+) -> None:
     now = SystemClock().wall()
     start = parse_time(since, now) if since else None
     with open_history(**source, refresh=not when) as history:

@@ -1,6 +1,6 @@
 """What `nac restore` and `nac adopt` share: finding the device's data, and writing and reporting the edit."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -9,7 +9,7 @@ import click
 from gitops_ctl.app.projects.on_disk import find_checkout, find_root
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
-from gitops_ctl.cli.nac.history_source import history_options
+from gitops_ctl.cli.nac.history_source import source_options
 from gitops_ctl.cli.nac.options import report_problems, select_device, show_path
 from gitops_ctl.cli.output import echo
 from gitops_ctl.devices.config.history.data_edit import DataEdit, DataEditor, Files
@@ -26,49 +26,56 @@ _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 
 
 def edit_options(function: _FunctionT) -> _FunctionT:
-    """Add the parameters that `nac restore` and `nac adopt` share: `history_options`, `--project` and `--dry-run`."""
+    """Add the options that `nac restore` and `nac adopt` share: `source_options`, `--project` and `--dry-run`."""
     help_text = "The Network as Code project. Default: the one that the resolved files name."
     project = click.option("--project", type=click.Path(exists=True, path_type=Path), help=help_text)
     dry_run = click.option("--dry-run", is_flag=True, help="Show the edit, and write no file.")
-    return history_options(project(dry_run(function)))
+    return source_options(project(dry_run(function)))
 
 
-class _OneDevice(DeviceSelection):
-    def __init__(self, name: str) -> None:
-        self._name = name
+class _NamedDevices(DeviceSelection):
+    def __init__(self, names: Collection[str]) -> None:
+        self._names = names
 
     def includes(self, name: str, /) -> bool:
-        return build_object_name(name) == self._name
+        return build_object_name(name) in self._names
 
 
-class DeviceData:
-    """Finds and resolves one device's Network as Code data in the working tree, and applies an edit to its files."""
+class ProjectData:
+    """Finds, resolves and edits the Network as Code data in the working tree: of the device `name`, or else of all."""
 
     def __init__(self, name: str, *, directory: Path, project: Path | None) -> None:
-        self._name, self._checkout = name, find_checkout(project or directory)
+        self._name = name
+        self._checkout = find_checkout(project or directory)
         self._root = find_root(project) if project else self._find_root()
         self._files = RecordingFiles(DirectoryFiles(self._checkout))
-        resolved = self._resolve({})
+
+    @property
+    def contents(self) -> Files:
+        """The files that were read so far."""
+        return dict(self._files.contents)
+
+    def resolve(self, edited: Files, names: Collection[str] | None) -> ResolvedProject:
+        """Resolve the devices with these object names, or all, with some files replaced."""
+        files = RecordingFiles(self._files)
+        files.contents.update(edited)
+        return resolve_files(files, self._root, selection=None if names is None else _NamedDevices(names))
+
+    def resolve_valid(self) -> ResolvedProject:
+        """Resolve the data as it is. An error is printed, and ends the command."""
+        resolved = self.resolve({}, [self._name] if self._name else None)
         report_problems([problem for problem in validate_project(resolved) if problem.is_error], self._checkout)
-        self._device = select_device(resolved, name)
+        return resolved
 
-    def create_editor(self, target: StoredState) -> DataEditor:
-        return DataEditor(self._device, target, dict(self._files.contents), self._resolve_edited)
-
-    def apply(self, edit: DataEdit, *, dry_run: bool) -> None:
-        """Print the edit and, unless `dry_run`, write its files. Exit with 1 if the edit had to leave out a key."""
-        echo(*(f"  {line}" for line in format_data_changes(edit.changes)))
-        if edit.left_out:
-            echo("", "Left out:", *(f"  {key}: {cause}" for key, cause in edit.left_out.items()))
-        for path, content in () if dry_run else edit.files.items():
+    def write(self, files: Files, *, dry_run: bool, is_complete: bool) -> None:
+        """Name the edited files and, unless `dry_run`, write them. `is_complete` says that nothing was left out."""
+        for path, content in () if dry_run else files.items():
             replace_file((self._checkout / path).resolve(), content, before=self._files.contents[path])
-        names = ", ".join(show_path(self._checkout, path) for path in edit.files)
+        names = ", ".join(show_path(self._checkout, path) for path in files)
         if not names:
-            echo("", "No file is edited." if edit.left_out else "The data has this already; no file is edited.")
+            echo("", "The data has this already; no file is edited." if is_complete else "No file is edited.")
         else:
             echo("", f"This would edit {names}." if dry_run else f"Edited {names}. Review and sign: gitops-ctl commit")
-        if edit.left_out:
-            raise click.exceptions.Exit(1)
 
     def _find_root(self) -> str:
         targets = find_resolved_files(open_work_tree(self._checkout)).devices
@@ -76,16 +83,32 @@ class DeviceData:
             target.root for target, paths in targets.items() if any(Path(path).stem == self._name for path in paths)
         }
         if len(roots := owners or {target.root for target in targets}) != 1:
-            raise click.UsageError(f"the resolved files do not show which project has {self._name}; give --project")
+            wanted = self._name or "the devices"
+            raise click.UsageError(f"the resolved files do not show which project has {wanted}; give --project")
         return roots.pop()
 
-    def _resolve(self, edited: Files) -> ResolvedProject:
-        files = RecordingFiles(self._files)
-        files.contents.update(edited)
-        return resolve_files(files, self._root, selection=_OneDevice(self._name))
+
+class DeviceData(ProjectData):
+    """The data of one device, and an edit of it."""
+
+    def __init__(self, name: str, *, directory: Path, project: Path | None) -> None:
+        super().__init__(name, directory=directory, project=project)
+        self._device = select_device(self.resolve_valid(), name)
+
+    def create_editor(self, target: StoredState) -> DataEditor:
+        return DataEditor(self._device, target, self.contents, self._resolve_edited)
+
+    def apply(self, edit: DataEdit, *, dry_run: bool) -> None:
+        """Print the edit and, unless `dry_run`, write its files. Exit with 1 if the edit had to leave out a key."""
+        echo(*(f"  {line}" for line in format_data_changes(edit.changes)))
+        if edit.left_out:
+            echo("", "Left out:", *(f"  {key}: {cause}" for key, cause in edit.left_out.items()))
+        self.write(edit.files, dry_run=dry_run, is_complete=not edit.left_out)
+        if edit.left_out:
+            raise click.exceptions.Exit(1)
 
     def _resolve_edited(self, edited: Files) -> ResolvedDevice | None:
-        project = self._resolve(edited)
+        project = self.resolve(edited, [self._name])
         return (
             None if any(problem.is_error for problem in validate_project(project)) else project.find_device(self._name)
         )

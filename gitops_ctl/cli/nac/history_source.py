@@ -46,9 +46,14 @@ location_option = click.option(
 
 
 def history_options(function: _FunctionT) -> _FunctionT:
-    """Add DEVICE, `--history`, `--namespace`, `-C` and the kubeconfig, which are the arguments of `open_history`."""
+    """Add DEVICE and `source_options`, which are the arguments of `open_history`."""
+    return click.argument("device")(source_options(function))
+
+
+def source_options(function: _FunctionT) -> _FunctionT:
+    """Add `--history`, `--namespace`, `-C` and the kubeconfig."""
     namespace = click.option("-n", "--namespace", default="", help="Needed if several have a device of this name.")
-    return click.argument("device")(location_option(namespace(checkout_option(kubeconfig_options(function)))))
+    return location_option(namespace(checkout_option(kubeconfig_options(function))))
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +63,14 @@ class DeviceHistory:
     repository: HistoryRepository
     device: NamespacedName
     entries: list[HistoryEntry]
+    has_gap: bool = False
+    """The worker was asked, and could not confirm that the newest entry is what the device has."""
+
+    def require_current(self) -> None:
+        """Raise NotFound if the latest change of the device may be missing."""
+        if self.has_gap:
+            hint = "run this again when `gitops-ctl history` can read the device"
+            raise NotFound(f"the present configuration of {self.device.name} is not known", hint=hint)
 
     def read_state(self, entry: HistoryEntry) -> StoredState:
         return self.repository.read_state(entry)
@@ -135,8 +148,10 @@ def open_history(  # noqa: PLR0913 - one for each option
     name, recorded = build_object_name(device), read_checkout_cluster(directory)
     target = ClusterTarget(kubeconfig, context, validate_namespace(namespace))
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
-        repositories = (
-            _open_repositories(name, location, directory, target, Path(scratch), refresh=refresh) if name else []
+        repositories, has_gap = (
+            _open_repositories(name, location, directory, target, Path(scratch), refresh=refresh)
+            if name
+            else ([], False)
         )
         found = {space: repository for repository in repositories for space in repository.list_namespaces(name)}
         if len(found) > 1 and not namespace and recorded and recorded.namespace in found:
@@ -149,12 +164,14 @@ def open_history(  # noqa: PLR0913 - one for each option
             message = f"the namespaces {format_list(spaces)} have a device {device}"
             raise Refused(message, code=ErrorCode.USAGE, hint="choose one with --namespace")
         repository, key = found[spaces[0]], NamespacedName(spaces[0], name)
-        yield DeviceHistory(repository, key, repository.list_entries(key))
+        yield DeviceHistory(repository, key, repository.list_entries(key), has_gap)
 
 
 def _open_repositories(
     name: str, location: str, directory: Path, target: ClusterTarget, scratch: Path, *, refresh: bool
-) -> list[HistoryRepository]:
+) -> tuple[list[HistoryRepository], bool]:
+    """Return the repositories that may have the device, and whether its latest change may be missing in them."""
+    has_gap = False
     locations = [location] if location else list_locations(directory, target.kubeconfig)
     if not location and (refresh or not locations) and is_cluster_named(target):
         try:
@@ -167,10 +184,11 @@ def _open_repositories(
         except GitopsError as error:
             if not locations:
                 raise
+            has_gap = True
             echo(f"warning: {name} was not read again, so its latest change may be missing: {error.message}", err=True)
         else:
             echo(*(f"warning: the latest change may be missing: {gap.describe()}" for gap in gaps), err=True)
-            return [repository]
+            return [repository], bool(gaps)
     wanted = NamespacedName(target.namespace or "*", name)
     locations = require_locations(location, directory, target.kubeconfig)
-    return [open_location(item, wanted, scratch, run_git) for item in locations]
+    return [open_location(item, wanted, scratch, run_git) for item in locations], has_gap

@@ -13,6 +13,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 
 
 @click.command("restore")
+@click.argument("device")
 @edit_options
 @click.option("--to", "when", metavar="WHEN", required=True, help="An id, a time or an age, as in `nac history`.")
 def command(when: str, project: Path | None, dry_run: bool, **source: Any) -> None:

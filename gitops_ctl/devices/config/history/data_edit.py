@@ -8,7 +8,7 @@ its key then has the wanted value, and no other key has changed.
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import reduce
+from functools import lru_cache, reduce
 from itertools import pairwise
 from typing import Any, Final
 
@@ -20,8 +20,10 @@ from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, bui
 from gitops_ctl.devices.yang.partial.entries import list_incomplete_commands, list_pointers
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.devices.yang.secret_mask import has_masked
 from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.table import TableSet
 from gitops_ctl.devices.yang.tree import DesiredConfig, format_path
 from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, read_documents, splice
 from gitops_ctl.documents.nac.model import ResolvedDevice
@@ -41,7 +43,7 @@ class DataEdit:
 
 
 @dataclass(frozen=True, slots=True)
-class _DeviceEntry:
+class DeviceEntry:
     """An item of `devices` that names the device. `data` is the tree of its `configuration`."""
 
     file: str
@@ -144,7 +146,7 @@ class DataEditor:
         data = self._build_tree(edited)
         for error in self._dialect.check_edit(self._device.configuration, edited.configuration):
             key = data.find_by_pointer(error.pointer).key
-            known = _count_steps(self._target.data, key)
+            known = count_steps(self._target.data, key)
             if known < len(key):
                 self._try_keys([key[: known + 1]])
 
@@ -193,12 +195,12 @@ class DataEditor:
 
     def _write_key(self, key: DataKey, files: dict[str, bytes]) -> None:
         wanted = self._target.data.find(key)
-        value = build_raw_value(_get_value(self._target.imported.configuration, wanted.pointer)) if wanted else None
+        value = build_raw_value(get_value(self._target.imported.configuration, wanted.pointer)) if wanted else None
         for position in range(len(self._list_entries(files))):
             entry = self._list_entries(files)[position]  # read again, because each edit moves lines and items
             if (own := entry.data.find(key)) is None:
                 continue
-            pointer, old = f"{entry.pointer}/configuration{own.pointer}", _get_value(entry.configuration, own.pointer)
+            pointer, old = f"{entry.pointer}/configuration{own.pointer}", get_value(entry.configuration, own.pointer)
             if wanted and not isinstance(value, list | dict) and not isinstance(old, list | dict):
                 self._splice(files, entry, YamlEdit(entry.document, pointer, "replace", after=value))
             else:
@@ -207,15 +209,15 @@ class DataEditor:
                 )
         entries = self._list_entries(files)
         if wanted and entries and not any(entry.data.find(key) for entry in entries):
-            entry = max(entries, key=lambda entry: (_count_steps(entry.data, key), bool(entry.configuration)))
+            entry = max(entries, key=lambda entry: (count_steps(entry.data, key), bool(entry.configuration)))
             self._splice(files, entry, self._build_addition(entry, key, value))
 
-    def _build_addition(self, entry: _DeviceEntry, key: DataKey, value: Any) -> YamlEdit:
+    def _build_addition(self, entry: DeviceEntry, key: DataKey, value: Any) -> YamlEdit:
         """Return the YAML edit that adds a value to the device's own data, with any missing parents."""
-        known, nodes = _count_steps(entry.data, key), [self._target.data.find(key[: n + 1]) for n in range(len(key))]
+        known, nodes = count_steps(entry.data, key), [self._target.data.find(key[: n + 1]) for n in range(len(key))]
         path = [node for node in nodes[known:] if node is not None]
         for parent, child in reversed(list(pairwise(path))):
-            whole = _get_value(self._target.imported.configuration, parent.pointer)
+            whole = get_value(self._target.imported.configuration, parent.pointer)
             names = {item.name: build_raw_value(whole[item.name]) for item in parent.members.values() if item.is_name}
             value = {**names, child.name: [value] if child.kind == "entry" else value}
         top, above = path[0], (entry.data.find(key[:known]) or entry.data).pointer
@@ -223,33 +225,45 @@ class DataEditor:
             value = {top.name: [value] if top.kind == "entry" else value}
             return YamlEdit(entry.document, f"{entry.pointer}/configuration", "add", after=value)
         pointer = f"{entry.pointer}/configuration{above}/{top.name}"
-        if top.kind == "entry" and _get_value(entry.configuration, above).get(top.name):
+        if top.kind == "entry" and get_value(entry.configuration, above).get(top.name):
             return YamlEdit(entry.document, f"{pointer}/-", "add", after=value)
         return YamlEdit(entry.document, pointer, "add", after=[value] if top.kind == "entry" else value)
 
-    def _splice(self, files: dict[str, bytes], entry: _DeviceEntry, edit: YamlEdit) -> None:
+    def _splice(self, files: dict[str, bytes], entry: DeviceEntry, edit: YamlEdit) -> None:
         try:
             files[entry.file] = splice(files.get(entry.file, self._files[entry.file]), [edit])
         except SpliceRefused as error:
             error.subject = entry.file
             raise
 
-    def _list_entries(self, edited: Files) -> list[_DeviceEntry]:
-        entries, name, root = [], self._device.name, self._dialect.data_key
-        for file, text in {**self._files, **edited}.items():
-            for number, document in enumerate(_read_data(file, text) if name.encode() in text else ()):
-                for index, item in enumerate(get_list(document, root, "devices") if isinstance(document, dict) else ()):
-                    if isinstance(item, dict) and str(item.get("name")) == name:
-                        own = get_object(item, "configuration")
-                        tree = build_data_tree(self._dialect.tables, own)
-                        entries.append(_DeviceEntry(file, number, f"/{root}/devices/{index}", own, tree))
-        return entries
+    def _list_entries(self, edited: Files) -> list[DeviceEntry]:
+        return list_device_entries({**self._files, **edited}, self._device.name, self._dialect)
 
     def _build_tree(self, device: ResolvedDevice) -> DataNode:
-        secrets = {secret.pointer: secret.key for secret in device.secrets}
-        return build_data_tree(self._dialect.tables, device.configuration, secrets)
+        return build_device_tree(device, self._dialect.tables)
 
 
+def list_device_entries(files: Files, name: str, dialect: Dialect) -> list[DeviceEntry]:
+    """Return the items of `devices` that have this name, in all data files."""
+    entries = []
+    root = dialect.data_key
+    for file, text in files.items():
+        for number, document in enumerate(_read_data(file, text) if name.encode() in text else ()):
+            for index, item in enumerate(get_list(document, root, "devices") if isinstance(document, dict) else ()):
+                if isinstance(item, dict) and str(item.get("name")) == name:
+                    own = get_object(item, "configuration")
+                    tree = build_data_tree(dialect.tables, own)
+                    entries.append(DeviceEntry(file, number, f"/{root}/devices/{index}", own, tree))
+    return entries
+
+
+def build_device_tree(device: ResolvedDevice, tables: TableSet) -> DataNode:
+    """Return the resolved configuration of a device as a tree, with its secrets hidden."""
+    secrets = {secret.pointer: secret.key for secret in device.secrets}
+    return build_data_tree(tables, device.configuration, secrets)
+
+
+@lru_cache(maxsize=16)  # the file of a group names many devices
 def _read_data(file: str, text: bytes) -> Sequence[Any]:
     """Return the YAML documents of a data file; none for a template, or for a file that the editor cannot read."""
     with suppress(SpliceRefused):
@@ -294,11 +308,13 @@ def _is_part(change: DataChange, key: DataKey) -> bool:
     return any(steps and steps[: len(key)] == key[: len(steps)] for steps in (change.steps, change.entry))
 
 
-def _count_steps(data: DataNode, key: DataKey) -> int:
+def count_steps(data: DataNode, key: DataKey) -> int:
+    """Return how many steps of a key the tree has."""
     return sum(data.find(key[: length + 1]) is not None for length in range(len(key)))
 
 
-def _get_value(configuration: Any, pointer: str) -> Any:
+def get_value(configuration: Any, pointer: str) -> Any:
+    """Return the value at a JSON pointer, which must exist."""
     return reduce(
         lambda value, step: value[int(step) if isinstance(value, list) else step], parse_pointer(pointer), configuration
     )

@@ -85,7 +85,9 @@ def test_an_older_node_is_imported_while_its_successor_has_its_default(ftp: str,
 
 
 def test_a_probe_is_imported_beside_the_defaults_of_its_history() -> None:
-    echo = "<icmp-echo><destination>192.0.2.1</destination><history><buckets-kept>15</buckets-kept></history></icmp-echo>"
+    echo = (
+        "<icmp-echo><destination>192.0.2.1</destination><history><buckets-kept>15</buckets-kept></history></icmp-echo>"
+    )
     coverage = measure(f'<ip><sla xmlns="{NAMESPACE_PREFIX}sla"><entry><number>1</number>{echo}</entry></sla></ip>')
     assert (coverage.leaves, coverage.imported) == (3, 2)
 
