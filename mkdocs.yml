@@ -49,6 +49,7 @@ nav:
       - howto/selftest.md
       - howto/onboard.md
       - howto/replace-switches.md
+      - howto/adopt-settings.md
       - howto/configure-devices.md
       - howto/waves.md
       - howto/pause.md
