@@ -13,9 +13,9 @@
   checks: [netconfd]
   reason: Two modules define a node of this name here. netconfd can hold only one, so its copy lacks this one.
 
-- rows: [routing.bgp.neighbors.peer_group]
-  checks: [libyang]
-  reason: It refers to a peer group, which Network as Code cannot define.
+- rows: ['access_lists.\w+.entries.\w+.geo_group', 'access_lists.ipv6.entries.(source|destination).object_group']
+  checks: [libyang, netconfd]
+  reason: It refers to an object group of countries or of IPv6 networks, which the data cannot define.
 
 - rows: [zone_security.zones.protection]
   checks: [libyang, netconfd]

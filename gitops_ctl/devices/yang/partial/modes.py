@@ -9,6 +9,8 @@ from typing import Final
 from gitops_ctl.devices.yang.schema import YangNode
 
 _SEQUENCE_KEY: Final = re.compile(r"seq.*|no")
+_ROUTE_PREFIX: Final = "ip-route-interface-forwarding-list"
+"""It has a setting of its own, `dhcp`, but that stands for a next hop."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +48,7 @@ def list_patterns(parent: YangNode, node: YangNode) -> frozenset[str]:
 @cache
 def is_command_start(node: YangNode) -> bool:
     """Return True for a list entry that says nothing without an entry below it, such as the prefix of a route."""
-    return node.kind == "list" and _has_list(node) and not _has_own_setting(node)
+    return node.kind == "list" and _has_list(node) and (node.name == _ROUTE_PREFIX or not _has_own_setting(node))
 
 
 @cache

@@ -15,6 +15,7 @@ _ITEM_KEYS: Final[Mapping[str, tuple[str, ...]]] = {
             "aaa.authentication.logins",
             "access_lists.standard",
             "access_lists.extended",
+            "access_lists.ipv6",
             "prefix_lists",
             "ipv6_prefix_lists",
             "route_maps",

@@ -77,7 +77,7 @@ HALF = declare_acl({10: "udp", 20: "tcp", 30: "icmp"})
 
 
 def test_an_entry_with_a_word_that_has_no_key_is_left_out_and_named():
-    imported = import_resolvable(ACL, XE)
+    imported = import_resolvable(show_acl(WHOLE | {20: ("tcp", "<log-cookie>web</log-cookie>")}), XE)
 
     assert [item["sequence"] for item in imported.configuration["access_lists"]["extended"][0]["entries"]] == [10, 30]
     assert imported.unmapped == ("/ip/access-list/extended[name=EDGE]/access-list-seq-rule[sequence=20]",)
@@ -92,11 +92,11 @@ ROUTE = "<ip><route><ip-route-interface-forwarding-list><prefix>0.0.0.0</prefix>
         show_ntp("<minpoll>4</minpoll>"),
         show_ntp("<version>99</version>"),
         "<username><name>auditor</name><privilege>15</privilege><view>READ</view></username>",
-        ROUTE.format("<dhcp/>"),
+        ROUTE.format("<segment-routing><policy><srname>EAST</srname></policy></segment-routing>"),
         ROUTE.format("<fwd-list><fwd>192.0.2.1</fwd><metric>10</metric><track>10</track></fwd-list>"),
         ROUTE.format(
             "<fwd-list><fwd>GigabitEthernet1</fwd><interface-next-hop><ip-address>192.0.2.1</ip-address>"
-            "</interface-next-hop></fwd-list>"
+            "<track>10</track></interface-next-hop></fwd-list>"
         ),
         "<aaa><authentication @aaa><login><name>default</name><a1><group>ISE</group></a1><a2><local-case/></a2></login>"
         "</authentication></aaa>",
@@ -283,7 +283,7 @@ def test_drift_in_an_entry_that_git_created_is_repaired():
 
     result = plan(declare_acl({20: "tcp"}), show_acl({20: ("udp", "<dst-neq>53</dst-neq>")}), owned)
 
-    assert (len(result.changes), result.losses) == (1, ())
+    assert (len(result.changes), result.losses) == (2, ())
 
 
 @pytest.mark.parametrize(
@@ -293,8 +293,10 @@ def test_drift_in_an_entry_that_git_created_is_repaired():
         (declare_acl({10: "udp", 20: "icmp"}), [""]),
         (declare_acl({10: "udp", 30: "icmp"}, name="BORDER"), [""]),
         (declare_acl({15: "udp", 300: "icmp", 310: "tcp"}), []),
+        (declare_acl({100: "udp", 300: "icmp"}, log=True), ["20"]),
+        (declare_acl({15: "udp", 300: "icmp"}, log=True), []),
     ],
-    ids=["passes it", "overwrites it", "leaves it behind", "keeps the order"],
+    ids=["passes it", "overwrites it", "leaves it behind", "keeps the order", "edited past it", "edited in order"],
 )
 def test_an_entry_that_was_left_out_keeps_its_place(data, passed):
     owned = store(IMPORTED, ACL)

@@ -13,6 +13,7 @@ from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.drivers.config_paths import collect_texts, find_all, list_texts, normalize_host, overlaps
+from gitops_ctl.devices.drivers.iosxe.config.span import has_span_port
 from gitops_ctl.devices.yang.plan.model import Change, split_path
 
 _ACCESS: Final = (
@@ -43,6 +44,7 @@ _ROUTES: Final = (
     "ipv6 route",
     "ip default-gateway",
     "router",
+    "ipv6 router",
     "ip routing",
     "ip routing-conf",
     "ip routing-new",
@@ -60,10 +62,22 @@ _SWITCHING: Final = (
     "device-tracking",
     "bridge-domain",
 )
-_FORWARDING: Final = ("ip nat", "ip arp", "crypto ikev2", "crypto ipsec", "cts", "mpls", "l2vpn", "system mtu")
+_FORWARDING: Final = (
+    "ip nat",
+    "ip arp",
+    "crypto ikev2",
+    "crypto ipsec",
+    "crypto isakmp",
+    "crypto map",
+    "cts",
+    "mpls",
+    "l2vpn",
+    "system mtu",
+)
 _DEFINITIONS: Final = (
     "ip access-list *",
-    "ipv6 access-list",
+    "ipv6 access-list *",
+    "time-range",
     "access-list *",
     "object-group *",
     "policy *",
@@ -83,6 +97,7 @@ _DEFINITION_PREFIXES: Final = tuple(path.removesuffix(" *") for path in _DEFINIT
 _DEFINITION_COMMANDS: Final = (*_DEFINITION_PREFIXES, "policy-map", "class-map")
 _CLI_ONLY: Final = ("do", "interface range")
 _INTERFACE_COMMAND: Final = re.compile(r"int[a-z]* +([a-z-]+) *(\d\S*)")
+_SPAN_DESTINATION_COMMAND: Final = re.compile(r"mon[a-z]* s[a-z]* \d+ d[a-z]* i[a-z]* (.+)")
 _GLOBAL_VRF: Final = ""
 
 
@@ -96,6 +111,7 @@ class NativeManagementPath:
         references: every value that the path mentions, directly or through a definition such as an ACL or a policy.
             Some are secrets.
         logins: the first path step of each login that the worker or an administrator has: `username[name=admin]`, `enable`.
+        has_users: without a local user, `login local` locks a line.
     """
 
     interfaces: frozenset[tuple[str, str]]
@@ -103,14 +119,19 @@ class NativeManagementPath:
     vlans: frozenset[str]
     references: frozenset[str] = field(repr=False)
     logins: frozenset[str] = frozenset()
+    has_users: bool = True
 
     def is_cut_by(self, change: Change) -> bool:
+        if change.path.endswith("/destination/remote/vlan") and change.desired in self.vlans:
+            return True
         return is_management_change(change.path, self)
 
     def is_cut_by_cli(self, text: str) -> bool:
         return is_management_cli(text, self)
 
     def has_login(self, change: Change) -> bool:
+        if _is_local_login_change(change):
+            return change.operation == "remove" or not self.has_users
         is_ours = change.steps[0] in self.logins or (REDACTED in change.steps[0] and change.operation != "create")
         return is_ours and is_login_change(change)
 
@@ -138,20 +159,31 @@ def find_management_path(native: etree._Element | None, address: str, username: 
     texts = {text for entry in interfaces if _identify(entry) in carriers for text in list_texts(entry)}
     texts |= collect_texts(root, *_ACCESS, "ip route", "ipv6 route")
     if _GLOBAL_VRF in vrfs:
-        texts |= collect_texts(root, "router", *_VRFS, *_FORWARDING)
+        texts |= collect_texts(root, "router", "ipv6 router", *_VRFS, *_FORWARDING)
     if vlans:
         texts |= collect_texts(root, "vlan access-map", "vlan configuration-entry", "ip arp inspection")
     references = _follow_references(root, texts)
-    return NativeManagementPath(frozenset(carriers), vrfs, vlans, references, frozenset(_list_logins(root, username)))
+    logins = frozenset(_list_logins(root, username))
+    has_users = bool(collect_texts(root, "username name", "user-name name"))
+    return NativeManagementPath(frozenset(carriers), vrfs, vlans, references, logins, has_users)
 
 
 def is_login_change(change: Change) -> bool:
-    """Return True if a change is at or below `username` or `enable`, other than a description."""
+    """Return True if a change is at or below `username` or `enable`, other than a description, or is `login local`."""
+    if _is_local_login_change(change):
+        return True
     entry, *below = change.steps
     return entry.partition("[")[0] in ("username", "enable") and below != ["description"]
 
 
-def is_management_change(path: str, management: NativeManagementPath) -> bool:
+def _is_local_login_change(change: Change) -> bool:
+    """Return True if a line gets `login local`, or a vty loses it. The worker's own login would notice neither."""
+    if not change.path.startswith("/line/") or not change.path.endswith("/login/local"):
+        return False
+    return change.operation != "remove" or change.path.startswith("/line/vty")
+
+
+def is_management_change(path: str, management: NativeManagementPath) -> bool:  # noqa: PLR0911  one for each section
     """Return True if changing the node at this YANG path can cut management access."""
     steps = split_path(path, "native")
     names = [step.name for step in steps]
@@ -161,8 +193,10 @@ def is_management_change(path: str, management: NativeManagementPath) -> bool:
     if names[0] == "interface":
         may_join = "channel-group" in names and any(kind == "Port-channel" for kind, _ in management.interfaces)
         return not keys or may_join or any((step.name, *step.keys) in management.interfaces for step in steps)
+    if names[0] == "monitor":
+        return "destination" in names and any(_has_management_port(key, management) for key in keys)
     if overlaps(names, _ROUTES):
-        is_global = not any("vrf" in name for name in names)
+        is_global = not any("vrf" in name for name in names if name != "nexthop-vrf")
         return not keys or bool(keys & management.vrfs) or (is_global and _GLOBAL_VRF in management.vrfs)
     if overlaps(names, _SWITCHING):
         is_other_vlan = names[0] == "vlan" and all(map(str.isdigit, keys)) and keys and not keys & management.vlans
@@ -185,9 +219,15 @@ def is_management_cli(text: str, management: NativeManagementPath) -> bool:
             words = words[1:]
         if any(_abbreviates(words, command) for command in commands) or _selects_interface(words, management):
             return True
+        if (span := _SPAN_DESTINATION_COMMAND.match(" ".join(words))) and _has_management_port(span[1], management):
+            return True
         if names.intersection(words) and any(_abbreviates(words, each) for each in (*_VRFS, *_DEFINITION_COMMANDS)):
             return True
     return False
+
+
+def _has_management_port(span_ports: str, management: NativeManagementPath) -> bool:
+    return any(has_span_port(span_ports, kind + name) for kind, name in management.interfaces)
 
 
 def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:

@@ -52,6 +52,11 @@ _ORDER: Final = tuple(
         (f"-{_PORT}evpn/", "-evpn-ethernet-segment/", False),
         # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/251
         ("-ip/.*source-interface", "-interface/[^/]+/$", False),
+        # A port has one role in SPAN, and a session has sources of one kind.
+        ("-monitor/", r"\+monitor/", False),
+        # A line with `login local` needs a user at all times.
+        (r"\+username/$", r"\+line/.*/login/local/", False),
+        ("-line/.*/login/local/", "-username/$", False),
     )
 )
 """What must be in effect before what. `+` sets the node at a path, `-` removes it."""
@@ -63,7 +68,9 @@ _NEEDS_REMOVAL: Final = re.compile(r"\+vrf/definition/rd/")
 """A value that cannot be changed in place: https://github.com/ansible-collections/cisco.ios/issues/1293"""
 _RECEIVER_PROTOCOL: Final = "+mdt-config-data/mdt-subscription/mdt-receivers/protocol/"
 """The receiver of a telemetry subscription gets another protocol by being removed and created."""
-_RULED_SECTIONS: Final = frozenset({"interface", "ip", "vrf", "evpn-ethernet-segment", "mdt-config-data"})
+_RULED_SECTIONS: Final = frozenset(
+    {"interface", "ip", "vrf", "evpn-ethernet-segment", "mdt-config-data", "monitor", "line", "username"}
+)
 _MAX_POSTPONEMENTS: Final = 3
 
 

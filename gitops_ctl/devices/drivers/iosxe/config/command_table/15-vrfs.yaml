@@ -4,6 +4,8 @@ vrfs:
   route_distinguisher: rd {.}
   rd_auto: rd-auto
   vpn_id: vpn id | {.}
+  export_route_targets: {$line: "route-target export {.}", $each: true}
+  import_route_targets: {$line: "route-target import {.}", $each: true}
   address_family_ipv4: &vrf_family
     $mode: address-family ipv4
     mdt:
@@ -12,6 +14,7 @@ vrfs:
       overlay_use_bgp: mdt overlay use-bgp | {overlay_use_bgp_spt_only?spt-only}
       data_multicast: {$command: "mdt data {address} {wildcard} | [list {access_list}]"}
       data_threshold: mdt data threshold | {.}
+    route_replicate: {$command: "route-replicate from vrf {name} unicast all || [route-map {route_map}]"}
     $exit: exit-address-family
     $when: enable!=false
     import_map: import map | {.}
@@ -21,3 +24,12 @@ vrfs:
     export_route_targets_stitching: {$line: "route-target export {.} stitching", $each: true}
     import_route_targets_stitching: {$line: "route-target import {.} stitching", $each: true}
   address_family_ipv6: {<<: *vrf_family, $mode: address-family ipv6}
+
+ip_vrfs:
+  $mode: ip vrf {name}
+  description: description | {.}
+  route_distinguisher: rd {.}
+  import_map: import map | {.}
+  export_map: export map | {.}
+  export_route_targets: {$line: "route-target export {.}", $each: true}
+  import_route_targets: {$line: "route-target import {.}", $each: true}

@@ -25,6 +25,8 @@ route_maps:
       ipv4_next_hop_prefix_lists: match ip next-hop prefix-list {.}
       ipv6_address_access_lists: match ipv6 address {.}
       ipv6_address_prefix_lists: match ipv6 address prefix-list {.}
+      ipv6_next_hop_access_lists: match ipv6 next-hop {.}
+      ipv6_next_hop_prefix_lists: match ipv6 next-hop prefix-list {.}
       local_preferences: match local-preference {.}
       tags: match tag {.}
       track: match track {.}
@@ -41,6 +43,10 @@ route_maps:
       extcomunity_soo: set extcommunity soo {.}
       interfaces: set interface {.}
       ipv4_next_hop_addresses: set ip next-hop {.}
+      default_interfaces: set default interface {.}
+      global: set global
+      ipv4_precedence: set ip precedence | {.}
+      ipv4_qos_group: set ip qos-group | {.}
       ipv4_next_hop_self: set ip next-hop self
       ipv4_next_hop_unchanged: set ip next-hop unchanged
       ipv4_default_next_hop_addresses: set ip default next-hop {.}

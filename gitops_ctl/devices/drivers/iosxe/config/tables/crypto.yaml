@@ -15,6 +15,38 @@ ipsec_transform_sets:
   esp: esp
   esp_hmac: esp-hmac
   mode_tunnel: mode/tunnel-choice
+  +mode_transport: mode/transport-choice
+  +esp_key_bits: key-bit
+  +ah_hmac: ah-hmac
++ipsec:
+  $at: ipsec
+  df_bit: df-bit
+  lifetime_seconds: security-association/lifetime/seconds
+  replay_window_size: security-association/replay/window-size
++isakmp:
+  $at: isakmp
+  invalid_spi_recovery: invalid-spi-recovery
+  keepalive: keepalive/number
+  keepalive_retry: keepalive/retry-number
+  keepalive_mode: keepalive/send
+  policies:
+    $list: policy[number={number}]
+    authentication: authentication
+    encryption_3des: encryption/a3des
+    encryption_aes: encryption/aes-choice
+    encryption_aes_key_bits: encryption/aes-choice/key-type
+    group: group
+    hash: hash
+    lifetime: lifetime
++maps:
+  $list: map/map-seq/map[name={name}][seq={seq}]
+  $also: ipsec-isakmp
+  description: description
+  match_address: match/address
+  set_peers: {$first: [{$items: set/peer/addresses}, {$items: set/peer/address}]}
+  set_transform_set: {$items: set/transform-set}
+  set_ikev2_profile: set/ikev2-profile
+  set_pfs_group: set/pfs/group
 
 ikev2:
   $at: ikev2
@@ -103,3 +135,13 @@ pki:
     source_interface: source/interface
     subject_name: subject-name
     usage: usage
+    +auto_enroll: auto-enroll
+    +auto_enroll_percent: auto-enroll/percent
+    +auto_enroll_regenerate: auto-enroll/regenerate
+    +enrollment_url: enrollment/enrollment-method/url
+    +fqdn: fqdn
+    +ip_address_none: ip-address/none
+    +serial_number: serial-number
+    +serial_number_none: serial-number/none
+    +subject_alt_name: subject-alt-name
+    +vrf: vrf

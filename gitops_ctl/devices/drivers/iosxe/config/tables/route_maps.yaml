@@ -12,10 +12,10 @@ entries:
     community_lists: {$items: bgp-route-map-match/bgp-community/community-list}
     extcommunity_lists: {$items: bgp-route-map-match/extcommunity/extcommunity-list}
     interfaces: {$items: interface/interface}
-    ipv4_address_access_lists: {$items: ip/address/access-list}
-    ipv4_address_prefix_lists: {$items: ip/address/prefix-list}
-    ipv4_next_hop_access_lists: {$items: ip/next-hop/access-list}
-    ipv4_next_hop_prefix_lists: {$items: ip/next-hop/prefix-list}
+    ipv4_address_access_lists: {$first: [{$items: ip/address/access-list}, {$items: ip/address/access-list-ordered}]}
+    ipv4_address_prefix_lists: {$first: [{$items: ip/address/prefix-list}, {$items: ip/address/prefix-list-ordered}]}
+    ipv4_next_hop_access_lists: {$first: [{$items: ip/next-hop/access-list}, {$items: ip/next-hop/access-list-ordered}]}
+    ipv4_next_hop_prefix_lists: {$first: [{$items: ip/next-hop/prefix-list}, {$items: ip/next-hop/prefix-list-ordered}]}
     ipv6_address_access_lists: ipv6/address/access-list
     ipv6_address_prefix_lists: ipv6/address/prefix-list
     ipv6_next_hop_access_lists: ipv6/next-hop/access-list
@@ -66,9 +66,12 @@ entries:
     ipv4_default_global_next_hop_addresses: {$items: ip/default/global/next-hop/address}
     ipv4_default_next_hop_addresses: {$items: ip/default/next-hop/address}
     ipv4_global_next_hop_addresses: {$items: ip/global/next-hop/address}
-    ipv4_next_hop_addresses: {$items: ip/next-hop/address}
+    ipv4_next_hop_addresses: {$first: [{$items: ip/next-hop/address}, {$items: ip/next-hop/address-ordered}]}
     ipv4_next_hop_self: ip/next-hop/self
     ipv4_next_hop_unchanged: ip/next-hop/unchanged
+    +ipv4_precedence:
+      - {$to: ip/precedence/precedence-value, $when: '.~^\d+$'}
+      - {$to: ip/precedence/precedence-fields, $when: '.!~^\d+$'}
     ipv4_qos_group: ip/qos-group/qos-id
     ipv6_addresses: {$first: [{$items: ipv6/address/prefix-list}, {$items: ipv6/address/plist}]}
     ipv6_default_global_next_hop: {$first: [ipv6/default/global/next-hop, ipv6/default/global/next-hop-address]}

@@ -19,6 +19,8 @@ description: description
 route_distinguisher: rd
 rd_auto: rd-auto
 vpn_id: vpn/id
++import_route_targets: {$items: "route-target/import[asn-ip={.}]"}
++export_route_targets: {$items: "route-target/export[asn-ip={.}]"}
 vnid:
   $list: vnid[vnid-value={vnid_value}]
   evpn_instance_vni:

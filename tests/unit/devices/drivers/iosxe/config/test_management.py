@@ -73,6 +73,12 @@ def list_affected(is_affected):
     [
         ("/interface/GigabitEthernet[name=0/0]/shutdown", "port unknown"),
         ("/interface/Vlan[name=10]/ip/address/primary/mask", IN_BAND),
+        ("/monitor/session[id=1]/destination/interface[name=GigabitEthernet1/0/1]", IN_BAND),
+        ("/monitor/session[id=1]/destination/interface[name=Gi1/0/2 , Te1/1/0 - 2]", IN_BAND),
+        ("/monitor/session[id=1]/destination/interface[name=Gi1/0/2]", ""),
+        ("/monitor/session[id=1]/source/interface[name=Gi1/0/1]", ""),
+        ("/ipv6/route/ipv6-route-list[prefix=::/0]/ipv6-fwd-list[fwd=2001:db8::2]/nexthop-vrf", IN_BAND),
+        ("/ipv6/router/router-eigrp/eigrp[autonomous-system=1]/shutdown", IN_BAND),
         ("/interface/Vlan[name=30]/shutdown", IN_BAND),
         ("/interface/GigabitEthernet[name=1/0/1]/shutdown", IN_BAND),
         ("/interface/GigabitEthernet[name=1/0/2]/shutdown", ""),
