@@ -54,6 +54,7 @@ nav:
       - howto/waves.md
       - howto/pause.md
       - howto/iosxr.md
+      - howto/routes-and-filters.md
       - howto/network-checks.md
       - howto/history.md
       - howto/diagnose.md

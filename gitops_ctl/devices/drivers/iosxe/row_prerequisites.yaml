@@ -18,7 +18,8 @@ access_lists.extended.entries.\w+.prefix(_mask)?: {.prefix: 192.0.2.0, .prefix_m
 access_lists.extended.entries.\w+.\w*port.*: {..protocol: tcp}
 access_lists.extended.entries.service_object_group: {object_groups_service.name: sample}
 access_lists.extended.entries.\w+.object_group: {object_groups_network.name: sample}
-access_lists.extended.entries.\w+.fqdn_group: {object_groups_fqdn.name: sample}
+access_lists.\w+.entries.\w+.fqdn_group: {object_groups_fqdn.name: sample}
+access_lists.ipv6.entries.\w+.\w*port.*: {..protocol: tcp}
 access_lists.as_path: {.as_path.entries.action: permit, .as_path.entries.regex: sample}
 
 bfd.\w+.interval_milliseconds_min_\w+: {.interval_milliseconds_min_tx: 100, .interval_milliseconds_min_rx: 100}
@@ -31,8 +32,8 @@ cdp.filter_tlv: {.tlv_lists.name: sample}
 community_lists.expanded: {.expanded.entries.action: permit, .expanded.entries.regex: sample}
 
 crypto.ipsec_profiles.set_transform_set: {crypto.ipsec_transform_sets.name: sample, crypto.ipsec_transform_sets.esp: esp-aes}
-crypto.ipsec_profiles.set_ikev2_profile: {crypto.ikev2.profiles.name: sample}
-crypto.ipsec_transform_sets.\w+: {.esp: esp-aes}
+crypto.(ipsec_profiles|maps).set_ikev2_profile: {crypto.ikev2.profiles.name: sample}
+crypto.ipsec_transform_sets.(?!ah_)\w+: {.esp: esp-aes}
 crypto.ikev2.profiles.dpd_\w+: {.dpd_interval: 10, .dpd_retry: 10, .dpd_query: periodic}
 crypto.ikev2.profiles.keyring_local: {..keyrings.name: sample}
 crypto.ikev2.policies.proposals:
@@ -92,10 +93,14 @@ key_chains.keys.macsec_lifetime_start_year: {.macsec_lifetime_infinite: true}
 l2_vfi.vpn_id: {.mode: manual}
 license.accept_(agreement|end|user): {.accept_agreement: true, .accept_end: true, .accept_user: true}
 line.vtys.access_classes.*: {line.vtys.access_classes.access_list: sample}
+line.\w+.accounting_commands: {.accounting_commands.list_name: sample}
+line.\w+.authorization_commands: {.authorization_commands.list_name: sample}
 logging.source_interfaces_vrf: {.source_interfaces_vrf.interface_type: Loopback, .source_interfaces_vrf.interface_id: 10}
 msdp.passwords.*: {msdp.peers.host: sample, msdp.passwords.password: sample}
 msdp.vrfs.passwords.*: {msdp.vrfs.peers.host: sample, msdp.vrfs.passwords.password: sample}
 nat.inside_source_interfaces.interfaces.*: &loopback {interfaces.loopbacks.id: 10}
+nat.pools.end_address: {.start_address: 192.0.2.1}
+nat.\w+.reversible: {.route_map: sample}
 pim.*bsr_candidate_(priority|accept_rp_candidate): {.bsr_candidate_mask: 10, .bsr_candidate_priority: 10}
 
 policy.class_maps.*: {policy.class_maps.prematch: match-all}
@@ -121,12 +126,12 @@ route_maps.entries.set.metric_(delay|loading|mtu|reliability):
 
 routing.static_routes.next_hops.*: *loopback
 routing.bgp.*.update_source_interface_id: {.update_source_interface_id: 10}
-routing.bgp.*.update_source_interface_id .*/\w+(Ethernet|GigE): {interfaces.ethernets.type: $NODE, interfaces.ethernets.id: 10}
-routing.bgp.*.update_source_interface_id .*/BDI: {interfaces.bdis.id: 10}
-routing.bgp.*.update_source_interface_id .*/Loopback: *loopback
-routing.bgp.*.update_source_interface_id .*/Port-channel: {interfaces.port_channels.id: 10}
-routing.bgp.*.update_source_interface_id .*/Tunnel: {interfaces.tunnels.name: 10}
-routing.bgp.*.update_source_interface_id .*/Vlan: {interfaces.vlans.id: 10}
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/\w+(Ethernet|GigE): {interfaces.ethernets.type: $NODE, interfaces.ethernets.id: 10}
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/BDI: {interfaces.bdis.id: 10}
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/Loopback: *loopback
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/Port-channel: {interfaces.port_channels.id: 10}
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/Tunnel: {interfaces.tunnels.name: 10}
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/Vlan: {interfaces.vlans.id: 10}
 routing.bgp.peer_session_templates.inherit_peer_session: {.inherit_peer_session: other}
 routing.bgp.neighbors.inherit_peer_session: {..peer_session_templates.template_name: sample}
 routing.bgp.*.inherit_peer_policy: {routing.bgp.template_peer_policies.name: sample}
@@ -134,13 +139,21 @@ routing.bgp.*.ao_\w+: {.ao_keychain: sample}
 routing.bgp.address_family.*.route_maps: {.route_maps.name: sample}
 routing.bgp.address_family.ipv6_unicast.neighbors.route_maps: {.route_maps.route_map_name: sample}
 routing.bgp.template_peer_policies.route_maps: {.route_maps.route_map_name: sample}
-routing.bgp.*.cluster_id: {.remote_as: 10, routing.bgp.as_number: 10}
+routing.bgp.*(neighbors|peer_groups).cluster_id: {.remote_as: 10, routing.bgp.as_number: 10}
 routing.bgp.*.local_as\w*: {.remote_as: 20, .local_as: 30, .local_as_no_prepend: true, .local_as_replace_as: true}
 routing.bgp.*.password_type: {.password: sample}
 routing.bgp.*.timers_\w+: {.timers_keepalive: 10, .timers_holdtime: 30}
 routing.bgp.*.distance_bgp_\w+: {.distance_bgp_external: 10, .distance_bgp_internal: 10, .distance_bgp_local: 10}
 routing.bgp.bmp_servers.(address|port_number|activate): {.address: 192.0.2.1, .port_number: 10}
 routing.eigrp_processes.*: {routing.eigrp_processes.autonomous_system: 10}
+routing.eigrp_processes.vrfs.*: {routing.eigrp_processes.vrfs.autonomous_system: 20}
+routing.ipv6_eigrp_processes.*: {routing.ipv6_eigrp_processes.autonomous_system: 10}
+routing.ipv6_static_routes.next_hops.*: *loopback
+routing.bgp.*.prefix_lists: {.prefix_lists.name: sample}
+routing.bgp.*.maximum_prefix_\w+: {.maximum_prefix: 10}
+routing.ospf_processes.areas.filter_lists: {.filter_lists.prefix_list: sample}
+routing.bgp.*.filter_lists: {.filter_lists.number: 10}
+routing.bgp.(neighbors.peer_group|address_family.*.peer_groups.*): {routing.bgp.peer_groups.name: sample}
 routing.ospf_processes.passive_interface_default:
   {.passive_interfaces: [{interface_type: Loopback, interface_id: 10}]}
 
@@ -164,6 +177,7 @@ vlan.vlans.evpn_instance_(vni|protected):
 vlan.vlans.evpn_instance_profile\w*: {.evpn_instance_profile: sample, evpn_profile.profiles.name: sample}
 vlan.groups: {.groups.vlan_lists: 10}
 vrfs.\w+.export_map: {..route_distinguisher: "65000:1"}
+(ip_)?vrfs.\w+_route_targets: {.route_distinguisher: "65000:1"}
 vrfs.*.auto_discovery_vxlan_inter_as: {.auto_discovery_vxlan: true}
 vrfs.*.auto_discovery_interworking_vxlan_pim_inter_as: {.auto_discovery_interworking_vxlan_pim: true}
 zone_pair_security.*: {zone_pair_security.source: sample, zone_pair_security.destination: self, zone_security.zones.name: sample}

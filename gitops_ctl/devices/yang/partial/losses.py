@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.yang.partial.entries import find_partial_entries, has_left, remember_entries
 from gitops_ctl.devices.yang.partial.modes import CommandModes, is_sequence
+from gitops_ctl.devices.yang.partial.moves import find_edited_moves
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan, is_change
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode, WordLoss
@@ -79,6 +80,7 @@ class _LossFinder:
 
     def visit(self, edit: EditNode, above: Trail) -> Iterator[WordLoss]:
         vacated = self._list_vacated(edit, above)
+        edited = find_edited_moves(edit) if vacated else {}
         for child in edit.children:
             desired = child.desired
             if desired is None or desired.restored or child.operation == "remove" or desired.schema.kind == "leaf":
@@ -87,10 +89,15 @@ class _LossFinder:
             below = list(self.visit(child, trail))
             yield from below
             if not below and desired.node_id[0] in self._by_name and is_change(child):
-                yield from self._check_entry(child, trail, vacated)
+                yield from self._check_entry(child, trail, vacated, edited.get(desired.node_id))
 
-    def _check_entry(self, edit: EditNode, trail: Trail, vacated: dict[str, list[NodeId]]) -> Iterator[WordLoss]:
-        """Yield the loss of one written entry, if it has one. The entry takes its origin out of `vacated`."""
+    def _check_entry(
+        self, edit: EditNode, trail: Trail, vacated: dict[str, list[NodeId]], similar: NodeId | None
+    ) -> Iterator[WordLoss]:
+        """Yield the loss of one written entry, if it has one. The entry takes its origin out of `vacated`.
+
+        `similar` is a deleted sibling of which the entry seems to be an edited copy.
+        """
         desired = trail[-1]
         is_kept = edit.observed is not None and edit.operation == "merge"
         if is_kept and not is_sequence(desired.schema):
@@ -106,7 +113,11 @@ class _LossFinder:
         shown = hide_referenced_keys(format_owned_path(trail, self._owned, self._mask), self._mask)
         if source := self._find_source(edit, trail, content, origin):
             yield WordLoss(shown, desired.pointer, source.words)
-        elif origin and is_sequence(desired.schema) and (passed := self._find_passed(origin, path)):
+            return
+
+        if origin is None and similar is not None:
+            origin = (*path[:-1], similar)
+        if origin and is_sequence(desired.schema) and (passed := self._find_passed(origin, path)):
             yield WordLoss(shown, desired.pointer, passed.words, passed.path[-1][-1])
 
     def _find_source(self, edit: EditNode, trail: Trail, content: str, origin: NodePath | None) -> PartialEntry | None:

@@ -20,6 +20,7 @@ from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
     join_lines,
     split_lines,
 )
+from gitops_ctl.devices.drivers.iosxe.config.vty_lines import complete_vty_ranges
 from gitops_ctl.devices.yang.encoding.tree import ReadingRules
 from gitops_ctl.devices.yang.facts import YangFacts
 from gitops_ctl.devices.yang.plan.diff import NodePlan, PlanningRules, TreePlanner
@@ -75,6 +76,7 @@ class _RootRules(_NativeRules, ReadingRules):
 
     def finish_reading(self, observed: ConfigNode) -> None:
         split_vlan_entries(observed)
+        complete_vty_ranges(observed)
 
 
 class _InterfaceRules(_NativeRules):

@@ -35,8 +35,14 @@ from gitops_ctl.devices.drivers.iosxe.config.unknown_trunks import (
 )
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses, check_routed_ports
 from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
+from gitops_ctl.devices.drivers.iosxe.config.validation.lines import check_local_logins
 from gitops_ctl.devices.drivers.iosxe.config.validation.links import read_links
+from gitops_ctl.devices.drivers.iosxe.config.validation.monitor_sessions import (
+    check_monitor_sessions,
+    describe_new_destinations,
+)
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import DELETABLE, check_references
+from gitops_ctl.devices.drivers.iosxe.config.validation.routing import check_routing, describe_passive_defaults
 from gitops_ctl.devices.yang.data.references import describe_deleted_in_use
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
 from gitops_ctl.devices.yang.links import DeviceLinks
@@ -88,6 +94,9 @@ class _IosXeDialect(Dialect):
         yield from check_routed_ports(configuration, profile)
         yield from check_interfaces(configuration, profile)
         yield from check_members(configuration)
+        yield from check_routing(configuration)
+        yield from check_monitor_sessions(configuration)
+        yield from check_local_logins(configuration)
         yield from check_references(configuration, secret_pointers=secret_pointers)
 
     def check_edit(self, before: JsonObject, after: JsonObject) -> Iterator[ObjectDiagnostic]:
@@ -98,6 +107,8 @@ class _IosXeDialect(Dialect):
         yield from describe_deleted_in_use(before, after, DELETABLE, self.tables)
         yield from describe_trunk_edits(before, after)
         yield from describe_member_effects(before, after)
+        yield from describe_new_destinations(before, after)
+        yield from describe_passive_defaults(before, after)
 
     def read_links(self, configuration: JsonObject) -> DeviceLinks:
         return read_links(configuration)

@@ -51,8 +51,8 @@ _AAA_METHODS: Final = (
 TARGETS: Final = (
     ReferenceTarget(
         "VRF",
-        ("vrfs.name",),
-        r"vrf|vrf_forwarding|ivrf|match_fvrf|(tunnel|source|destination|source_interface|domain_list)_vrf",
+        ("vrfs.name", "ip_vrfs.name"),
+        r"vrf|vrf_forwarding|ivrf|match_fvrf|(tunnel|source|destination|source_interface|next_hop|domain_list)_vrf",
         ("Mgmt-vrf", "Mgmt-intf", "global", "default"),
     ),
     ReferenceTarget(
@@ -60,11 +60,28 @@ TARGETS: Final = (
         ("access_lists.standard.name", "access_lists.extended.name"),
         r"ipv4\.access_group_(in|out)|(access_classes|rp_addresses|data_multicast)\.access_list|access_groups"
         r"|ipv4_(address|next_hop)_access_lists|ntp\.access_group_\w+_acl|ipv4_acl|(access_)?standard_acl"
-        r"|access[._]acl_name|admin_distances\.acl|rp_candidates\.group_list|http\.access_class",
+        r"|access[._]acl_name|admin_distances\.acl|rp_candidates\.group_list|http\.access_class"
+        r"|(in|out|filter)_access_list|inside_source_pools\.id|maps\.match_address",
     ),
-    ReferenceTarget("route map", ("route_maps.name",), r"(\w+_)?route_map|\w+\.route_maps\.(route_map_)?name"),
-    ReferenceTarget("prefix list", ("prefix_lists.name",), r"ipv4_(address|next_hop)_prefix_lists"),
-    ReferenceTarget("IPv6 prefix list", ("ipv6_prefix_lists.name",), r"ipv6_(address|next_hop)_prefix_lists"),
+    ReferenceTarget(
+        "IPv6 access list",
+        ("access_lists.ipv6.name",),
+        r"ipv6_access_classes\.access_list|ipv6\.(traffic_filter|access_group)_(in|out)",
+    ),
+    ReferenceTarget("NAT pool", ("nat.pools.name",), r"inside_source_\w+\.pools\.name"),
+    ReferenceTarget("transform set", ("crypto.ipsec_transform_sets.name",), r"maps\.set_transform_set", ("default",)),
+    ReferenceTarget("route map", ("route_maps.name",), r"(\w+_)?route_map|leak_map|\w+\.route_maps\.(route_map_)?name"),
+    ReferenceTarget(
+        "prefix list",
+        ("prefix_lists.name",),
+        r"ipv4_(address|next_hop)_prefix_lists|(in_|out_|filter_lists\.)prefix_list"
+        r"|ipv4_unicast\.[\w.]+\.prefix_lists\.name",
+    ),
+    ReferenceTarget(
+        "IPv6 prefix list",
+        ("ipv6_prefix_lists.name",),
+        r"ipv6_(address|next_hop)_prefix_lists|ipv6_unicast\.[\w.]+\.prefix_lists\.name",
+    ),
     ReferenceTarget(
         "community list",
         ("community_lists.standard.name", "community_lists.expanded.name"),
@@ -73,7 +90,8 @@ TARGETS: Final = (
     ReferenceTarget(
         "VLAN",
         ("vlan.vlans.id",),
-        r"switchport\.(access_vlan|voice_vlan|trunk_native_vlan_id)|interfaces\.vlans\.id",
+        r"switchport\.(access_vlan|voice_vlan|trunk_native_vlan_id)|interfaces\.vlans\.id"
+        r"|monitor_sessions\.(\w+_remote_vlan|source_vlans\.id)",
         ("1",),
     ),
     ReferenceTarget(
@@ -120,6 +138,10 @@ DELETABLE: Final = (
     ReferenceTarget(
         "port channel", ("interfaces.port_channels.id",), r"port_channel_id", interface_type="Port-channel"
     ),
+    ReferenceTarget(
+        "IPv6 access list", ("access_lists.ipv6.name",), r"(access_)?ipv6_acl|ipv6_(address|next_hop)_access_lists"
+    ),
+    ReferenceTarget("BGP peer group", ("routing.bgp.peer_groups.name",), r"neighbors\.peer_group"),
     ReferenceTarget("SVI", ("interfaces.vlans.id",), "", ("1",), interface_type="Vlan"),
     ReferenceTarget("tunnel", ("interfaces.tunnels.name",), "", interface_type="Tunnel"),
 )
