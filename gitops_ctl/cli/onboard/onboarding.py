@@ -28,6 +28,7 @@ from gitops_ctl.app.onboarding.device_files import (
     ignore_inventories,
     stop_enforcing,
 )
+from gitops_ctl.app.onboarding.editor import EditorSetup, plan_editor_setup, write_editor_files
 from gitops_ctl.app.onboarding.installation import LiveState, follow_repository
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
 from gitops_ctl.app.onboarding.repository import DraftRepository
@@ -50,6 +51,7 @@ from gitops_ctl.devices.onboarding.lists.model import DeviceList, combine_lists
 from gitops_ctl.devices.onboarding.lists.nac_project import read_project_hosts
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice
 from gitops_ctl.devices.onboarding.reading import read_devices
+from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.server.cluster_install import install_product
 from gitops_ctl.trust.checkout import open_checkout
@@ -167,7 +169,8 @@ class Onboarding:
         self._commits.permit(self._list_kinds())
         files = self.draft_files(read)
         secrets = self._plan_secrets(read)
-        if steps := list(self._describe_steps(files, secrets)):
+        schemas = self._plan_schemas()
+        if steps := [*self._describe_steps(files, secrets), *schemas.describe()]:
             echo("", "This will:", *(f"  - {step}" for step in steps), "", err=True)
             if not self._request.access.confirmed:
                 confirm("Go on?", hint="in a script, pass --yes", err=True)
@@ -175,6 +178,7 @@ class Onboarding:
         run_async(self._system.start(self.layout.namespace))
         head = self.commit(files, read)
         record_checkout_cluster(self._repository.checkout, self._system.build_record(self.layout.namespace))
+        self._write_schemas(schemas)
         if self._needs_push():
             push_branch(self._repository, self._tenant.url)
         # 5. Have the system follow the repository, and wait for its comparisons.
@@ -231,6 +235,18 @@ class Onboarding:
         configs = self._repository.list_secret_users(self.layout.configs)
         values = plan_value_secrets(configs, live, os.environ, namespace=namespace)
         return [*plan_login_secrets(devices, live, namespace=namespace), *values]
+
+    def _plan_schemas(self) -> EditorSetup:
+        products = [product for product, kind in KIND_BY_PRODUCT.items() if kind in self._list_kinds()]
+        return plan_editor_setup(self._repository.checkout, products, refresh=False)
+
+    def _write_schemas(self, schemas: EditorSetup) -> None:
+        try:
+            write_editor_files(self._repository.checkout, schemas)
+        except OSError as error:
+            echo(f"warning: the editor is not set up: {error}; `gitops-ctl schema --write` tries again", err=True)
+        if schemas.note:
+            echo(f"note: {schemas.note}", err=True)
 
     def _describe_steps(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> Iterator[str]:
         repository, live = self._repository, self._live

@@ -14,25 +14,25 @@ _NAMES: Final = {"type": ["array", "null"], "items": _NAME}
 _TEXT: Final = {"type": ["string", "null"]}
 _UNUSED: Final = {"description": "Not used: the CiscoDevice has the address."}
 _POLICY: Final = {"enum": ["merge", "replace", None]}
-_CONFIGURATION: Final = {"$ref": "#/definitions/configuration"}
 
 Schema = dict[str, Any]
 
 
-def build_raw_schema(key: str) -> Schema:
+def build_raw_schema(key: str, *, definition: str = "configuration") -> Schema:
     """Return the JSON Schema of a raw Network as Code data file for a top-level `key`, such as `iosxe`.
 
-    Files are merged, so only the names of list items are required.
+    Files are merged, so only the names of list items are required. `definition` names the shared subschema.
     """
     profile, rules = build_product_profile(key), load_product_model(key).module.select_rules("")
     configuration = _accept_expressions(build_json_schema(profile.dialect.tables))
     interface = _add_interface_keys(
         configuration["properties"].get("interfaces", {}), has_ranges=rules.has_interface_ranges
     )
+    reference = {"$ref": f"#/definitions/{definition}"}
     shared = {
         "variables": {"type": ["object", "null"]},
         "templates": _NAMES,
-        "configuration": _CONFIGURATION,
+        "configuration": reference,
         "yang_profile": _build_profile_schema(profile),
     }
     cli = {"content": _TEXT, "order": {"type": "integer"}}
@@ -44,7 +44,7 @@ def build_raw_schema(key: str) -> Schema:
         "interface_group_policy": _POLICY,
         "cli_templates": _build_named_list(cli),
     }
-    template = {**cli, "type": {"enum": ["model", "file", "cli"]}, "file": _TEXT, "configuration": _CONFIGURATION}
+    template = {**cli, "type": {"enum": ["model", "file", "cli"]}, "file": _TEXT, "configuration": reference}
     product = {
         "global": _build_mapping(shared),
         "devices": _build_named_list(device),
@@ -58,7 +58,7 @@ def build_raw_schema(key: str) -> Schema:
         "$schema": _DIALECT,
         "title": f"Network as Code data for {profile.product.replace(' ', '-')}",
         **_build_mapping(root | {key: _build_mapping(product)}),
-        "definitions": {"configuration": {**configuration, "type": ["object", "null"]}},
+        "definitions": {definition: {**configuration, "type": ["object", "null"]}},
     }
 
 
