@@ -8,6 +8,7 @@ from click, and error codes, metrics and the keys and functions of data from the
 import inspect
 import itertools
 import json
+import re
 import sys
 import textwrap
 from collections.abc import Iterator, Mapping
@@ -25,8 +26,10 @@ from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.json_schema import build_editor_schema
 from gitops_ctl.cli.main import COMMANDS, SECTIONS, cli
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
+from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
 from gitops_ctl.devices.drivers.iosxr.config.profile import TABLES as XR_TABLES
-from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_unsupported
+from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_own_leaves, list_unsupported
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.hcl.functions import catalog, containers, encoding, numeric, strings
 from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
@@ -152,10 +155,21 @@ def render_configuration_keys() -> str:
         "`gitops-ctl nac schema` has their types, and some need a",
         "[newer release or another platform](supported-systems.md#ios-xe-releases-and-platforms).",
         "",
+        "The IOS command of a key follows it. [`gitops-ctl explain`](../howto/find-keys.md) prints the YAML for a command.",
+        "`(own)` marks a key that Cisco's Terraform module does not have.",
+        "",
     ]
     for family, members in itertools.groupby(sorted(keys), key=lambda key: key.partition(".")[0]):
-        lines += [f"## {family}", "", "```text", *members, "```", ""]
+        own = set(list_own_leaves(TABLES, family))
+        lines += [f"## {family}", "", "```text", *(_format_key(key, is_own=key in own) for key in members), "```", ""]
     return "\n".join(lines)
+
+
+def _format_key(key: str, *, is_own: bool) -> str:
+    name = f"{key} (own)" if is_own else key
+    # The command of a set of VLANs is that of the key above its parts.
+    command = describe_command(key) or describe_command(re.sub(r"\.(?:ids|ranges\.from|ranges\.to)$", "", key))
+    return f"{name:<62}  {command}".rstrip()
 
 
 def render_iosxr_keys() -> str:

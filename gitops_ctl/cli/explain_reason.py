@@ -33,12 +33,21 @@ def explain_word(what: str, *, form: OutputFormat) -> None:
     if what.upper().startswith("GC") and what[2:].isdigit():
         raise Refused(f"{what} is not an error code", code=ErrorCode.USAGE, hint="see docs/reference/errors.md")
     catalog = load_meanings()
-    names = {_normalize(name): name for name in (*catalog, *(code.reason for code in ErrorCode))}
+    names = _index_names()
     if (name := names.get(_normalize(what))) is None:
         hint = _suggest(_normalize(what), names)
         raise Refused(f"{what!r} is not a reason, a phase or an error code", code=ErrorCode.USAGE, hint=hint)
     codes = codes or [code for code in ErrorCode if code.reason == name]
     _write_reason(name, codes, catalog.get(name, ()), form=form)
+
+
+def is_reason(text: str) -> bool:
+    """Return True if a text is a reason or a phase, apart from case, spaces and punctuation."""
+    return _normalize(text) in _index_names()
+
+
+def _index_names() -> dict[str, str]:
+    return {_normalize(name): name for name in (*load_meanings(), *(code.reason for code in ErrorCode))}
 
 
 def _normalize(word: str) -> str:

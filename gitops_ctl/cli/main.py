@@ -42,7 +42,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "doctor": (".commands.doctor:doctor", "Check an installation, and name the fix of each problem."),
     "down": (".commands.up:down", "Stop the local system that `up` started."),
     "events": (".commands.events:events", "Show the Events of the controllers."),
-    "explain": (".commands.explain:explain", "Explain a device, an object, an error code or a rollout."),
+    "explain": (".commands.explain:explain", "Explain a device, an IOS command, an error code or a rollout."),
     "follow": (".commands.follow:follow", "Follow a commit device by device until it has landed."),
     "forge": (".commands.forge:forge", "Move the repository to a forge, to work by pull request."),
     "history": (".commands.history:history", "List who changed what on the switches, also by hand."),

@@ -1,10 +1,11 @@
-"""`gitops-ctl explain`: explain an object, an error code, a scheduling decision or a rollout.
+"""`gitops-ctl explain`: explain an IOS command, an object, an error code, a scheduling decision or a rollout.
 
 For an object, the cluster provides the owning Sync, the accepted revision, and whether it is held or drifted. A
 checkout that contains this revision adds the file, the commit that last changed the document, its signer and the
 authorizing rule.
 """
 
+import sys
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -32,7 +33,8 @@ from gitops_ctl.cli.connection import (
     run_with_client,
 )
 from gitops_ctl.cli.default_group import DefaultGroup
-from gitops_ctl.cli.explain_reason import explain_word
+from gitops_ctl.cli.explain_ios import write_lookup
+from gitops_ctl.cli.explain_reason import explain_word, is_reason
 from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
@@ -45,6 +47,7 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.objects import find_device_configs, find_similar_device
+from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, LookupResult
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube.discovery import RestMapper
 
@@ -94,7 +97,7 @@ class _ExplainGroup(DefaultGroup):
 
 @click.group(cls=_ExplainGroup)
 def explain() -> None:
-    """Explain a device, an object, an error code, a scheduling decision or a rollout.
+    """Explain a device, an IOS command, an object, an error code, a scheduling decision or a rollout.
 
     `explain WHAT` is short for `explain object WHAT`.
     """
@@ -106,7 +109,7 @@ explain.add_command(rollout)
 
 
 @explain.command(_OBJECT)
-@click.argument("what")
+@click.argument("what", nargs=-1, required=True)
 @click.option(
     "-C",
     "directory",
@@ -118,9 +121,9 @@ explain.add_command(rollout)
 @cluster_options
 @output_option
 def explain_object(
-    *, what: str, directory: Path, policy_path: str, target: ClusterTarget, output: OutputFormat
-) -> None:
-    """Explain a device, an object, an error code or a reason.
+    *, what: tuple[str, ...], directory: Path, policy_path: str, target: ClusterTarget, output: OutputFormat
+) -> int:
+    """Explain a device, an IOS command, an object, an error code or a reason.
 
     WHAT is the name of a device, an object (`<Kind>.<group>/<namespace>/<name>`), a code such as GC1003, or any reason
     or phase. Write `device/NAME` if a reason has the same name.
@@ -128,10 +131,58 @@ def explain_object(
     For a device, it begins with the state, the cause and the next command. The plan, the differences and the last
     writes follow, and `-o wide` adds the Kubernetes objects and the rules of the trust policy. `netctrl/NAME` and `nccfg/NAME` show the conditions, sections, tasks and differences of a network
     controller.
-    """
-    for object_id in _select_objects(what, target, output):
+
+    For an IOS XE command, it prints the YAML to write, or says that no key exists. That needs no cluster. Give a parent
+    line as an argument of its own, or pass - to read a block from stdin. It exits with 1 if the data cannot express a line.
+
+    \b
+      gitops-ctl explain 'switchport port-security maximum 3'
+      gitops-ctl explain 'interface Vlan10' 'ip helper-address 192.0.2.5'
+    """  # noqa: D301
+    if what == ("-",):
+        return write_lookup(_look_up(sys.stdin.buffer.read().decode(errors="replace")), form=output)
+    has_lines = any(" " in argument for argument in what)
+    text = ("\n" if has_lines else " ").join(what)
+
+    lookup = _look_up(text) if _is_like_command(text) else None
+    if lookup and not _may_be_name(text, lookup):
+        return write_lookup(lookup, form=output)
+    try:
+        objects = _select_objects(text, target, output)
+    except Refused as error:
+        # A command of one word, such as `shutdown`, counts only if no reason and no device has that name.
+        if error.code is not ErrorCode.USAGE or not (lookup := lookup or _look_up_word(text)):
+            raise
+        return write_lookup(lookup, form=output)
+
+    for object_id in objects:
         found = run_async(_fetch_details(target, object_id=object_id, directory=directory))
         _write_explanation(found, directory=directory, policy_path=policy_path, form=output)
+    return 0
+
+
+def _is_like_command(text: str) -> bool:
+    words = text.split()
+    return len(words) > 1 and "/" not in words[0] and not is_reason(text)
+
+
+def _may_be_name(text: str, lookup: CommandLookup) -> bool:
+    """Return True if a text with spaces is no command, and could be a device such as `Core 1`."""
+    is_unknown = [line.result for line in lookup.lines] == [LookupResult.NOT_UNDERSTOOD]
+    return is_unknown and lookup.lines[0].command in ("...", "switch ...", "router ...") and "/" not in text
+
+
+def _look_up(text: str) -> CommandLookup:
+    # The tables take time to import, and the other uses of `explain` do not need them.
+    from gitops_ctl.devices.drivers.iosxe.config.lookup.block import look_up_commands  # noqa: PLC0415
+
+    return look_up_commands(text)
+
+
+def _look_up_word(word: str) -> CommandLookup | None:
+    """Look up a word if it is a whole keyword. An abbreviation is more likely the mistyped name of a device."""
+    lookup = _look_up(word)
+    return lookup if [line.command for line in lookup.lines] == [word.rpartition("#")[2].strip()] else None
 
 
 def _select_objects(what: str, target: ClusterTarget, form: OutputFormat) -> list[ObjectId]:

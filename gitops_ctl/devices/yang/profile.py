@@ -183,6 +183,10 @@ class Dialect:
         """Hook to describe the valid values of the dotted key `path`. The default, "", leaves it to the YANG type."""
         return ""
 
+    def describe_command(self, path: str) -> str:
+        """Hook for the syntax of the command that the dotted key `path` sets. The default is ""."""
+        return ""
+
     def suggest_value(self, path: str, text: str) -> str:
         """Hook for a hint about a value `text` that the dotted key `path` does not accept. The default is ""."""
         return ""

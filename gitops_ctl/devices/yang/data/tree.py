@@ -112,7 +112,7 @@ def build_data_tree(tables: TableSet, configuration: JsonObject, secrets: Mappin
     root, builder = DataNode("mapping"), _TreeBuilder(secrets or {})
     for name, value in configuration.items():
         if name in tables.keys:
-            builder.add(root, name, value, tables.load(name).shape, _find_list_keys(tables.load(name)))
+            builder.add(root, name, value, tables.load(name).shape, find_list_keys(tables.load(name)))
     return root
 
 
@@ -213,7 +213,7 @@ def quote_text(text: str) -> str:
 
 
 @cache
-def _find_list_keys(table: MappingTable) -> Mapping[Shape, tuple[str, ...]]:
+def find_list_keys(table: MappingTable) -> Mapping[Shape, tuple[str, ...]]:
     """Return, for each list in a table's data, the keys that identify an entry: those used in its YANG path."""
     found: dict[Shape, dict[str, None]] = {}
 

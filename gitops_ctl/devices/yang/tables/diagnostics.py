@@ -3,7 +3,7 @@
 import difflib
 import ipaddress
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final, Literal
 
@@ -37,16 +37,32 @@ def join_pointer(pointer: str, key: str) -> str:
     return f"{pointer}/{key.replace('~', '~0').replace('/', '~1')}"
 
 
-def report_unknown_key(pointer: str, key: str, known: Iterable[str]) -> MappingDiagnostic:
+def report_unknown_key(
+    pointer: str, key: str, known: Iterable[str], describe_command: Callable[[str], str]
+) -> MappingDiagnostic:
     """Return the error for an unknown key in the mapping at `pointer`.
 
-    Its hint names the most similar of the `known` keys, or lists them if none is similar.
+    Its hint names the most similar of the `known` keys, with its command, or lists them if none is similar.
     """
     names = tuple(known)
-    similar = difflib.get_close_matches(key[:100], names, n=1)
-    hint = f"did you mean {similar[0]}?" if similar else f"use {format_choices(tuple(sorted(names)))}"
+    commands = {name: describe_command(describe_pointer(f"{pointer}/{name}")) for name in names}
+    if similar := _find_by_command(key, commands) or difflib.get_close_matches(key[:100], names, n=1):
+        hint = f"did you mean {similar[0]}?"
+        if commands[similar[0]]:
+            hint += f" It sets `{commands[similar[0]]}`"
+    else:
+        hint = f"use {format_choices(tuple(sorted(names)))}"
+        if any(commands.values()):
+            hint += "; `gitops-ctl explain 'IOS COMMAND'` finds the key of a command"
     parent = describe_pointer(pointer) or "configuration"
     return MappingDiagnostic(join_pointer(pointer, key), f"unknown key {key[:60]!r} in {parent}", hint)
+
+
+def _find_by_command(key: str, commands: Mapping[str, str]) -> list[str]:
+    """Return the keys whose command is spelled like an unknown key, as `channel-group` is like `channel_group`."""
+    words = re.findall(r"[a-z0-9]+", key.lower())
+    starts = {name: re.split(r"[<\[]", command)[0] for name, command in commands.items()}
+    return [name for name, start in starts.items() if words and re.findall(r"[a-z0-9]+", start.lower()) == words]
 
 
 def suggest_value(path: str, text: str, leaf: YangNode, dialect_hint: str) -> str:

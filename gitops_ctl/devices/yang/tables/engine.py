@@ -10,7 +10,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.secret_types import SecretSetting, strip_stated_type
@@ -18,7 +18,6 @@ from gitops_ctl.devices.yang.tables.branches import BranchCache, digest_independ
 from gitops_ctl.devices.yang.tables.data import DataReader, find_unused
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic, describe_pointer, report_unknown_key
 from gitops_ctl.devices.yang.tables.render import TableRenderer
-from gitops_ctl.devices.yang.tables.table import TableSet
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 _PROBE: Final = "Pr0beVal"
@@ -136,7 +135,7 @@ def _render(
     diagnostics: list[MappingDiagnostic] = []
     reader = DataReader(dialect, secrets, diagnostics)
     renderer = TableRenderer(root, profile, diagnostics)
-    keys = _KeyRenderer(root, dialect.tables, reader, renderer, diagnostics)
+    keys = _KeyRenderer(root, dialect, reader, renderer, diagnostics)
     digests = digest_independent_keys(configuration, profile, secrets) if branches else {}
     for key in sorted(configuration, key=str):
         if branches and key in digests:
@@ -171,16 +170,18 @@ class _KeyRenderer:
     """Adds the top-level keys of one configuration to its tree."""
 
     root: DesiredConfig
-    tables: TableSet
+    dialect: Dialect
     reader: DataReader
     renderer: TableRenderer
     diagnostics: list[MappingDiagnostic]
 
     def render(self, key: str, value: JsonValue) -> None:
-        if key not in self.tables.keys:
-            self.diagnostics.append(report_unknown_key("", str(key), self.tables.keys))
+        if key not in self.dialect.tables.keys:
+            self.diagnostics.append(
+                report_unknown_key("", str(key), self.dialect.tables.keys, self.dialect.describe_command)
+            )
             return
-        table = self.tables.load(key)
+        table = self.dialect.tables.load(key)
         if (data := self.reader.read(value, table.shape, f"/{key}")) is not None:
             self.renderer.render(table.variants, data, (), (self.root,))
             self.diagnostics.extend(find_unused(data))

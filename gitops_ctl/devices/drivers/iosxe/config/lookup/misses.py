@@ -1,0 +1,158 @@
+"""Says why a line has no data. It claims that no key exists only if nothing points to a typing error."""
+
+import difflib
+import re
+from collections.abc import Sequence
+from functools import cache, partial
+from typing import Final
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import find_key_shape
+from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import (
+    KeyPath,
+    index_commands,
+    list_all_keywords,
+    list_forms,
+    list_keywords,
+)
+from gitops_ctl.devices.drivers.iosxe.config.lookup.matching import MatchStop, list_choices
+from gitops_ctl.devices.drivers.iosxe.config.lookup.model import LineAnswer, LookupResult
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
+from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import LineSearch
+from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES
+from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.tables.catalog import list_leaves
+from gitops_ctl.devices.yang.tables.leaf_types import find_types
+from gitops_ctl.devices.yang.values import describe_type, format_choices
+
+_OTHER_FIRST_WORDS: Final = (
+    "alias ap app-hosting call-home certificate channel-protocol energywise flowcontrol glbp hw-module identity iox "
+    "keepalive kron lacp macro macsec mdix mka mls netconf-yang pagp parser platform pnp priority-queue privilege ptp "
+    "qos queue-set redundancy rep restconf rmon scheduler sdm srr-queue stack-mac stack-power table-map time-range "
+    "transceiver wireless wlan wsma"
+)
+"""Words that start an IOS command, whether or not the table has it."""
+_BEFORE_SECRET: Final = re.compile(r"pas|sec|.*key|com|auth(?:entication)?$|priv$|md5|sha|psk|pmk|token|text|host")
+_WITH_ADVICE: Final = {
+    r"switchport port-security mac-address sticky \w{4}\.": "the switch learns sticky addresses; leave the address out",
+    r"spanning-tree (?:vlan|mst) \S+ root": "IOS stores it as a priority; write `priority 24576` for the primary root",
+    r"(?:username|enable) .*algorithm-type": "IOS stores only the hash; leave out algorithm-type",
+    r"(?:radius|tacacs)-server host": "use the newer `radius server NAME` or `tacacs server NAME`",
+    r"default int": "remove the keys of the interface from the data",
+    r"login$|no spanning-tree vlan \S+$": "the YANG model lacks it; send it with a CLI template",
+}
+"""Common commands that have no key for a reason."""
+_SHOWN: Final = 3
+
+
+def describe_miss(line: TypedLine, search: LineSearch) -> LineAnswer:
+    """Return the answer for a line without a reading."""
+    answer = partial(LineAnswer, line.number, command=show_keywords(line.text))
+    if search.is_ambiguous:
+        return answer(LookupResult.NOT_UNDERSTOOD, message="an abbreviation fits several commands; write more of it")
+    if search.rejected:
+        return answer(LookupResult.INVALID, message=search.rejected[0])
+    if search.removals:
+        keys = list(dict.fromkeys(".".join(path) for _, path in search.removals))
+        message = f"no value stands for this; leave it out of the data, where it is {' or '.join(keys[:_SHOWN])}"
+        return answer(LookupResult.REMOVE_KEY, message=message)
+    for pattern, advice in _WITH_ADVICE.items():
+        if re.match(pattern, " ".join(line.text.lower().split())):
+            return answer(LookupResult.NO_KEY, message=f"no key exists for this command: {advice}")
+
+    end = max((stop.before.end for stop in search.stops), default=0)
+    stops = [stop for stop in search.stops if stop.before.end == end and end]
+    stops = [stop for stop in stops if not stop.before.expanded] or stops
+    text = re.sub(r"(?i)^no +", "", line.text).lower()
+    result, message = _judge_stop(text[:end].split(), text[end:].split(), stops)
+
+    syntaxes = list(dict.fromkeys(stop.template.format_syntax(stop.template.path) for stop in stops))
+    similar = (
+        difflib.get_close_matches(text[:200], syntaxes, n=_SHOWN, cutoff=0.6) or syntaxes[: len(syntaxes) <= _SHOWN]
+    )
+    return answer(result, message=message, similar=tuple(similar))
+
+
+def _judge_stop(read: Sequence[str], rest: Sequence[str], stops: Sequence[MatchStop]) -> tuple[LookupResult, str]:
+    """Judge a line from the words that fitted a template, and from those after them."""
+    if not rest:
+        return LookupResult.NOT_UNDERSTOOD, "the command is incomplete, or has a key only with more words"
+    if mistake := _find_mistake(rest[0], stops):
+        return LookupResult.NOT_UNDERSTOOD, mistake
+
+    keys = [stop.key for stop in stops if stop.key]
+    is_keyword = re.fullmatch("[a-z][a-z0-9-]+", rest[0]) is not None
+    # In `vlan internal allocation policy`, the second word is no mistyped number.
+    is_other_command = is_keyword and len(rest) > 1 and len(read) <= 2 and not any(map(list_choices, keys))
+    is_other_option = is_keyword and any(not stop.key and not stop.keyword for stop in stops)
+    if keys and not is_other_command and not is_other_option:
+        return LookupResult.INVALID, f"<{keys[0][-1]}> takes {_describe_values(keys[0])}"
+    if not is_keyword:
+        return LookupResult.NOT_UNDERSTOOD, "it has a value where the known commands have none"
+    if candidates := _find_keys_without_command([*read, *rest[:2]]):
+        return LookupResult.NOT_UNDERSTOOD, f"the command is not known, but see {format_list(candidates[:_SHOWN])}"
+    return LookupResult.NO_KEY, "no key exists for this command; send it with a CLI template"
+
+
+def _find_mistake(word: str, stops: Sequence[MatchStop]) -> str:
+    """Return a sign that the first word that does not fit is a mistake, and not a command without a key."""
+    expected = list_first_words()
+    if stops:
+        expected = {stop.keyword for stop in stops}.union(*(list_choices(stop.key) for stop in stops if stop.key))
+
+    close = difflib.get_close_matches(word[:60], expected, n=1, cutoff=0.75)
+    close += sorted(keyword for keyword in expected if keyword.startswith(word))
+    if any(REDACTED in stop.before.text for stop in stops):
+        return "an option does not fit the syntax, or the secret has a space"
+    if close and word not in expected and (word not in list_all_keywords() or close[0].startswith(word)):
+        return f"did you mean {close[0]}?"
+    if any(word in list_keywords(stop.template.text) for stop in stops):
+        return "write all words, in the order of `show running-config`"
+    if not stops and word not in expected:
+        return "no known IOS XE command starts with this word"
+    return ""
+
+
+def _describe_values(path: KeyPath) -> str:
+    others = sorted((member for member in find_types(IOS_XE, path) if not member.names), key=repr)
+    choices = format_choices(list_choices(path)) if list_choices(path) else ""
+    if find_key_shape(path).converter:
+        return "VLANs from 1 to 4094, such as 10,20-29"
+    return ", or ".join(filter(None, (describe_type(YangNode("", "", "leaf", type=tuple(others))), choices)))
+
+
+def _find_keys_without_command(words: Sequence[str]) -> list[str]:
+    """Return the keys that have no template, and whose last name is mostly made of these words."""
+    typed = set(re.split("[ -]", " ".join(words)))
+    found = []
+    for key in _list_keys_without_command():
+        own = set(key.rpartition(".")[2].split("_"))
+        shared = typed & set(re.split("[._]", key)) - {"ip", "ipv6"}
+        if 2 * len(own & typed) >= len(own) and len(shared) >= min(2, len(words) - 1 or 1):
+            found.append(key)
+    return found
+
+
+@cache
+def _list_keys_without_command() -> list[str]:
+    paths = (tuple(key.split(".")) for table in TABLES.keys for key in list_leaves(TABLES, table))
+    return [".".join(path) for path in paths if path not in index_commands() and not find_key_shape(path).unsupported]
+
+
+@cache
+def list_first_words() -> set[str]:
+    """Return the words that are known to start a command."""
+    return {form.line.text.split()[0] for form in list_forms()} | set(_OTHER_FIRST_WORDS.split())
+
+
+def show_keywords(text: str) -> str:
+    """Return the start of a line that was not read, up to the first word that could be a secret."""
+    words = re.sub(r"^[0-9]+ ", "", text.lower()).split()
+    shown: list[str] = []
+    for word in words:
+        is_known = word in list_all_keywords() or word in list_first_words() or word in ("permit", "deny")
+        if not is_known or (shown and _BEFORE_SECRET.match(shown[-1])):
+            return " ".join([*shown, "..."])
+        shown.append(word)
+    return " ".join(shown)

@@ -1,0 +1,281 @@
+"""Finds the data for one line. It keeps only data that `check` accepts and that renders back to the line."""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cache, lru_cache
+from typing import Final
+
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.drivers.iosxe.config.commands import CommandPlaceholder
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
+    KeyValues,
+    PlacedLine,
+    build_data,
+    find_error,
+    find_key_shape,
+    list_entry_keys,
+    names_entry,
+    render_lines,
+)
+from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import CommandForm, KeyPath, PlacedTemplate, list_forms
+from gitops_ctl.devices.drivers.iosxe.config.lookup.matching import (
+    LineMatch,
+    MatchStop,
+    TemplateMatcher,
+    accepts_value,
+    list_choices,
+)
+
+_EXAMPLES: Final = {
+    ("ethernets", "type"): "GigabitEthernet",
+    ("ethernets", "id"): "1/0/1",
+    ("vtys", "number_from"): "0",
+    ("vtys", "number_to"): "4",
+    ("entries", "operation"): "permit",
+    ("bgp", "as_number"): "65000",
+}
+_USUAL_PLACES: Final = (
+    r"interfaces\.vlans\.(?:ipv[46]\.(?:address|helper|secondary|link_local)|hsrp|vrrp)",
+    r"interfaces\.ethernets",
+    r"interfaces|vlan|line\.vtys|access_lists\.(?:standard|extended)",
+    r"line|routing\.ospf",
+    r"",
+)
+"""Where a line without its parent most likely belongs, in that order."""
+
+
+@dataclass(frozen=True, slots=True)
+class Reading:
+    """The data for a command in one place.
+
+    Attributes:
+        line: the command, written in full, after its parent lines.
+        setting: what a later command must share with it to replace it.
+        assumed: values that the line does not give, and without which it has no effect.
+        examples: the keys of `values` that are made up, because a parent line was not given.
+    """
+
+    form: CommandForm
+    line: PlacedLine
+    setting: PlacedLine
+    values: KeyValues
+    assumed: KeyValues
+    examples: tuple[KeyPath, ...]
+
+    @property
+    def key(self) -> str:
+        return ".".join(self.form.line.path)
+
+
+@dataclass(slots=True)
+class LineSearch:
+    """The readings of a line, the most likely first, and what speaks against the other templates.
+
+    Attributes:
+        removals: for a `no` form that no value stands for, the command and each key that sets it.
+        rejected: the problem of each match whose data is not valid.
+    """
+
+    readings: list[Reading] = field(default_factory=list)
+    removals: list[tuple[str, KeyPath]] = field(default_factory=list)
+    is_ambiguous: bool = False
+    rejected: list[str] = field(default_factory=list)
+    stops: list[MatchStop] = field(default_factory=list)
+
+    @property
+    def has_match(self) -> bool:
+        return bool(self.readings or self.removals or self.is_ambiguous or self.rejected)
+
+
+def search_line(text: str, parents: PlacedLine | None, earlier: Sequence[Reading] = ()) -> LineSearch:
+    """Find the readings of a line below its parent lines, or in any place if `parents` is None.
+
+    `earlier` has the lines before it in the same mode, one of which it may need.
+    """
+    search = LineSearch()
+    forms = _select_forms(parents)
+    matches = [(form, found) for form in forms for found in _match(form, form.line, text, search)]
+    if negated := re.match(r"no +", text, re.IGNORECASE):
+        matches += _match_negated(forms, text[negated.end() :], search)
+
+    # As in IOS, a whole word wins over an abbreviation, and a keyword over a name.
+    fewest = min((len(found.expanded) for _, found in matches), default=0)
+    matches = [(form, found) for form, found in matches if len(found.expanded) == fewest]
+    matches.sort(key=lambda pair: _rank_match(*pair))
+
+    by_place: dict[PlacedLine, dict[tuple[str, ...], Reading]] = {}
+    for form, found in matches:
+        if reading := _build_reading(form, found, parents or (), earlier, search):
+            by_place.setdefault(reading.line[:-1], {}).setdefault(found.expanded, reading)
+    if not by_place:
+        return search
+
+    # The likeliest place decides what the abbreviations stand for.
+    likeliest = next(iter(by_place.values()))
+    search.is_ambiguous = len({reading.line for reading in likeliest.values()}) > 1
+    if not search.is_ambiguous:
+        expanded = next(iter(likeliest))
+        search.readings = [readings[expanded] for readings in by_place.values() if expanded in readings]
+    return search
+
+
+def is_parent(line: PlacedLine) -> bool:
+    """Return True if the table has commands below a line."""
+    return bool(_select_forms(line))
+
+
+@cache
+def _group_by_modes() -> dict[tuple[PlacedTemplate, ...], list[CommandForm]]:
+    groups: dict[tuple[PlacedTemplate, ...], list[CommandForm]] = {}
+    for form in list_forms():
+        groups.setdefault(form.modes, []).append(form)
+    return groups
+
+
+@lru_cache(maxsize=256)
+def _select_forms(parents: PlacedLine | None) -> Sequence[CommandForm]:
+    if parents is None:
+        return [form for form in list_forms() if form.is_mode or "subinterfaces" not in form.line.path]
+    selected = []
+    for modes, forms in _group_by_modes().items():
+        if len(modes) == len(parents) and all(map(_match_parent, modes, parents)):
+            selected += forms
+    return selected
+
+
+@lru_cache(maxsize=4096)
+def _match_parent(mode: PlacedTemplate, parent: str) -> LineMatch | None:
+    return next((found for found in TemplateMatcher(mode, parent).match() if found.text == parent), None)
+
+
+def _match(form: CommandForm, template: PlacedTemplate, text: str, search: LineSearch) -> list[LineMatch]:
+    if template.text[0].isalpha() and template.text[0] != text[:1].lower():
+        return []
+    matcher = TemplateMatcher(template, text, has_one_item="$each" in form.rule)
+    matches = [found for found in matcher.match() if template is form.head or _is_whole(found.values)]
+    if matches and find_key_shape(template.path).unsupported:
+        return []
+    search.stops += matcher.stops
+    return matches
+
+
+def _is_whole(values: KeyValues) -> bool:
+    """Return False if optional parts of a template were chosen in a way that IOS does not allow."""
+    names = {name for path in values for name in path}
+    if {"snmp_server", "hosts"} <= names:
+        is_v3 = values.get(("snmp_server", "hosts", "version")) == ("3",)
+        return names & {"user", "community"} == {"user" if is_v3 else "community"}
+    if {"access_lists", "action"} <= names and not names & {"as_path", "role_based"}:
+        addresses = [path for path in values if path[-1] in ("any", "host", "prefix", "object_group", "fqdn_group")]
+        if "standard" in names:
+            return len(addresses) == 1
+        has_protocol = bool(names & {"protocol", "service_object_group", "mac"})
+        return has_protocol and [path[-2] for path in addresses] == ["source", "destination"]
+    return True
+
+
+def _match_negated(
+    forms: Sequence[CommandForm], text: str, search: LineSearch
+) -> Iterator[tuple[CommandForm, LineMatch]]:
+    """Yield the flags that `no TEXT` sets to false, and note the keys that it removes."""
+    search.stops.clear()
+    for form in sorted(forms, key=_rank_place):
+        heads = _match(form, form.head, text, search)
+        for found in heads or _match(form, form.line, text, search):
+            search.removals.append((f"no {found.text}", form.line.path))
+
+        # `no ip address` does not just say that `ip address dhcp` is off.
+        if form.is_flag and heads and TemplateMatcher(form.line, text).match():
+            yield form, replace(heads[0], text=f"no {heads[0].text}").bind(form.line.path, "false")
+
+
+def _rank_match(form: CommandForm, found: LineMatch) -> tuple[int, ...]:
+    # Several keys can give one line. It belongs to the key that sets it, not to one that implies it or enters its mode.
+    is_indirect = "$within" in form.rule or (form.is_flag and form.own_value != "true")
+    return bool(form.modes), found.free_words, len(form.modes), _rank_place(form), is_indirect, form.is_mode
+
+
+@cache
+def _rank_place(form: CommandForm) -> int:
+    if not form.modes:
+        return -1
+    return next(rank for rank, pattern in enumerate(_USUAL_PLACES) if re.match(pattern, ".".join(form.line.path)))
+
+
+def _build_reading(
+    form: CommandForm, found: LineMatch, parents: PlacedLine, earlier: Sequence[Reading], search: LineSearch
+) -> Reading | None:
+    # Collect the values of the parent lines and of the line.
+    examples = {} if parents else dict(_list_examples(form))
+    values = dict(examples)
+    for parent in filter(None, map(_match_parent, form.modes, parents)):
+        values.update(parent.values)
+    values.update(found.values)
+    if not _complete_values(form, values) or (assumed := _assume_conditions(form, values)) is None:
+        return None
+    values.update({path: texts for path, texts in assumed.items() if names_entry(path)})
+
+    # Keep the data only if it renders back, and is valid.
+    configuration = build_data({**values, **assumed})
+    rendered = render_lines(configuration)
+    line = next((line for line in rendered if line[len(form.modes) :] == (found.text,)), None)
+    if line is None or line[: len(parents)] != parents:
+        return None
+    problem = find_error(configuration)
+    if problem and all(find_error(build_data({**other.values, **values, **assumed})) for other in earlier):
+        if "non_passive_interfaces" in form.line.path:
+            problem = "give `passive-interface default` before it, or else remove the entry from passive_interfaces"
+        search.rejected.append(problem)
+        return None
+
+    # Two lines that differ only in a secret, such as two communities, are two settings.
+    setting = () if REDACTED in rendered[line][-1] else rendered[line]
+    return Reading(form, line, setting, values, assumed, tuple(examples))
+
+
+def _list_examples(form: CommandForm) -> Iterator[tuple[KeyPath, tuple[str, ...]]]:
+    """Yield made-up values for the parent lines of a command."""
+    for mode in form.modes:
+        placeholders = [part for part in mode.parts if isinstance(part, CommandPlaceholder) and not part.word]
+        required = {mode.locate(part.variable) for part in placeholders}
+        for path in mode.keys:
+            if path[-2:] in _EXAMPLES:
+                yield path, (_EXAMPLES[path[-2], path[-1]],)
+            elif path in required:
+                name = "EXAMPLE" if path[-1].endswith(("name", "vrf", "tag")) else "10"
+                texts = (name, "10", "1", "0", *list_choices(path), "192.0.2.1", "EXAMPLE")
+                yield path, (next((text for text in texts if accepts_value(path, text)), name),)
+
+
+def _complete_values(form: CommandForm, values: dict[KeyPath, tuple[str, ...]]) -> bool:
+    """Add the values that follow from the place of a command. Return False if it is the wrong place."""
+    path = form.line.path
+    for depth in range(1, len(form.line.mapping) + 1):
+        for name in list_entry_keys(path[:depth]):
+            if default := find_key_shape((*path[:depth], name)).default:
+                values.setdefault((*path[:depth], name), (default,))
+    if form.is_flag:
+        values.setdefault(path, (form.own_value,))
+    values.setdefault(form.line.mapping, ())
+
+    # The data has a subinterface in the entry of its port, as an import writes it.
+    port_id = (*path[:2], "id")
+    if "subinterfaces" in path:
+        port, is_subinterface, _ = values[*path[:3], "id"][0].partition(".")
+        values[port_id] = (port,)
+        return bool(is_subinterface)
+    return path[0] != "interfaces" or "." not in "".join(values.get(port_id, ()))
+
+
+def _assume_conditions(form: CommandForm, values: KeyValues) -> KeyValues | None:
+    """Return the further values that the conditions of a command need, or None if they cannot be met."""
+    assumed: dict[KeyPath, tuple[str, ...]] = {}
+    for path, condition in form.conditions:
+        texts = values.get(path) or assumed.get(path)
+        if condition.holds(" ".join(texts) if texts else None):
+            continue
+        if texts or condition.operator != "=":
+            return None
+        assumed[path] = condition.operands[:1]
+    return assumed

@@ -1,0 +1,109 @@
+"""Rewrites commands that IOS accepts in one form and stores in another."""
+
+import re
+from typing import Final
+
+from gitops_ctl.devices.drivers.iosxe.config.commands import INTERFACE_TYPES, load_command_table
+from gitops_ctl.devices.drivers.iosxe.config.converters import is_vlan_set, parse_vlans
+
+_SHORT_TYPES: Final = {
+    "f": "FastEthernet",
+    "t": "TenGigabitEthernet",
+    "tw": "TwoGigabitEthernet",
+    "fi": "FiveGigabitEthernet",
+}
+"""Short names that start several types."""
+_OLDER_FORMS: Final = (
+    (r"ip +domain-(\w+)", r"ip domain \1"),
+    (r"line +cons\w*", "line con"),
+    (r"logging +(?=\d+\.\d+\.)", "logging host "),
+    (r"standby +(?=ip |pri|pre|timers|track|auth|name)", "standby 0 "),
+    (r"sw\w* +port(?= |$)", "switchport port-security"),
+    (r"mac-address-table", "mac address-table"),
+    (r"(spanning-tree +portfast) +edge(?= +(?:bpdu|default))", r"\1"),
+    (r"ip +vrf +forwarding", "vrf forwarding"),
+    (r"(snmp-server +host +\S+(?: +vrf +\S+)?) +traps?(?= )", r"\1"),
+    (r"(redistribute +(?:static|connected))$", r"\1 subnets"),
+)
+_NUMBERED_ACL: Final = re.compile(r"(no +)?access-l\w* +([0-9]{1,4})(?: +(.+))?", re.IGNORECASE)
+_PORT_RANGE: Final = re.compile(r" *([a-z-]+) *((?:[0-9]+/)*)([0-9]{1,4})(?: *- *(?:\1 *)?(?:\2)?([0-9]{1,4}))? *")
+
+
+def expand_interface_type(short: str) -> str:
+    """Return the type of interface that a name such as `gi` stands for, or ""."""
+    types = {full for name, full in INTERFACE_TYPES.items() if name.lower().startswith(short.lower())}
+    return types.pop() if len(types) == 1 else _SHORT_TYPES.get(short.lower(), "")
+
+
+def modernize(text: str) -> str:
+    """Return a command as IOS XE 17 shows it, if it has an older or shorter form."""
+    command = text.removeprefix("no ").lstrip()
+    for pattern, replacement in _OLDER_FORMS:
+        if found := re.match(pattern, command, re.IGNORECASE):
+            return text.removesuffix(command) + found.expand(replacement) + command[found.end() :]
+    return text
+
+
+def list_numbered(text: str, sequence: int) -> list[str]:
+    """Return the ways to give a sequence number to an entry that was typed without one."""
+    if re.match(r"(?:per|den|rem)\w* ", text, re.IGNORECASE):
+        return [f"{sequence} {text}", f"sequence {sequence} {text}"]
+    if found := re.match(r"(ip(?:v6)? +prefix\S* +\S+) +((?:per|den).*)", text, re.IGNORECASE):
+        return [f"{found[1]} seq {sequence} {found[2]}"]
+    return []
+
+
+def split_numbered_acl(text: str) -> tuple[tuple[str, ...], str] | None:
+    """Return the parent lines and the entry for `access-list 10 permit any`, or None for another command."""
+    found = _NUMBERED_ACL.fullmatch(text)
+    if found is None:
+        return None
+    number = int(found[2])
+    if 1 <= number <= 99 or 1300 <= number <= 1999:
+        parent = f"ip access-list standard {number}"
+    elif 100 <= number <= 199 or 2000 <= number <= 2699:
+        parent = f"ip access-list extended {number}"
+    else:
+        return None
+
+    # The `no` form removes the whole list, whatever follows the number.
+    if found[1]:
+        return (), f"no {parent}"
+    return ((parent,), found[3]) if found[3] else ((), parent)
+
+
+def expand_members(text: str) -> list[str]:
+    """Return one line for each member of a range, or of a list of flags. Any other line is returned alone."""
+    spaced = " ".join(text.split())
+    for start, flags in (item for joined in load_command_table().get("$joined", ()) for item in joined.items()):
+        words = spaced.removeprefix(start).split()
+        if spaced.startswith(f"{start} ") and set(words) <= set(flags):
+            return [f"{start} {word}" for word in words]
+
+    vlans = re.fullmatch(r"(vlan|vlan \w+ \S+ vlan-list) ([0-9]+ ?[,-][0-9, -]+)", spaced)
+    if vlans and is_vlan_set(vlans[2]):
+        return [f"{vlans[1]} {vlan}" for vlan in sorted(parse_vlans(vlans[2]))]
+
+    ports = re.fullmatch(r"int\w* +r(?:a|an|ang|ange)? +(.+)", text.lower())
+    lines = []
+    for item in ports[1].split(",") if ports else ():
+        found = _PORT_RANGE.fullmatch(item)
+        if found is None or not (numbers := range(int(found[3]), int(found[4] or found[3]) + 1)):
+            return [text]
+        lines += [f"interface {found[1]}{found[2]}{number}" for number in numbers]
+    return lines or [text]
+
+
+def join_continued(earlier: str, later: str) -> str:
+    """Return one command for two whose lists IOS adds up, or "". Both must be written in full."""
+    for first, second, separator in (
+        ("switchport trunk allowed vlan ", "switchport trunk allowed vlan add ", ","),
+        ("switchport trunk allowed vlan add ", "", ","),
+        ("ip dhcp snooping vlan ", "", ","),
+        ("ip arp inspection vlan ", "", ","),
+        ("ip name-server ", "", " "),
+    ):
+        added = re.fullmatch(f"{second or first}([0-9].*)", later)
+        if added and earlier != later and re.match(f"{first}[0-9]", earlier):
+            return f"{earlier}{separator}{added[1]}"
+    return ""
