@@ -51,6 +51,7 @@ nav:
       - howto/replace-switches.md
       - howto/adopt-settings.md
       - howto/configure-devices.md
+      - howto/find-keys.md
       - howto/waves.md
       - howto/pause.md
       - howto/iosxr.md

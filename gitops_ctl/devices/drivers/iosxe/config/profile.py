@@ -14,6 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import (
     RELEASES,
     upgrade_record,
 )
+from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
 from gitops_ctl.devices.drivers.iosxe.config.modes import MODES
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import add_deprecated_settings, is_declared, require_flags
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.data import (
@@ -116,6 +117,9 @@ class _IosXeDialect(Dialect):
     def describe_type(self, path: str, leaf: YangNode) -> str:
         is_number = _is_interface_id(path) and any(member.patterns for member in leaf.type)
         return "the number of one interface, such as 1/0/1 or 2.100" if is_number else ""
+
+    def describe_command(self, path: str) -> str:
+        return describe_command(path)
 
     def suggest_value(self, path: str, text: str) -> str:
         return _suggest_interface_id(path.split(".")[1], text) if _is_interface_id(path) else ""
