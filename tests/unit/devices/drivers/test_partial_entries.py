@@ -161,7 +161,10 @@ def test_a_command_that_is_a_plain_container_is_neither_imported_nor_created_in_
     half = {"interfaces": {"ethernets": [port | {"encapsulation_dot1q_vlan_id": 10}]}}
     owned = store(half, device)
 
-    assert import_resolvable(device, XE).configuration == {"interfaces": {"ethernets": [port]}}
+    whole = port | {"encapsulation_dot1q_vlan_id": 10, "encapsulation_dot1q_native": True}
+    (imported,) = import_resolvable(device, XE).configuration["interfaces"]["ethernets"]
+
+    assert imported == (whole if words == "native" else port)
     assert list_lost(half, parse(""), owned) == [words]
     assert [loss.words for loss in find_replacement_losses(plan(half, parse("")), device, owned, MODES)] == [words]
 
