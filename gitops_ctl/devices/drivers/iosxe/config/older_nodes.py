@@ -15,6 +15,7 @@ from typing import Any, Final, Literal
 from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES, load_facts
+from gitops_ctl.devices.drivers.iosxe.config.older_ospf import move_older_processes
 from gitops_ctl.devices.yang.encoding.tree import MOVED, parse_stored
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -130,6 +131,8 @@ def read_older_nodes(native: etree._Element, profile: DeviceProfile | None) -> e
     if profile is None or not profile.is_older:
         return native
     native, schema = deepcopy(native), load_facts(profile)
+    if profile.release.startswith("16."):
+        move_older_processes(native)
     for pair in NODE_PAIRS:
         if pair.reading:
             for element, parent, steps in _find_older_nodes(pair, native, schema):
