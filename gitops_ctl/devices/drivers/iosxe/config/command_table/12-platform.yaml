@@ -16,6 +16,8 @@ system:
         $within: log config
         log_config_logging_enable: logging enable
         log_config_logging_size: logging size | {.}
+        log_config_notify_syslog: notify syslog | [contenttype {log_config_notify_syslog_contenttype}]
+        log_config_hidekeys: ~hidekeys
     pnp_profiles:
       $mode: pnp profile {name}
       transport_https_ipv4_ipv4_address: transport https | ipv4 {.} [port {transport_https_ipv4_port}]

@@ -17,3 +17,11 @@ dhcp_pools:
     ascii: option {option_code} | ascii {.}
     hex: option {option_code} | hex {.}
     ip: option {option_code} | ip {.}
+
+ipv6_dhcp_pools:
+  $mode: ipv6 dhcp pool {name}
+  vrf: vrf | {.}
+  address_prefixes: {$command: "address prefix {address} | [lifetime {valid_lifetime} {preferred_lifetime}]"}
+  link_addresses: {$command: "link-address {address}"}
+  dns_servers: {$line: "dns-server {.}", $each: true}
+  domain_names: {$line: "domain-name {.}", $each: true}

@@ -29,3 +29,11 @@ errdisable:
 
 udld:
   recovery_interval: udld recovery interval | {.}
+
+bfd:
+  slow_timers: bfd slow-timers | {.}
+  single_hop_templates:
+    $mode: bfd-template single-hop {name}
+    interval_milliseconds_min_tx: interval | min-tx {.} min-rx {interval_milliseconds_min_rx} [multiplier {interval_milliseconds_multiplier}]
+    interval_milliseconds_both: interval | both {.} [multiplier {interval_milliseconds_multiplier}]
+    echo: echo

@@ -13,11 +13,12 @@ flow:
     collect:
       $flags: [collect, connection initiator, connection new-connections, connection server counter bytes network long,
                connection server counter packets long, counter bytes long, counter packets long, datalink mac source address input,
-               flow direction, interface output, timestamp absolute first, timestamp absolute last, transport tcp flags]
+               flow direction, interface output, timestamp absolute first, timestamp absolute last, transport tcp flags,
+               timestamp sys-uptime first, timestamp sys-uptime last, application name, interface input]
   exporters:
     $mode: flow exporter {name}
     description: description | {.}
-    destination_ip: destination | {.}
+    destination_ip: destination | {.} [vrf {destination_ip_vrf}]
     source_loopback: source | Loopback{.}
     source_vlan: source | Vlan{.}
     source_port_channel: source | Port-channel{.}

@@ -16,6 +16,7 @@ policy:
       activated_service_templates: {$command: "match activated-service-template {service_name}"}
       class_maps: {$line: "match class-map {.}", $each: true}
       protocols: {$line: "match protocol {.}", $each: true}
+      cos: match cos {.}
       dscp: match dscp {.}
       ip_dscp: match ip dscp {.}
       ip_precedence: match ip precedence {.}
@@ -27,7 +28,7 @@ policy:
       action: {$line: "{.} [{parameter_map}] {log?}", $when: .=inspect|pass|drop}
       actions:
         - $when: type=priority
-          $command: priority | [level {priority_level}] [{priority_burst}]
+          $command: priority | [level {priority_level}] [percent {priority_percent} [{priority_burst}]] [{priority_kbps} [{priority_burst}]]
         - $when: type=bandwidth
           bandwidth_bits: bandwidth | {.}
           bandwidth_percent: bandwidth | percent {.}
@@ -44,10 +45,11 @@ policy:
           police_cir: >-
             police | cir {.} [bc {police_bc}] [be {police_be}] [pir {police_pir} [be {police_pir_be}]]
             {police_cir_conform_transmit?conform-action transmit} {police_cir_exceed_drop?exceed-action drop}
+          police_rate: police | rate {.} [{police_rate_unit}]
           police_rate_percent: police | rate percent {.}
         - {$when: type=queue-limit, queue_limit: "queue-limit | {.} [{queue_limit_type}]"}
         - {$when: type=queue-buffers, queue_buffers_ratio: "queue-buffers ratio | {.}"}
-        - {$when: type=set, set_dscp: "set dscp | {.}"}
+        - {$when: type=set, set_dscp: "set dscp | {.}", set_cos: "set cos | {.}"}
         - {$when: type=service-policy, service_policy: "service-policy {.}"}
     events:
       $mode: event {event_type} [{match_type}]

@@ -5,6 +5,11 @@ pim:
     autorp: ~ip pim [vrf {vrf}] autorp
     autorp_listener: ip pim [vrf {vrf}] autorp listener
     register_source_interface_id: ip pim [vrf {vrf}] register-source | {register_source_interface_type}{.}
+    bsr_candidate_interface_id: >-
+      ip pim [vrf {vrf}] bsr-candidate | {bsr_candidate_interface_type}{.} [{bsr_candidate_mask} [{bsr_candidate_priority}]]
+      [accept-rp-candidate {bsr_candidate_accept_rp_candidate}]
+    rp_candidates:
+      $command: ip pim [vrf {^vrf}] rp-candidate {interface} | [group-list {group_list}] [interval {interval}] [priority {priority}] {bidir?}
     ssm_default: ip pim [vrf {vrf}] ssm | default
     ssm_range: ip pim [vrf {vrf}] ssm | range {.}
   vrfs: *pim

@@ -15,6 +15,7 @@ eem:
       timer_watchdog: {time: "event timer | watchdog [name {name}] time {.} [maxrun {maxrun}] [ratelimit {ratelimit}]"}
     actions:
       cli_command: action {sequence} | cli command "{.}"
+      syslog_msg: action {sequence} | syslog [priority {syslog_priority}] msg "{.}" [facility "{syslog_facility}"]
       wait: action {sequence} | wait {.}
       continue_statement: action {sequence} | continue
       else_statement: action {sequence} | else

@@ -23,7 +23,7 @@ from gitops_ctl.devices.drivers.iosxe.config.listing.sources import DataTracer, 
 from gitops_ctl.devices.drivers.iosxe.config.listing.spelling import list_typed_lines, respell
 from gitops_ctl.devices.drivers.iosxe.config.listing.twins import TwinFinder
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import read_moved_nodes
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import read_older_nodes
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import REPLACED_LEAVES, read_older_nodes
 from gitops_ctl.devices.drivers.iosxe.config.port_security import rename_older_port_security
 from gitops_ctl.devices.drivers.iosxe.config.second_nodes import fold_second_nodes
 from gitops_ctl.devices.yang.encoding.compare import list_values
@@ -267,5 +267,7 @@ def _is_default(leaf: Element, root: YangNode | None) -> bool:
     if parent is root and get_name(leaf) == "version":
         return True
     schema = find_child_schema(parent, leaf)
+    if schema is None and parent is not None:
+        schema = parent.children.get(REPLACED_LEAVES.get(get_name(leaf), ""))
     default = schema.default if schema else parent and parent.other_defaults.get(get_name(leaf))
     return default == (leaf.text or "")

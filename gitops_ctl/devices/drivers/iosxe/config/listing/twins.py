@@ -69,4 +69,6 @@ def _split_words(path: str) -> frozenset[str]:
 @lru_cache(maxsize=4096)
 def _list_spellings(path: str) -> tuple[frozenset[str], ...]:
     newer = filter(None, (pair.translate(path) for pair in NODE_PAIRS))
-    return tuple(map(_split_words, (path, *newer)))
+    # A pair can also name the keys of two list entries.
+    keys = filter(None, (pair.translate(f"{path}/name") for pair in NODE_PAIRS))
+    return tuple(map(_split_words, (path, *newer, *(key.removesuffix("/name") for key in keys))))
