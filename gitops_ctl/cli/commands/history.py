@@ -125,6 +125,8 @@ def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output:
         lines = pluralize(answer.match_count - answer.merged_count, "line")
         echo(*([""] if rows else []), f"Found {lines} on {answer.matching_devices} of {len(answer.searched)} devices.")
         echo(*filter(None, [describe_missing_commands([answer])]))
+        if not answer.match_count:
+            echo("A secret, such as an SNMP community, is never found. Nor is a default that a device does not report.")
     return _report_coverage(answer, cut=f"only the first {limit} lines are listed; add a word, or raise --limit")
 
 

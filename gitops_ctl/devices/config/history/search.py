@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Final
 
+import structlog
+
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history import branches
 from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject
@@ -15,12 +17,14 @@ from gitops_ctl.devices.config.history.search_index import NOT_LISTED, DeviceInd
 from gitops_ctl.devices.config.history.search_text import SearchText
 from gitops_ctl.devices.config.history.states import StoredState, find_lister
 
+log = structlog.get_logger(__name__)
+
 _PENDING_MESSAGE: Final = "its commands are not indexed yet, so only the words of its YANG model were searched"
 
 
 @dataclass(frozen=True, slots=True)
 class SearchedEntry:
-    """The stored lines of a device's newest entry. It has no `index` if its driver has no commands, or if `is_pending`."""
+    """The stored lines of a device's newest entry. Without an `index`, its commands are not searched."""
 
     device: NamespacedName
     stored: str
@@ -133,7 +137,14 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
         return SearchedEntry(device, stored, is_pending=True)
 
     state = StoredState(commit.to_entry(), branches.read_content(files, commit))
-    index = build_index(state.build_listing(), stored.removesuffix("\n").split("\n"))
+    try:
+        listing = state.build_listing()
+    except (AttributeError, LookupError, TypeError, ValueError) as error:
+        # One unexpected configuration must not end the search of all. Its lines count as without a command.
+        log.warning("commands not listed", device=device.name, error=type(error).__name__)
+        return SearchedEntry(device, stored)
+
+    index = build_index(listing, stored.removesuffix("\n").split("\n"))
     if shutil.disk_usage(files.path).free > MIN_FREE_BYTES:
         indexes.write(device, version, index)
     if branches.read_tip(files, device) != tip:

@@ -150,6 +150,12 @@ def test_a_router_is_searched_by_its_stored_lines(tmp_path):
     assert search_configurations(repository, [SWITCH], "blue").without_command == 1
 
 
+def test_a_configuration_that_cannot_be_listed_is_searched_by_its_stored_lines(tmp_path, monkeypatch):
+    monkeypatch.setattr(StoredState, "build_listing", lambda _: int("unexpected"))
+    answer = search_configurations(record(tmp_path, "<hostname>a</hostname>"), [SWITCH], "hostname")
+    assert (answer.match_count, answer.without_command) == (1, 1)
+
+
 def test_an_index_that_is_outdated_or_damaged_is_built_again_and_masking_deletes_it(tmp_path):
     update_index(record(tmp_path, acl(WEB)), SWITCH)
     repository = record(tmp_path, acl(OPEN))
