@@ -86,7 +86,7 @@ def _read_address(node: etree._Element, leaf: str) -> str:
 
 def add_group_settings(group: HealthEntry, port: etree._Element) -> HealthEntry:
     """Return a group with what only the configuration of its interface shows: the VRF, and the timer of HSRP."""
-    group = group._replace(vrf=get_value(port, "vrf forwarding"))
+    group = group._replace(vrf=get_value(port, "vrf forwarding", "ip vrf forwarding word"))
     if group.type != "HSRP":
         return group
     node = _index_groups(group, port).get(group.process)

@@ -184,3 +184,50 @@ core:
       bgp:
         as_number: 64500
         neighbors: [{ip: 10.0.1.1, remote_as: 64501}]
+
+# dist-1 of a pair. dist-2 has the same data with the edits of `peer`, and both have a trunk to access-1. VLAN 30 connects
+# them only through access-1. They run classic EIGRP on one routed link, and named EIGRP in a VRF on another.
+gateway pair:
+  driver: XE
+  data:
+    system: {hostname: dist-1, ip_routing: true}
+    vrfs: [{name: guests, address_family_ipv4: {enable: true}}]
+    vlan: {vlans: [{id: 10}, {id: 20}, {id: 30}]}
+    interfaces:
+      ethernets:
+        - {type: TenGigabitEthernet, id: 1/1/1, switchport: {mode: trunk, trunk_allowed_vlans: {vlans: {ids: [10, 20]}}}}
+        - &routed {type: TenGigabitEthernet, id: 1/1/2, switchport: {enable: false}, ipv4: &subnet {address: 172.16.0.2, address_mask: 255.255.255.0}}
+        - {<<: *routed, id: 1/1/3, vrf_forwarding: guests, ipv4: {<<: *subnet, address: 172.17.0.2}}
+        - {type: TenGigabitEthernet, id: 1/1/4, switchport: {mode: trunk}}
+      vlans:
+        - id: 10
+          ipv4: {<<: *subnet, address: 10.1.10.2}
+          hsrp: {version: 2, groups: [{group_id: 1, ip_primary_address: 10.1.10.1, priority: 110, preempt: true}]}
+        - id: 20
+          ipv4: {<<: *subnet, address: 10.1.20.2}
+          vrrp_v3: [{group_id: 1, address_family: ipv4, ip_primary_address: 10.1.20.1, priority: 110}]
+        - id: 30
+          ipv4: {<<: *subnet, address: 10.1.30.2}
+          hsrp: {groups: [{group_id: 1, ip_primary_address: 10.1.30.1}]}
+    routing:
+      eigrp_processes:
+        - {autonomous_system: 100, networks: [{ip: 172.16.0.0}]}
+        - {name: CAMPUS, vrf: guests, autonomous_system: 200, networks: [{ip: 172.17.0.0, wildcard: 0.0.0.255}]}
+  peer:
+    system hostname: dist-2
+    interfaces ethernets 1/1/2 ipv4 address: 172.16.0.3
+    interfaces ethernets 1/1/3 ipv4 address: 172.17.0.3
+    interfaces vlans 10 ipv4 address: 10.1.10.3
+    interfaces vlans 10 hsrp groups 1 priority: 105
+    interfaces vlans 20 ipv4 address: 10.1.20.3
+    interfaces vlans 20 vrrp_v3 1 priority: 105
+    interfaces vlans 30 ipv4 address: 10.1.30.3
+switch below the pair:
+  driver: XE
+  data:
+    system: {hostname: access-1}
+    vlan: {vlans: [{id: 30}]}
+    interfaces:
+      ethernets:
+        - {type: TenGigabitEthernet, id: 1/1/1, switchport: {mode: trunk}}
+        - {type: TenGigabitEthernet, id: 1/1/2, switchport: {mode: trunk}}

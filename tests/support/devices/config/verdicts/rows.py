@@ -20,7 +20,7 @@ from tests.support.devices.config.worker import open_session
 NETWORKS, _TABLE = (
     yaml.load(Path(__file__).with_name(name).read_text(), yaml.CSafeLoader) for name in ("networks.yaml", "table.yaml")
 )
-_KEYS = ("id", "name", "ip", "address", "as_number", "seq")
+_KEYS = ("id", "name", "ip", "address", "as_number", "seq", "group_id", "autonomous_system")
 _NEW_HOST_NAME = {"XE": {"system hostname": "renamed"}, "XR": {"hostname": "renamed"}}
 
 

@@ -9,6 +9,9 @@
 #   then    what happens to the links. `down`, `disabled`, `unbundled`, `standby` and `blocked` list interfaces.
 #   core, provider   commands that these routers of FRR get during the check; `core_first` gets them before the change
 #   set_core         a change by hand on the core during the check
+#   set_peer         the same on dist-2 of the pair; `peer_first` is made before the change
+#   together         dist-2 gets `set` too, as in a group
+#   waits            the seconds for which the check waits
 #   recovers         sessions are reset, and come back
 #   without_ping     no ping is expected
 #   finds   what a finding of a harmful row starts with
@@ -59,6 +62,40 @@ intended:
     the IS-IS process is shut: {set: {routing isis_processes core protocol_shutdown: true}}
     an IS-IS link becomes level 2 only: {set: {routing isis_processes core interfaces TenGigE0/0/0/1 circuit_type: level-2-only}, recovers: true}
 
+  gateway pair:
+    a lower HSRP priority hands the active role over: {set: {interfaces vlans 10 hsrp groups 1 priority: 90}, waits: 25}
+    a higher HSRP priority takes the active role: {first: {interfaces vlans 10 hsrp groups 1 priority: 90}, set: {interfaces vlans 10 hsrp groups 1 priority: 120}}
+    an HSRP group is removed: {set: {interfaces vlans 10 hsrp: null}}
+    the interface of an HSRP group is shut: {set: {interfaces vlans 10 shutdown: true}}
+    the VLAN of an HSRP group is shut: {set: {vlan vlans 10 shutdown: true}}
+    both routers get another HSRP group number: {together: true, set: {interfaces vlans 10 hsrp groups 1 group_id: 10}}
+    an HSRP group moves to another subnet:
+      set: {interfaces vlans 10 ipv4 address: 10.2.10.2, interfaces vlans 10 hsrp groups 1 ip_primary_address: 10.2.10.1}
+    a wrong HSRP address is repaired:
+      first: {interfaces vlans 10 hsrp groups 1 ip_primary_address: 10.1.10.11}
+      set: {interfaces vlans 10 hsrp groups 1 ip_primary_address: 10.1.10.1}
+    two active HSRP routers are repaired: {first: {interfaces vlans 10 hsrp version: 1}, set: {interfaces vlans 10 hsrp version: 2}}
+    a lower VRRP priority hands the master role over: {set: {interfaces vlans 20 vrrp_v3 1 priority: 90}}
+    a higher VRRP priority takes the master role: {first: {interfaces vlans 20 vrrp_v3 1 priority: 90}, set: {interfaces vlans 20 vrrp_v3 1 priority: 120}}
+    a VRRP group is shut: {set: {interfaces vlans 20 vrrp_v3 1 shutdown: true}}
+    a VRRP group is removed: {set: {interfaces vlans 20 vrrp_v3: null}}
+    a classic EIGRP process is shut: {set: {routing eigrp_processes 100 shutdown: true}}
+    a classful EIGRP network is removed: {set: {routing eigrp_processes 100 networks: null}}
+    an interface becomes passive in classic EIGRP:
+      set: {routing eigrp_processes 100 passive_interfaces: [{interface_type: TenGigabitEthernet, interface_id: 1/1/2}]}
+    an interface becomes passive in named EIGRP:
+      set: {routing eigrp_processes CAMPUS af_interfaces: [{name: TenGigabitEthernet1/1/3, passive_interface: true}]}
+    the last exception from passive EIGRP is removed:
+      first:
+        routing eigrp_processes CAMPUS af_interfaces:
+          [{name: default, passive_interface: true}, {name: TenGigabitEthernet1/1/3, passive_interface: false}]
+      set: {routing eigrp_processes CAMPUS af_interfaces TenGigabitEthernet1/1/3: null}
+    EIGRP is removed from a VRF: {set: {routing eigrp_processes CAMPUS: null}}
+    one of two EIGRP processes on a link is removed:
+      first: &second_process {routing eigrp_processes +: {autonomous_system: 300, networks: [{ip: 0.0.0.0}]}}
+      peer_first: *second_process
+      set: {routing eigrp_processes 100: null}
+    both routers get another EIGRP AS: {together: true, set: {routing eigrp_processes 100 autonomous_system: 101}}
 unrelated:
   switch:
     a desk is unplugged: {then: {down: [GigabitEthernet1/0/1]}}
@@ -127,6 +164,19 @@ unrelated:
       provider: [router bgp 64502, no network 203.0.113.0/24, no network 198.51.100.0/24]
       limit: an import policy that denies all looks the same
 
+  gateway pair:
+    the HSRP peer takes the active role: {set_peer: {interfaces vlans 10 hsrp groups 1 priority: 120}}
+    the HSRP peer is taken out by hand: {set_peer: {interfaces vlans 10 shutdown: true}}
+    another HSRP group already has two active routers:
+      first: {interfaces vlans 30 hsrp version: 2}
+      set: {interfaces vlans 10 hsrp groups 1 priority: 90}
+    the VRRP master lowers its priority: {first: {interfaces vlans 20 vrrp_v3 1 priority: 90}, set_peer: {interfaces vlans 20 vrrp_v3 1 priority: 80}}
+    the VRRP master is shut by hand: {first: {interfaces vlans 20 vrrp_v3 1 priority: 90}, set_peer: {interfaces vlans 20 vrrp_v3 1 shutdown: true}}
+    the EIGRP neighbor is shut by hand: {set_peer: {routing eigrp_processes CAMPUS shutdown: true}}
+    the far port of an EIGRP link is shut by hand: {set_peer: {interfaces ethernets 1/1/2 shutdown: true}}
+  switch below the pair:
+    the HSRP and VRRP roles move between the managed neighbors:
+      set_peer: {interfaces vlans 10 hsrp groups 1 priority: 120, interfaces vlans 20 vrrp_v3 1 priority: 120}
 harmful:
   switch:
     a wrong speed takes an uplink down:
@@ -243,3 +293,53 @@ harmful:
     a mistyped area loses IS-IS level 1:
       set: {routing isis_processes core nets: [{id: 49.0010.0000.0000.0001.00}]}
       finds: ISIS
+  gateway pair:
+    one router gets an HSRP password: {set: {interfaces vlans 10 hsrp groups 1 authentication_text: maple}, finds: HSRP 10.1.10.1}
+    the standby router gets another HSRP version: {set: {interfaces vlans 30 hsrp version: 2}, finds: HSRP 10.1.30.1}
+    an HSRP group gets a wrong number: {set: {interfaces vlans 10 hsrp groups 1 group_id: 11}, finds: HSRP 10.1.10.1}
+    an HSRP address is mistyped: {set: {interfaces vlans 10 hsrp groups 1 ip_primary_address: 10.1.10.11}, finds: HSRP 10.1.10.1}
+    the address of an HSRP interface is mistyped: {set: {interfaces vlans 10 ipv4 address: 10.1.11.2}, finds: HSRP 10.1.10.1}
+    the trunk loses the VLAN of a slow HSRP group:
+      first: {interfaces vlans 10 hsrp groups 1 timers_hello_interval: 20, interfaces vlans 10 hsrp groups 1 timers_hold_time: 60}
+      set: {interfaces ethernets 1/1/1 switchport trunk_allowed_vlans vlans ids: [20]}
+      waits: 125
+      finds: HSRP 10.1.10.1
+    a new HSRP router has the wrong version:
+      first: {interfaces vlans 10 hsrp: null}
+      set: {interfaces vlans 10 hsrp: {groups: [{group_id: 1, ip_primary_address: 10.1.10.1}]}}
+      finds: on dist-2, HSRP 10.1.10.1
+    the trunk of the VRRP master loses the VLAN:
+      set: {interfaces ethernets 1/1/1 switchport trunk_allowed_vlans vlans ids: [10]}
+      finds: on dist-2, VRRP 10.1.20.1
+    the trunk of the VRRP backup loses the VLAN:
+      first: {interfaces vlans 20 vrrp_v3 1 priority: 90}
+      set: {interfaces ethernets 1/1/1 switchport trunk_allowed_vlans vlans ids: [10]}
+      finds: VRRP 10.1.20.1
+    the VRRP backup gets a higher priority and a wrong number:
+      first: {interfaces vlans 20 vrrp_v3 1 priority: 90}
+      set: {interfaces vlans 20 vrrp_v3 1 priority: 120, interfaces vlans 20 vrrp_v3 1 group_id: 2}
+      finds: on dist-2, VRRP 10.1.20.1
+    a VRRP address is mistyped: {set: {interfaces vlans 20 vrrp_v3 1 ip_primary_address: 10.1.20.11}, finds: VRRP 10.1.20.1}
+    one router gets other EIGRP K values:
+      set: {routing eigrp_processes 100 metric_weights: {tos: 0, k1: 1, k2: 1, k3: 1, k4: 0, k5: 0}}
+      finds: EIGRP 172.16.0.3
+    an EIGRP AS is mistyped: {set: {routing eigrp_processes 100 autonomous_system: 10}, finds: EIGRP 172.16.0.3}
+    classic EIGRP becomes named with a wrong AS:
+      set:
+        routing eigrp_processes 100: {name: CORE, autonomous_system: 10, networks: [{ip: 172.16.0.0}]}
+      finds: EIGRP 172.16.0.3
+    classic EIGRP becomes passive by default: {set: {routing eigrp_processes 100 passive_interface_default: true}, finds: EIGRP 172.16.0.3}
+    named EIGRP becomes passive by default without an exception:
+      set: {routing eigrp_processes CAMPUS af_interfaces: [{name: default, passive_interface: true}]}
+      finds: EIGRP 172.17.0.3 on TenGigabitEthernet1/1/3 in VRF guests
+    one router gets an EIGRP key while the other has a long hold time:
+      peer_first: {routing eigrp_processes CAMPUS af_interfaces: [{name: default, hello_interval: 60, hold_time: 180}]}
+      set: {routing eigrp_processes CAMPUS af_interfaces: [{name: default, authentication_md5: true}]}
+      waits: 185
+      finds: EIGRP 172.17.0.3
+    an EIGRP link is shut: {set: {interfaces ethernets 1/1/2 shutdown: true}, finds: EIGRP 172.16.0.3}
+    a mistyped address leaves the EIGRP network: {set: {interfaces ethernets 1/1/2 ipv4 address: 172.61.0.2}, finds: EIGRP 172.16.0.3}
+  switch below the pair:
+    an uplink loses the VLAN in which the gateways run HSRP:
+      set: {interfaces ethernets 1/1/2 switchport trunk_allowed_vlans: {vlans: {ids: [31]}}}
+      finds: on dist-1, HSRP 10.1.30.1
