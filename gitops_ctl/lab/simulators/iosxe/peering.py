@@ -209,7 +209,11 @@ def _build_hello(interface: _Interface, key: State, instance: Tree) -> tuple[obj
 
 def _merge_interface_settings(interface: _Interface, instance: Tree) -> dict[str, Any]:
     entries = instance.get("af-interface", {})
-    return {**entries.get(("default",), {}), **entries.get((interface.name,), {})}
+    settings = dict(entries.get(("default",), {}))
+    if own := entries.get((interface.name,)):
+        # The datastore omits `no passive-interface`, which is the model's default.
+        settings |= {"passive-interface": "false"} | own
+    return settings
 
 
 def _covers(network: Tree, address: IPv4Address) -> bool:

@@ -65,8 +65,10 @@ def check_eigrp(neighbor: HealthEntry, config: etree._Element, port: etree._Elem
     instances = list(_list_instances(config, neighbor))
     sending = [item for item in instances if _has_interface(item, neighbor, port) and not _is_silent(item, neighbor)]
     conditions = {f"instance {position}": True for position in range(len(sending))}
+
+    # `no passive-interface` is the model's default, so a device may show only the entry of the interface.
     conditions["exception from passive"] = any(
-        _get_interface_setting(item, neighbor.interface, "passive-interface") == "false"
+        _lists_interface(item, "af-interface interface", neighbor.interface)
         and _get_interface_setting(item, "default", "passive-interface") == "true"
         for item in instances
     )

@@ -7,12 +7,14 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.api.cisco.network_checks import Expectation, NetworkChecks
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_reply
 from gitops_ctl.devices.access.operational.compare import NetworkComparison, compute_settle_s, find_unmet
 from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.config.validation.spec import _check_expectations
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
 from gitops_ctl.devices.upgrades.worker.snapshot import build_snapshot, list_losses
@@ -178,3 +180,9 @@ async def test_an_upgrade_may_move_the_roles_but_must_keep_groups_and_neighbors(
     assert list_losses(before, await take_snapshot(hsrp=[STANDBY], vrrp=[MASTER], eigrp=eigrp)) == []
     losses = list_losses(before, await take_snapshot(hsrp=[an_hsrp_group()]))
     assert [text.split()[0] for text in losses] == ["EIGRP", "HSRP", "VRRP"]
+
+
+@pytest.mark.parametrize(("kind", "pointers"), [("IOSXEConfig", []), ("IOSXRConfig", ["/spec/checks/expect/0/type"])])
+def test_a_router_with_ios_xr_takes_no_expectation_that_is_never_read(kind, pointers):
+    problems = _check_expectations([view_as(Expectation, {"type": "HSRP", "name": "10.1.10.1"})], kind)
+    assert [problem.pointer for problem in problems] == pointers
