@@ -1,5 +1,6 @@
 """Predicts what a change does to the entries that the data has only in part, from the worker's record of them. No I/O."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
@@ -9,8 +10,9 @@ from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.reasons import ConfigReason
-from gitops_ctl.devices.yang.partial.entries import has_left
+from gitops_ctl.devices.yang.partial.entries import find_partial_entries, has_left
 from gitops_ctl.devices.yang.partial.losses import describe_losses, find_losses
+from gitops_ctl.devices.yang.partial.modes import CommandModes
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.model import Change, WordLoss
 from gitops_ctl.devices.yang.plan.overlay import find_trail
@@ -77,6 +79,7 @@ def forecast_partial_entries(
     except InvalidConfiguration:
         return PartialEntryForecast()  # the diff has the error
 
+    entries = _drop_completed(entries, before, after, new.profile.dialect.modes)
     device = _build_device(before)
     owned = compute_plan(before, device, Ownership()).ownership
     if losses := find_losses(compute_plan(after, device, owned), entries):
@@ -85,6 +88,24 @@ def forecast_partial_entries(
     return PartialEntryForecast(
         notes=[_describe_removal(entry, before) for entry in removed if not has_left(entry, before)]
     )
+
+
+def _drop_completed(
+    entries: Sequence[PartialEntry], before: DesiredConfig, after: DesiredConfig, modes: CommandModes
+) -> list[PartialEntry]:
+    """Return the entries without those that get all their missing words, so that none can be lost."""
+
+    def identify(entry: PartialEntry) -> tuple[object, ...]:
+        return (
+            entry.path,
+            entry.content,
+            frozenset(word.partition(" ")[0] for word in re.split(", | and ", entry.words)),
+        )
+
+    # A device with the new data would show these entries to the old data.
+    device = compute_plan(before, _build_device(after), Ownership()).observed
+    completed = set(map(identify, find_partial_entries(before, device, Ownership(), modes)))
+    return [entry for entry in entries if identify(entry) not in completed]
 
 
 def _build_device(desired: ConfigNode) -> ConfigNode:

@@ -10,6 +10,7 @@
 .*vrf.*: *vrf
 
 aaa.(accounting.commands.groups|authorization.commands.methods): {aaa.tacacs_groups.name: sample}
+aaa.radius.attributes.access_request_include: {.number: 25}
 aaa.radius.attributes.attribute_31_parameters.*: {aaa.radius.attributes.number: 31}
 aaa.radius.attributes.attribute_31_parameters.id_send_\w+: {.calling_station_id: send}
 
