@@ -112,6 +112,13 @@ NODE_PAIRS: Final = (
     NodePair("inside/source/list", "inside/source/list-interface/list"),
     NodePair("source/list/interface/overload", "source/list-interface/list/interface/overload-new"),
     NodePair("enrollment/url", "enrollment/enrollment-method/url"),
+    NodePair("standby/redirects", "standby/redirects-config/redirects"),
+    NodePair("http-url/cert", "http-url/cert-leaf"),
+    *(
+        NodePair(f"traps/{protocol}/{trap}", f"traps/{protocol}-config/{trap}/enable")
+        for protocol in ("ospf", "ospfv3")
+        for trap in ("errors", "lsa", "retransmit", "state-change")
+    ),
     NodePair("config/hidekeys", "config/hidekeys-new"),
     NodePair("ssh/logging/events", "ssh/logging/events-enable"),
     NodePair("pathcost/method", "pathcost/method/long-short"),

@@ -112,6 +112,7 @@ system:
     secure_server: ~ip http secure-server
     access_class: ip http access-class | {.}
     access_class_ipv4: ip http access-class ipv4 | {.}
+    session_idle_timeout: ip http session-idle-timeout | {.}
     timeout_policy: {$command: "ip http timeout-policy | idle {idle} life {life} requests {requests}"}
     authentication_local: ip http authentication local
     authentication_aaa: ip http authentication aaa

@@ -32,5 +32,6 @@ snmp_server:
        mac-notification change, mac-notification move, mac-notification threshold, memory bufferpeak, mpls ldp, mpls rfc traffic-eng, mpls vpn, msdp,
        pim neighbor-change, pim rp-mapping-change, pim invalid-pim-message, pki, port-security, power-ethernet police, rep, rf, smart-license,
        stackwise, stpx inconsistency, stpx loop-inconsistency, stpx root-inconsistency, syslog, transceiver all, tty, udld link-fail-rpt,
-       udld status-change, vlan-membership, vlancreate, vlandelete, vrrp, vtp]
+       udld status-change, vlan-membership, vlancreate, vlandelete, vrrp, vtp, atm subif, c3g, diameter]
+    lte: snmp-server enable traps LTE
   hosts: {$command: "snmp-server host {ip} [vrf {vrf}] {informs?} {traps?} [version {version}] [{security_level}] [[{encryption}] {community}][{user}]"}

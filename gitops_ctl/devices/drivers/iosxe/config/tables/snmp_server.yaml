@@ -267,3 +267,7 @@ traps:
   entity_qfp_throughput_notif: entity-qfp/throughput-notif
   entity_sensor: entity-sensor
   entity_state: entity-state
+  +atm_subif: atm/subif
+  +c3g: c3g
+  +diameter: diameter
+  +lte: LTE

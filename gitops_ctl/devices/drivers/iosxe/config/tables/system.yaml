@@ -144,6 +144,7 @@ http:
   +access_class_ipv4:
     - {$to: access-class-group/ipv4/ipv4-access-list-number, $when: '.~^\d+$'}
     - {$to: access-class-group/ipv4/word, $when: '.!~^\d+$'}
+  +session_idle_timeout: session-idle-timeout
   +timeout_policy:
     $at: timeout-policy
     idle: idle
