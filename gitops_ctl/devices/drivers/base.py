@@ -149,6 +149,9 @@ class CommandLister(Protocol):
         Sections that are the same in `unlike` may be left out. Lines that only have a default of `defaults` are.
         """
 
+    def is_implied(self, command: str, lines: str) -> bool:
+        """Return True if a configuration with these lines of `list_lines` has a command by default."""
+
     def digest_listing_rules(self) -> str:
         """Return a text that changes whenever the same configuration could get another listing."""
 

@@ -16,6 +16,7 @@ from gitops_ctl.devices.config.history.repository import MIN_FREE_BYTES, History
 from gitops_ctl.devices.config.history.search_index import NOT_LISTED, DeviceIndex, IndexFiles, build_index
 from gitops_ctl.devices.config.history.search_text import SearchText
 from gitops_ctl.devices.config.history.states import StoredState, find_lister
+from gitops_ctl.devices.drivers.base import CommandLister
 
 log = structlog.get_logger(__name__)
 
@@ -29,6 +30,7 @@ class SearchedEntry:
     device: NamespacedName
     stored: str
     index: DeviceIndex | None = None
+    lister: CommandLister | None = None
     is_pending: bool = False
 
     @property
@@ -70,6 +72,11 @@ class SearchResults:
         self._counts[entry.device] = len(values) + len(commands)
         if values or commands:
             self._matches += islice(_list_matches(entry, values, commands), self._limit - len(self._matches))
+        elif entry.lister and entry.lister.is_implied(self._text.line, entry.stored):
+            # Only for the whole line. Otherwise `aaa new-model` would find each device that lacks it.
+            self._counts[entry.device] = 1
+            if len(self._matches) < self._limit:
+                self._matches.append(LineMatch(entry.device, self._text.line))
 
     def build_answer(self, gaps: Iterable[HistoryGap]) -> HistoryAnswer:
         count = sum(self._counts.values())
@@ -132,7 +139,7 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
     indexes = IndexFiles(files.path)
     version = f"{tip} {len(stored)} {lister.digest_listing_rules()}"
     if index := indexes.read(device, version):
-        return SearchedEntry(device, stored, index)
+        return SearchedEntry(device, stored, index, lister)
     if not may_build():
         return SearchedEntry(device, stored, is_pending=True)
 
@@ -149,4 +156,4 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
         indexes.write(device, version, index)
     if branches.read_tip(files, device) != tip:
         indexes.delete(device)  # a secret in it may have been masked meanwhile
-    return SearchedEntry(device, stored, index)
+    return SearchedEntry(device, stored, index, lister)

@@ -15,6 +15,7 @@ class SearchText:
 
     def __init__(self, text: str) -> None:
         words = text.lower().split()
+        self.line = " ".join(words)
         pieces = (piece for word in words for part in _BEFORE_NUMBER.split(word) for piece in part.split("-"))
         self._pieces = sorted(dict.fromkeys(pieces), key=len, reverse=True)
 

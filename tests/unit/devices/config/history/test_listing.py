@@ -139,6 +139,12 @@ def test_a_search_keeps_the_stored_lines_and_counts_those_without_a_command(repo
     assert (answer.match_count, answer.merged_count, answer.line_count, answer.without_command) == (2, 1, 9, 1)
 
 
+def test_a_default_that_is_not_reported_is_found_only_by_its_whole_line(tmp_path):
+    repository = record(tmp_path, "<service><password-encryption/></service>")
+    assert search(repository, "no aaa new-model") == ["no aaa new-model"]
+    assert search(repository, "aaa new-model") == search(repository, "no service password-encryption") == []
+
+
 def test_a_setting_in_an_older_node_is_found_once(tmp_path):
     repository = record(tmp_path, ports(ACCESS), "16.12")
     assert search(repository, "switchport mode access") == [PORT, " switchport mode access"]

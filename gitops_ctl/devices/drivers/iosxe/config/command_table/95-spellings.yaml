@@ -15,3 +15,11 @@ $names:
 
 # The node of each of these commands also holds longer ones. A device has the short command only if the node is empty.
 $only_if_empty: [device-tracking, snmp-server enable traps, dot1x critical eapol]
+
+# Defaults that a running configuration can print, and NETCONF does not report. Each holds if no stored line starts as given.
+$implied:
+  no aaa new-model: aaa new-model
+  no service password-encryption: service password-encryption
+  aaa session-id common: aaa session-id
+  ip forward-protocol nd: ip forward-protocol
+  no service pad: service pad

@@ -43,6 +43,12 @@ def _spell_operands(text: str, operands: Mapping[str, Mapping[int, str]]) -> tup
     return " ".join(named), " ".join(numbered)
 
 
+def is_implied(command: str, lines: str) -> bool:
+    """Return True if a device with these stored lines has a command by default, without reporting it."""
+    start = load_command_table()["$implied"][0].get(command)
+    return start is not None and f"\n{start}" not in f"\n{lines}"
+
+
 def list_typed_lines(command: Command, text: str) -> tuple[str, ...]:
     """Return what to paste on a console for a command that is printed as `text`. Empty if that would not enter it."""
     is_quoted = not all(item.isprintable() for value in command.values for item in value.items)
