@@ -7,11 +7,13 @@ $interface_blocks:
     ip_mtu: ip mtu | {.}
     bandwidth: bandwidth | {.}
     ipv4: &ipv4
+      vrf_forwarding: ip vrf forwarding | {.}
       address: ip address | {.} {address_mask}
       address_dhcp: ip address | dhcp
       secondary_addresses: {$command: "ip address {address} {address_mask} secondary"}
       directed_broadcast: ip directed-broadcast
       policy_route_map: ip policy route-map | {.}
+      route_cache: ~ip route-cache
       tcp_adjust_mss: ip tcp adjust-mss | {.}
       virtual_reassembly: ip virtual-reassembly | {virtual_reassembly_in?in}
       unnumbered_interface_type: ip unnumbered | {.}{unnumbered_interface_id}
@@ -42,6 +44,7 @@ $interface_blocks:
       eigrp_autonomous_systems: {$line: "ipv6 eigrp {.}", $each: true}
       traffic_filter_in: ipv6 traffic-filter {.} in
       traffic_filter_out: ipv6 traffic-filter {.} out
+      ospf_process_id: ipv6 ospf {.} area {ospf_area}
       flow_monitors: {$command: "ipv6 flow monitor {name} {direction}"}
       pim: {pim: ~ipv6 pim, bfd: ipv6 pim bfd, bsr_border: ipv6 pim bsr border, dr_priority: "ipv6 pim dr-priority | {.}"}
     igmp: {version: "ip igmp version | {.}"}
@@ -52,6 +55,8 @@ $interface_blocks:
       authentication_key_chain: ip ospf authentication | key-chain {.}
       authentication_message_digest: ip ospf authentication | message-digest
       authentication_null: ip ospf authentication | null
+      authentication_key: ip ospf authentication-key | [{authentication_key_type}] {.}
+      bfd: ip ospf bfd
       message_digest_keys: {md5_auth_key: "ip ospf message-digest-key {id} || md5 [{md5_auth_type}] {.}"}
       network_type: ip ospf network | {.}
       cost: ip ospf cost | {.}
@@ -65,6 +70,9 @@ $interface_blocks:
     ospfv3:
       network_type: ospfv3 network | {.}
       cost: ospfv3 cost | {.}
+      process_ids:
+        ipv4_areas: {$line: "ospfv3 {id} ipv4 area {.}", $each: true}
+        ipv6_areas: {$line: "ospfv3 {id} ipv6 area {.}", $each: true}
       priority: ospfv3 priority | {.}
       dead_interval: ospfv3 dead-interval | {.}
       hello_interval: ospfv3 hello-interval | {.}
@@ -289,6 +297,7 @@ interfaces:
     $permanent: id!~\.
     <<: [*mop, *switched, *routed]
     media_type: media-type | {.}
+    crypto_map: crypto map | {.}
     speed: speed | {.}
     speed_nonegotiate: speed | nonegotiate
     duplex: duplex | {.}

@@ -34,6 +34,8 @@ $blocks:
     nat_inside: nat/inside
     nat_outside: nat/outside
     +policy_route_map: policy/route-map
+    +vrf_forwarding: vrf/forwarding/word
+    +route_cache: route-cache-conf/route-cache
     +tcp_adjust_mss: tcp/adjust-mss
     +directed_broadcast: directed-broadcast
     +virtual_reassembly: virtual-reassembly
@@ -63,6 +65,8 @@ $blocks:
       - {$to: "traffic-filter[direction=out]", $value: true}
     +dhcp_relay_destinations: {$items: "dhcp/relay/destination/address[ipv6-address={.}]"}
     +eigrp_autonomous_systems: {$items: "router-eigrp/eigrp[as-number={.}]"}
+    +ospf_process_id: {$to: ospf/process/id, $when: ospf_area}
+    +ospf_area: {$to: ospf/process/area, $when: ospf_process_id}
     flow_monitors: {$list: "flow/monitor-new[name={name}][direction={direction}]"}
     pim:
       pim: pim-conf/pim
@@ -135,6 +139,9 @@ $blocks:
       authentication_key_chain: authentication/key-chain
       authentication_message_digest: authentication/message-digest
       authentication_null: authentication/null
+      +authentication_key: {$to: authentication-key/auth-key, $secret: true}
+      +authentication_key_type: {$to: authentication-key/auth-type, $writeonly: true}
+      +bfd: bfd
       message_digest_keys:
         $list: message-digest-key[id={id}]
         md5_auth_key: {$to: md5/auth-key, $secret: true}
@@ -147,6 +154,10 @@ $blocks:
       $at: ospfv3
       network_type: network-type/{.:broadcast|non-broadcast|point-to-multipoint|point-to-point}
       cost: cost-config/value
+      +process_ids:
+        $list: process-id[id={id}]
+        ipv4_areas: {$items: "ipv4/area[id={.}]"}
+        ipv6_areas: {$items: "ipv6/area[id={.}]"}
       priority: priority
       dead_interval: dead-interval
       hello_interval: hello-interval
@@ -421,6 +432,7 @@ $blocks:
 
   ethernet: &ethernet
     media_type: media-type
+    +crypto_map: crypto/map/tag
     speed: ["speed/value-{.}", "speed/{.:auto}"]
     speed_nonegotiate: speed/nonegotiate
     +duplex: duplex

@@ -1,8 +1,10 @@
 """HSRP, port security, storm control and the other everyday commands of an interface, from import to removal."""
 
 import re
+from pathlib import Path
 
 import pytest
+import yaml
 from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
@@ -179,6 +181,7 @@ def test_a_learned_address_is_not_imported_compared_removed_or_undone():
     removed = [name for _, name in list_operations(plan_change(learned, build_data(), owned=data))]
     assert removed == ["access", "port-security-conf", "sticky"]
     assert plan_reverse(parse_native(build_secure_port()), parse_native(learned), None).children == []
+    assert CONFIG_DRIVER.compute_digest(learned, b"key") == CONFIG_DRIVER.compute_digest(build_secure_port(), b"key")
 
 
 def test_the_settings_of_port_security_in_17_3_do_not_turn_it_on():
@@ -296,6 +299,13 @@ def test_hsrp_on_the_management_interface_is_guarded_and_watched_for_its_hold_ti
 def test_check_finds_what_ios_refuses(settings, key, severity):
     found = IOS_XE.check_data(build_data(**{"ipv4": ADDRESS, **settings}), Profile("17.12", "C8000V"), ())
     assert {(item.pointer[-len(key) :], item.severity) for item in found} == {(key, severity)}
+
+
+def test_the_example_of_the_manual_is_valid():
+    page = (Path(__file__).parents[6] / "docs/reference/campus-ports.md").read_text()
+    data = yaml.safe_load(page.split("```")[1].removeprefix("yaml")) | {"vlan": {"vlans": [{"id": 10}]}}
+    assert list(IOS_XE.check_data(data, PROFILE, ())) == []
+    assert import_data(render_native(data))["interfaces"]["ethernets"] == data["interfaces"]["ethernets"]
 
 
 def test_keys_that_the_terraform_module_lacks_are_marked():
