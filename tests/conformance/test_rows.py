@@ -24,6 +24,7 @@ def test_every_listed_row_belongs_to_a_table():
     assert keys <= set(TABLES.keys)
 
 
+@pytest.mark.timeout(1200)  # the table of interfaces has thousands of cases
 @pytest.mark.parametrize("key", TABLES.keys)
 def test_table(key, libyang, running_server, counts):
     cases = generate_cases(key, find_prerequisites, JUDGED_PROFILE)

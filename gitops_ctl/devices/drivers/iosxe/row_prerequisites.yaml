@@ -72,6 +72,14 @@ interfaces.ethernets.subinterfaces.ipv4.secondary_addresses.*:
 interfaces.port_channels.subinterfaces.ipv4.secondary_addresses.*:
   {interfaces.port_channels.subinterfaces.encapsulation_dot1q_vlan_id: 10}
 interfaces.*.port_security_maximum_vlan_\w+: {.mode: access, .voice_vlan: 20}
+interfaces.*.eigrp\..*: {routing.eigrp_processes.autonomous_system: 10}
+interfaces.*.ipv6.ospf_\w+: {.ospf_process_id: 10, routing.ospfv3_processes.process_id: 10}
+interfaces.*.ospfv3.process_ids.\w+:
+  routing.ospfv3_processes.process_id: 10
+  routing.ospfv3_processes.address_family_ipv4.router_id: 192.0.2.1
+  routing.ospfv3_processes.address_family_ipv6.router_id: 192.0.2.1
+interfaces.*.vrrp_v3.tracks: {.tracks.decrement: 10}
+interfaces.*.spanning_tree.(vlans.)?port_priority: {.port_priority: 16}
 interfaces.nves.vnis.\w+: {..host_reachability_protocol_bgp: true}
 
 ipv6_dhcp_pools.\w+.preferred_lifetime: {.valid_lifetime: 1000, .preferred_lifetime: 100}

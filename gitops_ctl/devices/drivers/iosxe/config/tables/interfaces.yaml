@@ -315,17 +315,21 @@ $blocks:
         - port-security-config/port-security/maximum-address-config/maximum/maximum
         - port-security-config/port-security/maxcount[max-addresses={.}]
     +port_security_maximum_vlan_access:
-      - $first:
+      - $when: mode
+        $first:
           - port-security-config/port-security/maximum-address-config/maximum-vlan-access/maximum
           - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]/vlan", $value: access}
-      - $first:
+      - $when: mode
+        $first:
           - {$to: port-security-config/port-security/maximum-address-config/maximum-vlan-access/vlan, $value: access}
           - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $value: true}
     +port_security_maximum_vlan_voice:
-      - $first:
+      - $when: mode
+        $first:
           - port-security-config/port-security/maximum-address-config/maximum-vlan-voice/maximum
           - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]/vlan", $value: voice}
-      - $first:
+      - $when: mode
+        $first:
           - {$to: port-security-config/port-security/maximum-address-config/maximum-vlan-voice/vlan, $value: voice}
           - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $value: true}
 

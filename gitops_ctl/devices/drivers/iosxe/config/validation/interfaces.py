@@ -18,10 +18,11 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 _MAX_GROUP_OF_VERSION_1: Final = 255
 _WITH_ONE_LIST_OF_MAXIMUMS: Final = ("17.9", "17.12")
 _MILLISECONDS: Final = 1000
+_PORT_PRIORITY_STEP: Final = 16
 
 
 def check_interfaces(configuration: JsonObject, profile: DeviceProfile) -> Iterator[ObjectDiagnostic]:
-    """Yield the errors and warnings about HSRP, VRRPv3, secondary addresses, port security and storm control."""
+    """Yield the errors and warnings of all managed interfaces. The data must have passed the mapping tables."""
     interfaces = get_object(configuration, "interfaces")
     for kind in interfaces:
         for pointer, interface in _list_items(interfaces, kind, "/interfaces"):
@@ -45,7 +46,9 @@ def _check_interface(interface: JsonObject, pointer: str, profile: DeviceProfile
         yield from _check_hsrp(interface, f"{pointer}/hsrp")
     if "vrrp_v3" in interface:
         for place, group in _list_items(interface, "vrrp_v3", pointer):
-            yield from _check_virtual_address(interface, group, place, may_be_own=True)
+            yield from _check_vrrp_group(interface, group, place)
+    if "spanning_tree" in interface:
+        yield from _check_port_priority(get_object(interface, "spanning_tree"), f"{pointer}/spanning_tree")
     if "subinterfaces" in interface:
         for place, subinterface in _list_items(interface, "subinterfaces", pointer):
             yield from _check_interface(subinterface, place, profile)
@@ -93,6 +96,16 @@ def _check_port_security(switchport: JsonObject, pointer: str, profile: DevicePr
             yield _report(place, problem, f"remove {key}; the maximum of the port limits that VLAN too")
 
 
+def _check_port_priority(settings: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:
+    priority = _read_number(settings.get("port_priority"))
+    if rest := priority % _PORT_PRIORITY_STEP:
+        problem = f"{priority} is no multiple of {_PORT_PRIORITY_STEP}"
+        yield _report(f"{pointer}/port_priority", problem, f"write {priority - rest}")
+    if "vlans" in settings:
+        for place, vlan in _list_items(settings, "vlans", pointer):
+            yield from _check_port_priority(vlan, place)
+
+
 def _check_secondaries(ipv4: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:
     for place, secondary in _list_items(ipv4, "secondary_addresses", pointer):
         if "address" not in ipv4:
@@ -113,6 +126,13 @@ def _check_hsrp(interface: JsonObject, pointer: str) -> Iterator[ObjectDiagnosti
             yield _report(place, "has both IPv4 and IPv6 addresses", "use one group for each", "warning")
         yield from _check_timers(group, place)
         yield from _check_virtual_address(interface, group, place, may_be_own=False)
+
+
+def _check_vrrp_group(interface: JsonObject, group: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:
+    yield from _check_virtual_address(interface, group, pointer, may_be_own=True)
+    for place, track in _list_items(group, "tracks", pointer):
+        if not (track.get("decrement") or track.get("shutdown")):
+            yield _report(place, "needs an action", "add decrement, or shutdown: true")
 
 
 def _check_timers(group: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:

@@ -68,6 +68,12 @@ TARGETS: Final = (
         ("access_lists.ipv6.name",),
         r"ipv6_access_classes\.access_list|ipv6\.(traffic_filter|access_group)_(in|out)",
     ),
+    ReferenceTarget("crypto map", ("crypto.maps.name",), r"crypto_map"),
+    ReferenceTarget(
+        "EIGRP autonomous system",
+        ("routing.eigrp_processes.autonomous_system", "routing.eigrp_processes.vrfs.autonomous_system"),
+        r"interfaces\.[\w.]+\.eigrp\.autonomous_system",
+    ),
     ReferenceTarget("NAT pool", ("nat.pools.name",), r"inside_source_\w+\.pools\.name"),
     ReferenceTarget("transform set", ("crypto.ipsec_transform_sets.name",), r"maps\.set_transform_set", ("default",)),
     ReferenceTarget("route map", ("route_maps.name",), r"(\w+_)?route_map|leak_map|\w+\.route_maps\.(route_map_)?name"),

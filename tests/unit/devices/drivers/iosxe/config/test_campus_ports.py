@@ -156,12 +156,6 @@ def test_an_imported_entry_leaves_with_its_only_key(settings, entry):
     assert ("remove", *entry) in list_operations(plan)
 
 
-def test_an_access_vlan_without_a_mode_is_imported_without_the_platform():
-    native = render_native(build_data(switchport={"mode": "access", "access_vlan": 5}))
-    etree.strip_elements(native, "{*}mode")
-    assert import_data(native, Profile("17.15")) == build_data(switchport={"mode": "dynamic-auto", "access_vlan": 5})
-
-
 def test_a_helper_address_leaves_both_nodes_of_26_1():
     profile = Profile("26.1", "C9000")
     entries = "".join(f"<helper-address><address>192.0.2.{n}</address></helper-address>" for n in (1, 2))
@@ -275,6 +269,8 @@ def test_hsrp_on_the_management_interface_is_guarded_and_watched_for_its_hold_ti
     [
         ({"hsrp": build_hsrp(ip_primary_address="192.0.2.2")}, "ip_primary_address", "error"),
         ({"hsrp": build_hsrp(ip_primary_address="203.0.113.1")}, "ip_primary_address", "warning"),
+        ({"spanning_tree": {"port_priority": 10}}, "port_priority", "error"),
+        ({"eigrp": [{"autonomous_system": 1, "hold_time": 6}]}, "autonomous_system", "warning"),
         ({"hsrp": build_hsrp(group_id=300)}, "groups/0", "warning"),
         ({"hsrp": build_hsrp(timers_hello_interval=1)}, "timers_hello_interval", "error"),
         ({"hsrp": build_hsrp(tracks=[{"object_id": 1}])}, "object_id", "warning"),
@@ -304,6 +300,7 @@ def test_check_finds_what_ios_refuses(settings, key, severity):
 def test_the_example_of_the_manual_is_valid():
     page = (Path(__file__).parents[6] / "docs/reference/campus-ports.md").read_text()
     data = yaml.safe_load(page.split("```")[1].removeprefix("yaml")) | {"vlan": {"vlans": [{"id": 10}]}}
+    data["routing"] = {"eigrp_processes": [{"autonomous_system": 100}]}
     assert list(IOS_XE.check_data(data, PROFILE, ())) == []
     assert import_data(render_native(data))["interfaces"]["ethernets"] == data["interfaces"]["ethernets"]
 

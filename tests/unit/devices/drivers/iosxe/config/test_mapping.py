@@ -119,12 +119,12 @@ def test_import_gives_back_the_data_and_lists_the_rest():
     assert (result.secret_pointers, result.unmapped) == (("/aaa/usernames/0/secret",), ("/unknown",))
 
 
-def test_import_writes_no_value_that_has_no_effect():
+def test_import_states_the_default_without_which_a_value_has_no_effect():
     native = build_xml(render_configuration(port(switchport={"mode": "access", "access_vlan": 10})))
     etree.strip_elements(native, "{*}mode")
     result = import_configuration(parse_native(native))
-    assert result.configuration == port()
-    assert [path.endswith("/access/vlan/vlan") for path in result.unmapped] == [True]
+    assert result.configuration == port(switchport={"mode": "dynamic-auto", "access_vlan": 10})
+    assert result.unmapped == ()
 
 
 def test_rendering_leaves_the_garbage_collector_on():
