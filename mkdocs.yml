@@ -69,6 +69,7 @@ nav:
       - explanation/device-transactions.md
       - Network as Code: reference/network-as-code.md
       - reference/configuration-keys.md
+      - reference/campus-ports.md
       - reference/iosxr-keys.md
       - reference/template-functions.md
       - Device lists: reference/device-lists.md
