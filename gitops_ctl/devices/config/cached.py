@@ -105,6 +105,7 @@ def _read_state(config: IOSXEConfig, same_spec: ConfigState | None) -> ConfigSta
         undo=undo if undo is not None and undo.generation == generation else None,
         changed_at=_find_change_time(writes, generation) if mode == "undo-fleet" and not group else "",
         applied_commit=status.last_applied_commit or "",
+        missed_specs=_count_missed_specs(status, generation),
         is_checked=mode in ("undo", "undo-fleet"),
         lacks_timer=status.transaction_mode in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(status.attempt),
@@ -120,6 +121,11 @@ def _digest_content(spec: JsonObject) -> str:
     The status of a halted rollout stores this digest, so it is made from the plain JSON.
     """
     return digest([spec.get(name) or None for name in ("source", "cli", "secretRefs")])
+
+
+def _count_missed_specs(status: IOSXEConfigStatus, generation: int) -> int:
+    finished = status.outcome.generation if status.outcome else 0
+    return max(0, generation - 1 - (finished or 0))
 
 
 def _wants_slot(status: IOSXEConfigStatus, generation: int) -> bool:

@@ -137,6 +137,7 @@ class ConfigState:
         changed_at: when the current generation was written, if `checks.mode` is `undo-fleet` and it has no group.
         is_checked: `checks.mode` is `undo` or `undo-fleet`.
         applied_commit: of the last spec that the device has had.
+        missed_specs: how many specs in a row were replaced before they had an outcome.
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         wants_slot: the worker is waiting for a slot, or is about to use one.
@@ -164,6 +165,7 @@ class ConfigState:
     changed_at: str = ""
     is_checked: bool = False
     applied_commit: str = ""
+    missed_specs: int = 0
     lacks_timer: bool = False
     is_writing: bool = False
     wants_slot: bool = False

@@ -380,7 +380,10 @@ class _GrantPlanner:
 
     def _rank(self, config: ConfigState) -> tuple[object, ...]:
         """Return the sort key of a queued change: those whose commit still needs a canary, then the least critical."""
-        return self._waves.is_proven(config), *self._slots.rank(config)
+        if not self._waves.is_proven(config):
+            return False, *self._slots.rank(config)
+        # If commits come faster than they are rolled out, each would otherwise reach only the same first devices.
+        return True, *self._slots.rank(config, missed_specs=config.missed_specs)
 
     def _admit(self, config: ConfigState) -> GrantDecision:
         """Give a write slot to a new change and return that decision, or one to wait for the canary or a free slot."""

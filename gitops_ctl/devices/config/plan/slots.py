@@ -88,16 +88,20 @@ class SlotTable:
             self.occupy(member)
         return ""
 
-    def rank(self, config: ConfigState) -> Rank:
+    def rank(self, config: ConfigState, *, missed_specs: int = 0) -> Rank:
         """Return a sort key that puts the least critical device first.
 
         Unprotected devices come first, then those in fewer risk groups, then, with `devicesAtOnce`, fewer neighbors.
+        Among equals, more `missed_specs` come first.
         """
         policy, labels = self._fleet.policy, self._get_device(config).labels
         is_protected = policy is not None and bool(get_protection(policy, labels))
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
-        place = rank_by_cabling(self._pacer.cabling, config.device) if config.key in self._fleet.paces else ()
-        return is_protected, risk_groups, place
+        if config.key not in self._fleet.paces:
+            return is_protected, risk_groups, ((), -missed_specs)
+
+        *place, name = rank_by_cabling(self._pacer.cabling, config.device)
+        return is_protected, risk_groups, (tuple(place), -missed_specs, name)
 
     def _get_device(self, config: ConfigState) -> DeviceState:
         return self._fleet.devices.get(config.device) or DeviceState()

@@ -3,6 +3,7 @@
 import pytest
 
 from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent, PlanBlocker
+from gitops_ctl.devices.config.model import Pace
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT
 from tests.support.devices.config.configs import an_outcome
 from tests.support.devices.config.fleet import DIGEST, FIRST, OTHER_DIGEST, SECOND, Fleet, a_plan, a_policy, key
@@ -22,6 +23,34 @@ def test_one_device_goes_first_and_the_others_follow_its_success():
     fleet.report("a", "Applied")
     assert fleet.reconcile() == ["Completed", "Admitted", "Admitted"]
     assert {fleet.grant(name).state for name in "abc"} == {"Granted"}
+
+
+@pytest.mark.parametrize("pace", [None, Pace(key("main"), 1)])
+def test_commits_that_overtake_each_other_reach_all_devices_behind_the_same_canary(pace):
+    fleet = Fleet("abcd", a_policy(fleet=1))
+    fleet.pace = pace
+    applied = dict.fromkeys("abcd", 1)
+    order = ""
+    for generation in range(2, 6):
+        for name, finished in applied.items():
+            outcome = {"generation": finished, "result": "Applied", "at": "2026-02-01T00:00:00Z"}
+            fleet.observe(name, generation=generation, outcome=outcome)
+            fleet.set(name, device=key(name), plan=a_plan(generation))
+            fleet.declare(name, commit=str(generation) * 40)
+
+        for reason in ("Canary", "Admitted"):
+            name = "abcd"[fleet.reconcile().index(reason)]
+            fleet.report(name, "Applied")
+            applied[name] = generation
+            order += name
+    assert order == "abacadab"
+
+
+def test_a_device_that_has_missed_commits_stays_behind_less_critical_ones():
+    fleet = Fleet(fleet_policy=a_policy(fleet=1))
+    fleet.add("a", role="voice", missed_specs=5)
+    fleet.add("b")
+    assert after_canary(fleet) == ["BudgetExhausted", "Admitted"]
 
 
 def test_a_second_reconcile_of_the_same_status_writes_nothing():
