@@ -12,7 +12,7 @@ import socket
 import time
 import uuid
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -28,7 +28,7 @@ from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.server.replacements import read_replacements
 from tests.support.api.talos import a_cluster
 from tests.support.app.notify.endpoints import Receiver, write_settings
-from tests.support.cluster.server import NAMESPACE, run_server
+from tests.support.cluster.server import NAMESPACE, Server, run_server
 from tests.support.cluster.unattended import (
     WATCHDOG_S,
     Author,
@@ -121,68 +121,71 @@ class Soak:
         lasting = [item for item in self.list_trouble(ended=False) if item["fingerprint"] not in ended]
         return any(item["message"].startswith(process) for item in lasting)
 
-    def strike(self, name: str, number: signal.Signals) -> None:
-        self.wait_until_started(name)
-        pid = self.get_pid(name)
-        assert pid
-        os.kill(pid, number)
-        self.wait(f"{name} is replaced after {number.name}", lambda: self.get_pid(name) not in (0, pid))
+    def strike(self, names: Sequence[str], number: signal.Signals) -> None:
+        """Send a signal to running processes, and wait until their successors run."""
+        pids = {name: self.get_pid(name) for name in names}
+        assert all(pids.values()), pids
+        for pid in pids.values():
+            os.kill(pid, number)
+
+        self.wait(f"{number.name} is over", lambda: all(self.get_pid(name) not in (0, pids[name]) for name in names))
+        for name in names:
+            self.wait_until_started(name)
 
 
-def freeze_and_kill(name: str, soak: Soak) -> None:
+def freeze_and_kill(names: Sequence[str], soak: Soak) -> None:
     # A process that an earlier fault has ended is not announced again until it has stayed well.
-    soak.wait(f"{name} has no open incident", lambda: not soak.has_open_incident(name))
+    soak.wait("no incident is open", lambda: not any(map(soak.has_open_incident, names)))
     soak.earlier_starts = len(soak.list_trouble(ended=False))
+    for name in names:
+        soak.wait_until_started(name)
 
-    soak.frozen.append(name)
-    soak.strike(name, signal.SIGSTOP)
-    soak.wait_until_announced("ProcessReplaced", name)
-    soak.strike(name, signal.SIGKILL)
-    soak.wait_until_started(name)
+    soak.frozen += names
+    soak.strike(names, signal.SIGSTOP)
+    for name in names:
+        soak.wait_until_announced("ProcessReplaced", name)
+
+    soak.strike(names, signal.SIGKILL)
     soak.wait_until_saved()
-    assert len(soak.list_starts("ProcessReplaced", name)) == 1
+    for name in names:
+        assert len(soak.list_starts("ProcessReplaced", name)) == 1
 
 
-def fail_controller_worker(soak: Soak) -> None:
-    start_controller_worker(soak.site.server)
-    freeze_and_kill(CONTROLLER_WORKER, soak)
-    soak.site.server.run_kubectl("delete", "networkcontrollers", "--all")
+def fail_on_demand_processes(soak: Soak) -> None:
+    """These run only while they have work. None needs another, so they fail together."""
+    server = soak.site.server
+    start_controller_worker(server)
+    start_cluster_worker(server)
+    start_node_worker(soak)
+    server.run_kubectl("run", "waits", "--image=none", '--overrides={"spec": {"nodeSelector": {"no": "node"}}}')
+
+    freeze_and_kill([CONTROLLER_WORKER, f"worker-cluster-{NAMESPACE}", "worker-node", "kube-scheduler"], soak)
+
+    server.run_kubectl("delete", "pod", "waits")
+    server.run_kubectl("delete", "networkcontrollers,talosclusters", "--all", "--wait=false")
+    with soak.author.lock:
+        server.run("upgrade", "--cancel", "--yes", "--timeout=600")
 
 
-def fail_node_worker(soak: Soak) -> None:
-    """It runs only while a rollout is unfinished. This one fails its checks, because the switch has no SCP."""
+def start_node_worker(soak: Soak) -> None:
+    """Request a rollout. It fails its checks, because the switch has no SCP, and so stays unfinished."""
     server = soak.site.server
     image = write_image(server.home, "17.18.03.0.1.1")
     server.run("server", "add-image", str(image.path), "--directory", str(server.directory.path))
     with soak.author.lock:
         server.run("upgrade", str(image.path), "sw0", "--plan-only", "--yes", "--timeout=600", code=1)
 
-    freeze_and_kill("worker-node", soak)
-    with soak.author.lock:
-        server.run("upgrade", "--cancel", "--yes", "--timeout=600")
 
-
-def fail_cluster_worker(soak: Soak) -> None:
-    """It runs only for a TalosCluster. This one has no machines."""
-    server = soak.site.server
+def start_cluster_worker(server: Server) -> None:
+    """Create a TalosCluster without machines."""
     file = server.home / "talosconfig"
     file.write_bytes(TalosPki(server.home / "talos").talosconfig())
     server.run_kubectl("create", "secret", "generic", "talosconfig", f"--from-file={file}")
     server.run_kubectl("label", "secret", "talosconfig", f"{LABEL_LOCAL_WORKER}=true")
+
     cluster = server.home / "cluster.json"
     cluster.write_text(json.dumps(a_cluster(namespace=NAMESPACE)))
     server.run_kubectl("create", "-f", str(cluster))
-
-    freeze_and_kill(f"worker-cluster-{NAMESPACE}", soak)
-    server.run_kubectl("delete", "talosclusters", "--all", "--timeout=300s")
-
-
-def fail_scheduler(soak: Soak) -> None:
-    """It runs only while a Pod waits for a Node."""
-    server = soak.site.server
-    server.run_kubectl("run", "waits", "--image=none", '--overrides={"spec": {"nodeSelector": {"no": "node"}}}')
-    freeze_and_kill("kube-scheduler", soak)
-    server.run_kubectl("delete", "pod", "waits")
 
 
 def fill_disk(soak: Soak) -> None:
@@ -250,11 +253,8 @@ def list_outcomes(soak: Soak) -> dict[str, str]:
 # A process comes before those whose failure also ends it. The faults that end none come last, so that a leak can grow.
 PROCESSES = ("worker-network", "manager", "kube-controller-manager", "kube-apiserver", "etcd", "supervisor")
 FAULTS = {
-    "worker-node": fail_node_worker,
-    "worker-cluster": fail_cluster_worker,
-    "worker-controller": fail_controller_worker,
-    "kube-scheduler": fail_scheduler,
-    **{name: partial(freeze_and_kill, name) for name in PROCESSES},
+    "on-demand": fail_on_demand_processes,
+    **{name: partial(freeze_and_kill, [name]) for name in PROCESSES},
     "disk": fill_disk,
     "site": cut_off_site,
     "git": remove_git,
