@@ -5,6 +5,7 @@ works in a cluster. If it exits, it is restarted as a kubelet would do; the cont
 """
 
 import sys
+from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
@@ -14,6 +15,7 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.system.process import SOLE_IDENTITY_VARIABLE
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.merge_patch import covers
@@ -26,6 +28,8 @@ from gitops_ctl.server.processes import (
 from gitops_ctl.server.state import SystemDirectory
 
 _COMPILED_KINDS: Final = ("CustomResourceDefinition", "ValidatingAdmissionPolicy")
+_SOLE_LEASE_S: Final = 40
+"""`restore` and `backup --move` wait this long for the manager to stop."""
 _DIGEST: Final = f"{GROUP}/manifest-digest"
 
 
@@ -70,6 +74,17 @@ def build_manager_process(directory: SystemDirectory, *, url: str, clock: Clock)
     groups = ("system:serviceaccounts", f"system:serviceaccounts:{SYSTEM_NAMESPACE}", "system:authenticated")
     kubeconfig = issue_kubeconfig(directory, "manager", server=url, user=account, groups=groups, clock=clock)
     return build_manager_spec(directory, kubeconfig)
+
+
+def make_sole_manager(spec: ProcessSpec) -> ProcessSpec:
+    """Return the spec for a control plane that has no other manager, and shares the machine with this one.
+
+    A busy machine delays the renewal of the Lease, and a restart would only add load. So the Lease lasts longer. The
+    next run has the same identity, and need not wait for its end.
+    """
+    # A renewal keeps the stored duration, so another duration needs another identity.
+    environment = {**spec.environment, SOLE_IDENTITY_VARIABLE: f"local-manager/{_SOLE_LEASE_S}s"}
+    return replace(spec, argv=(*spec.argv, f"--lease-duration={_SOLE_LEASE_S}"), environment=environment)
 
 
 def build_manager_spec(directory: SystemDirectory, kubeconfig: Path) -> ProcessSpec:

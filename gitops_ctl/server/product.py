@@ -11,7 +11,7 @@ from gitops_ctl.devices.nodes.workers.plan import Plane
 from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.job import SupervisorJob
 from gitops_ctl.server.managed_topology import enable_topology, install_topology
-from gitops_ctl.server.manager import build_manager_process, install_product
+from gitops_ctl.server.manager import build_manager_process, install_product, make_sole_manager
 from gitops_ctl.server.network_controllers import enable_controllers, install_controllers
 from gitops_ctl.server.processes import ProcessExit, ProcessStatus, RestartingProcess
 from gitops_ctl.server.service.people import install_roles
@@ -32,7 +32,7 @@ class LocalProduct:
         self._workers: list[WorkerRunner | ClusterWorkerRunner] = [
             ClusterWorkerRunner(directory, url=url, clock=clock, log=log)
         ]
-        spec = build_manager_process(directory, url=url, clock=clock)
+        spec = make_sole_manager(build_manager_process(directory, url=url, clock=clock))
         spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
             history = [f"--history={job.history}"] if job.history else []

@@ -10,11 +10,17 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 
 START_AFTER_VARIABLE: Final = "GITOPS_CTL_START_AFTER"
+SOLE_IDENTITY_VARIABLE: Final = "GITOPS_CTL_SOLE_IDENTITY"
 _START_POLL_S: Final = 0.05
 
 
 def make_replica_identity(name: str | None) -> str:
-    """Return a name unique to this run of the process: `name`, or else host and PID, plus a random suffix."""
+    """Return a name unique to this run of the process: `name`, or else host and PID, plus a random suffix.
+
+    A supervisor that never lets two runs overlap gives all of them one name, in `SOLE_IDENTITY_VARIABLE`.
+    """
+    if identity := os.environ.get(SOLE_IDENTITY_VARIABLE):
+        return identity
     return f"{name or f'{socket.gethostname()}-{os.getpid()}'}/{secrets.token_hex(4)}"
 
 

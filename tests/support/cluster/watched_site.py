@@ -20,8 +20,8 @@ from tests.support.runner.processes import is_running, until
 
 DATA = "iosxe: {{global: {{configuration: {{vlan: {{vlans: [{{id: 30, name: {0}}}, {{id: 31, name: {0}}}]}}}}}}}}\n"
 CONTROLLER_WORKER = "campus-controller-worker"
-FULL_FOR_S = 25
-"""Longer than a Lease of the manager."""
+FULL_FOR_S = 35
+"""Longer than the manager runs without renewing its Lease."""
 
 
 class WatchedSwitch(SimulatedSwitch):
