@@ -13,9 +13,13 @@
   checks: [netconfd]
   reason: Two modules define a node of this name here. netconfd can hold only one, so its copy lacks this one.
 
-- rows: ['access_lists.\w+.entries.\w+.geo_group', 'access_lists.ipv6.entries.(source|destination).object_group']
+- rows: ['access_lists.\w+.entries.\w+.geo_group', 'access_lists.ipv6.entries.\w+.object_group']
   checks: [libyang, netconfd]
-  reason: It refers to an object group of countries or of IPv6 networks, which the data cannot define.
+  reason: It refers to an object group of countries or for IPv6, which the data cannot define.
+
+- rows: ['line.auxes.transport_input\w*']
+  checks: [netconfd]
+  reason: netconfd cannot load the augment that adds this node, and its copy has the node only below a vty.
 
 - rows: [zone_security.zones.protection]
   checks: [libyang, netconfd]

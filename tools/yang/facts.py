@@ -33,6 +33,8 @@ _UNSTATED_DEFAULTS = {
     ("switch", "mode/dynamic"): "auto",
 }
 """Values that a switch does not show, although its model has no default. By module, and by the end of the path."""
+_INHERITED_LEAVES = {("eigrp", "af-interface/passive-interface"), ("eigrp", "af-interface/shutdown")}
+"""An absent one has the value of `af-interface default`, and not the default of the model. So false must be sent."""
 
 
 class FactsBuilder:
@@ -127,6 +129,8 @@ class FactsBuilder:
     def correct_record(self, node: MergedNode, record: NodeRecord) -> NodeRecord:
         """Return what is stored for a node. A driver adds what its models say in other ways."""
         for end in (node.name, f"{(node.parent or node).name}/{node.name}"):
+            if (record.module, end) in _INHERITED_LEAVES:
+                return msgspec.structs.replace(record, default=None)
             if (default := _UNSTATED_DEFAULTS.get((record.module, end))) is not None:
                 return msgspec.structs.replace(record, default=default)
         return record

@@ -108,6 +108,7 @@ logging.source_interfaces_vrf: {.source_interfaces_vrf.interface_type: Loopback,
 msdp.passwords.*: {msdp.peers.host: sample, msdp.passwords.password: sample}
 msdp.vrfs.passwords.*: {msdp.vrfs.peers.host: sample, msdp.vrfs.passwords.password: sample}
 nat.inside_source_interfaces.interfaces.*: &loopback {interfaces.loopbacks.id: 10}
+nat.inside_source_static_ports.interface_id: {.interface_id: 10}
 nat.pools.end_address: {.start_address: 192.0.2.1}
 nat.\w+.reversible: {.route_map: sample}
 pim.*bsr_candidate_(priority|accept_rp_candidate): {.bsr_candidate_mask: 10, .bsr_candidate_priority: 10}
@@ -157,6 +158,10 @@ routing.bgp.bmp_servers.(address|port_number|activate): {.address: 192.0.2.1, .p
 routing.eigrp_processes.*: {routing.eigrp_processes.autonomous_system: 10}
 routing.eigrp_processes.vrfs.*: {routing.eigrp_processes.vrfs.autonomous_system: 20}
 routing.ipv6_eigrp_processes.*: {routing.ipv6_eigrp_processes.autonomous_system: 10}
+routing.*.stub.leak_map: {.connected: true}
+routing.isis_processes.passive_interfaces.*: *loopback
+routing.isis_processes.nsf_\w+: {.nets.tag: 49.0001.1920.0000.2001.00}
+routing.ospf_processes.timers_throttle_\w+.\w+: {.delay: 10, .min_delay: 100, .max_delay: 1000}
 routing.ipv6_static_routes.next_hops.*: *loopback
 routing.bgp.*.prefix_lists: {.prefix_lists.name: sample}
 routing.bgp.*.maximum_prefix_\w+: {.maximum_prefix: 10}

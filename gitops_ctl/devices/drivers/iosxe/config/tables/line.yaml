@@ -31,9 +31,6 @@ $blocks:
     +exec_prompt_timestamp: {$first: [exec-options/exec/prompt/timestamp, exec/prompt/timestamp]}
     +speed: speed
     +transport_preferred_protocol: transport/preferred/protocol
-    +transport_input_all: transport/input/all
-    +transport_input_none: transport/input/none
-    +transport_input: {$items: transport/input/input}
 
 $at: line
 consoles:
@@ -83,3 +80,6 @@ auxes:
   +login_local: login/local
   +privilege_level: privilege/level/number
   +session_timeout: session-timeout/session-timeout-value
+  +transport_input_all: transport/input/all
+  +transport_input_none: transport/input/none
+  +transport_input: {$items: transport/input/input}

@@ -152,6 +152,17 @@ def test_a_route_that_the_data_has_without_its_address_is_neither_changed_nor_cr
     assert "192.0.2.1" in loss.words
 
 
+def test_an_exception_from_the_passive_default_of_named_eigrp_is_written_and_removed():
+    process = (
+        "routing: {eigrp_processes: [{name: A, autonomous_system: 1,"
+        " af_interfaces: [{name: default, passive_interface: true}, {name: Vlan9, %s}]}]}"
+    )
+    active = process % "passive_interface: false"
+
+    assert list(list_edits(plan_edit(process % "", active).edit)) == ["merge passive-interface"]
+    assert list(list_edits(plan_edit(active, process % "").edit)) == ["remove passive-interface"]
+
+
 SPAN = "monitor_sessions: [{session_id: 1, %s}]"
 SOURCE = "source_interface: [{name: GigabitEthernet1/0/2}]"
 DESTINATION = "destination_interface: [{name: Gi1/0/2}]"
