@@ -110,6 +110,8 @@ class TableReader:
             node, bindings = cursor[-1], match_bindings
             if node in self._claimed and node.schema.kind in {"leaf", "leaf-list"}:
                 continue
+            if row.read == "never" or (row.read == "empty" and node.children):
+                continue
             text = node.keys[0] if node.schema.kind == "leaf-list" else node.value if node.schema.has_value else "true"
             if row.value is not None:
                 matched = _unify(row.value, text, node.schema, scopes, bindings)

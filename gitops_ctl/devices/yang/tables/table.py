@@ -39,6 +39,7 @@ _ROW_OPTIONS: Final = {
     "$secret",
     "$writeonly",
     "$multiline",
+    "$read",
     "$permanent",
 }
 _DECLARATION_OPTIONS: Final = {"$default", "$secret", "$ignore", "$unsupported"}
@@ -64,6 +65,7 @@ class TableRow:
     write_only: bool
     multiline: bool
     keep: bool
+    read: Literal["always", "never", "empty"]
     forms: tuple[PathTemplate, ...] = ()
 
     @property
@@ -204,6 +206,7 @@ class TableSet:
             write_only=options.get("$writeonly", False),
             multiline=options.get("$multiline", False),
             keep=options.get("$permanent") == "always",
+            read=options.get("$read", "always"),
         )
         is_structured = row.converter is not None and row.converter.schema is not None
         shape.kinds.add("converted" if is_structured else "values" if row.each else "value")

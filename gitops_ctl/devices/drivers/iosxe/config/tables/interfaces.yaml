@@ -59,10 +59,10 @@ $blocks:
     +unreachables: unreachables
     +traffic_filter_in:
       - traffic-filter[direction=in]/access-list
-      - {$to: "traffic-filter[direction=in]", $value: true}
+      - {$to: "traffic-filter[direction=in]", $value: true, $read: never}
     +traffic_filter_out:
       - traffic-filter[direction=out]/access-list
-      - {$to: "traffic-filter[direction=out]", $value: true}
+      - {$to: "traffic-filter[direction=out]", $value: true, $read: never}
     +dhcp_relay_destinations: {$items: "dhcp/relay/destination/address[ipv6-address={.}]"}
     +eigrp_autonomous_systems: {$items: "router-eigrp/eigrp[as-number={.}]"}
     +ospf_process_id: {$to: ospf/process/id, $when: ospf_area}
@@ -97,19 +97,19 @@ $blocks:
       $shared: true
       hello_interval:
         - hello-interval-eigrp/hello-interval[eigrp={autonomous_system}]/hello-interval-value
-        - {$to: "hello-interval-eigrp/hello-interval[eigrp={autonomous_system}]", $value: true}
+        - {$to: "hello-interval-eigrp/hello-interval[eigrp={autonomous_system}]", $value: true, $read: never}
       hold_time:
         - hold-time-eigrp/hold-time[eigrp={autonomous_system}]/hold-time-value
-        - {$to: "hold-time-eigrp/hold-time[eigrp={autonomous_system}]", $value: true}
+        - {$to: "hold-time-eigrp/hold-time[eigrp={autonomous_system}]", $value: true, $read: never}
       bandwidth_percent:
         - bandwidth-percent[eigrp={autonomous_system}]/bandwidth-percent
-        - {$to: "bandwidth-percent[eigrp={autonomous_system}]", $value: true}
+        - {$to: "bandwidth-percent[eigrp={autonomous_system}]", $value: true, $read: never}
       authentication_md5:
         - authentication-eigrp/authentication/mode[eigrp={autonomous_system}]/md5
         - authentication-eigrp/authentication/mode[eigrp={autonomous_system}]
       authentication_key_chain:
         - authentication-eigrp/authentication/key-chain[eigrp={autonomous_system}]/key-chain-name
-        - {$to: "authentication-eigrp/authentication/key-chain[eigrp={autonomous_system}]", $value: true}
+        - {$to: "authentication-eigrp/authentication/key-chain[eigrp={autonomous_system}]", $value: true, $read: never}
       summary_addresses:
         $list: summary-address/eigrp[as-number={^autonomous_system}][ip-address={prefix}][ip-mask={mask}]
         leak_route_map: leak-map
@@ -234,7 +234,7 @@ $blocks:
         name: name
         follow: follow
         mac_address: {$to: mac-address, $convert: dotted_mac}
-        ip_primary_address: [ip-config/address, {$to: ip-config, $value: true}]
+        ip_primary_address: [ip-config/address, {$to: ip-config, $value: true, $read: never}]
         ip_secondary_addresses:
           - $items: ip-config/secondary-address[address={.}]/secondary
           - $items: ip-config/secondary-address[address={.}]
@@ -313,7 +313,7 @@ $blocks:
     +port_security_maximum:
       $first:
         - port-security-config/port-security/maximum-address-config/maximum/maximum
-        - port-security-config/port-security/maxcount[max-addresses={.}]
+        - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $read: empty}
     +port_security_maximum_vlan_access:
       - $when: mode
         $first:
@@ -322,7 +322,7 @@ $blocks:
       - $when: mode
         $first:
           - {$to: port-security-config/port-security/maximum-address-config/maximum-vlan-access/vlan, $value: access}
-          - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $value: true}
+          - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $value: true, $read: never}
     +port_security_maximum_vlan_voice:
       - $when: mode
         $first:
@@ -331,7 +331,7 @@ $blocks:
       - $when: mode
         $first:
           - {$to: port-security-config/port-security/maximum-address-config/maximum-vlan-voice/vlan, $value: voice}
-          - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $value: true}
+          - {$to: "port-security-config/port-security/maxcount[max-addresses={.}]", $value: true, $read: never}
 
   switchport: &switchport
     $at: switchport-config/switchport

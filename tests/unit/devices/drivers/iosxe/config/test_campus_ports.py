@@ -18,7 +18,7 @@ from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.catalog import list_own_leaves
 from gitops_ctl.devices.yang.tables.engine import render_configuration
-from gitops_ctl.devices.yang.tables.importer import import_configuration
+from gitops_ctl.devices.yang.tables.importer import import_configuration, read_tables
 
 PROFILE = Profile("17.15", "C9000")
 ADDRESS = {"address": "192.0.2.2", "address_mask": "255.255.255.0"}
@@ -85,6 +85,7 @@ def list_operations(plan):
         {"switchport": SECURE | {"port_security_mac_addresses": ["0000.5e00.5301"]}},
         {"power_inline": {"mode": "auto", "max": 15400}, "storm_control": {"broadcast_level_threshold": "0.50"}},
         {"hsrp": build_hsrp(ip_primary_address="192.0.2.1", tracks=[{"object_id": 1, "decrement": 20}])},
+        {"hsrp": build_hsrp(ip_secondary_addresses=["192.0.2.1"])},
         {"vrrp_v3": [{"group_id": 1, "address_family": family, "priority": 110} for family in ("ipv4", "ipv6")]},
         {"eigrp": [{"autonomous_system": 1, "hello_interval": 2}, {"autonomous_system": 2, "hold_time": 6}]},
         {"ipv4": ADDRESS | {"secondary_addresses": [SECONDARY]}},
@@ -92,7 +93,10 @@ def list_operations(plan):
 )
 def test_what_is_rendered_is_imported_unchanged(settings, release):
     profile = Profile(release, "C9000")
-    assert import_data(render_native(build_data(**settings), profile), profile) == build_data(**settings)
+    native = render_native(build_data(**settings), profile)
+    assert import_data(native, profile) == build_data(**settings)
+    # The history and `search` read the tables without the import's validation.
+    assert read_tables(parse_native(native, None, profile), IOS_XE) == build_data(**settings)
 
 
 @pytest.mark.parametrize(
