@@ -2,13 +2,16 @@
 
 import io
 import json
+import shlex
 import textwrap
+from pathlib import Path
 
 import pytest
 import yaml
 
 from gitops_ctl.devices.drivers.iosxe.config.lookup.block import look_up_commands
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
+from tests.support.devices.config.engine import validate_configuration
 from tests.support.devices.config.nac_checkout import NacCheckout
 
 PORT = "interface GigabitEthernet1/0/5"
@@ -75,6 +78,10 @@ def test_a_command_gives_its_data(text, data):
         ),
         (f"{PORT}\n switchport trunk allowed vlan all", [PORT, " switchport", " switchport trunk allowed vlan all"]),
         ("policy-map A\n class B\n  priority level 1", ["policy-map A", " class B", "  priority level 1"]),
+        (
+            "monitor session 1 source interface Gi1/0/1 - 2 , Gi1/0/5 rx",
+            [f"monitor session 1 source interface GigabitEthernet1/0/{port} rx" for port in (1, 2, 5)],
+        ),
         ("hostname a\nhostname b", ["hostname b"]),
         (f"{PORT}\n description a\n no description\n bandwidth 1000", [PORT, " bandwidth 1000"]),
         (
@@ -175,6 +182,25 @@ def test_the_output_for_stdin_passes_check_as_it_is_printed(checkout, monkeypatc
 def test_commands_are_told_from_reasons_and_codes(checkout, arguments, kind, code):
     done = checkout.run("explain", *arguments, "-o", "json")
     assert (json.loads(done.out)["kind"], done.code) == (kind, code)
+
+
+@pytest.mark.parametrize(("operator", "key"), [("eq", "additional_equal_ports"), ("neq", "additional_not_equal_ports")])
+def test_further_ports_of_an_entry_go_to_the_key_of_their_operator(operator, key):
+    (acl,) = look_up_commands(f"permit tcp any any {operator} 22 80 110").configuration["access_lists"]["extended"]
+    assert acl["entries"][0]["destination"][key] == [80, 110]
+
+
+@pytest.mark.parametrize("key", ["port_chanel_id", "channel-group"])
+def test_the_hint_for_an_unknown_key_has_the_right_key_and_its_command(key):
+    (error,) = validate_configuration({"interfaces": {"ethernets": [{"type": "GigabitEthernet", "id": "1", key: 1}]}})
+    assert "port_channel_id?" in error.hint
+    assert "channel-group <port_channel_id>" in error.hint
+
+
+def test_the_manual_shows_the_real_output(checkout):
+    page = (Path(__file__).parents[3] / "docs/howto/find-keys.md").read_text()
+    command, _, output = page.split("```")[1].removeprefix("console\n$ gitops-ctl ").partition("\n")
+    assert checkout.run(*shlex.split(command)).out == output
 
 
 def test_a_key_has_the_syntax_of_its_command():

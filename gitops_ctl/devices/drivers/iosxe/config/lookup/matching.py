@@ -26,6 +26,8 @@ _FREE_TEXT: Final = re.compile(
     r"^banner\.|^vlan\.vlans\.name$|(?:description|remarks?|location|contact|regex|chassis_id)$"
 )
 """Keys whose value is the rest of the line. The YANG types do not tell them from names."""
+_INTERFACE_NAME: Final = re.compile(r"(?:interfaces?|interfaces?\.name|tunnel_source)$")
+"""Keys whose value is the type and the number of an interface."""
 _INTERFACE: Final = re.compile(r"([A-Za-z-]+) *(?=[0-9])")
 _VLANS: Final = re.compile(r"[0-9]+(?: *[,-] *[0-9]+)*")
 _MAX_ITEMS: Final = 64
@@ -155,7 +157,7 @@ class TemplateMatcher:
         for _ in range(_MAX_ITEMS):
             spaced = [after for found in longest[:2] for after in self._match_space(found)]
             longest = [found for after in spaced for found in self._match_item(part, path, after)]
-            matches = matches + longest
+            matches = longest + matches
         return matches
 
     def _match_interface_type(self, part: CommandPlaceholder, path: KeyPath, state: LineMatch) -> list[LineMatch]:
@@ -195,7 +197,7 @@ class TemplateMatcher:
                 yield state.advance(vlans.end(), str(format_vlans(vlans[0]))).bind(path, vlans[0])
         elif _FREE_TEXT.search(".".join(path)) or state.text.endswith('"'):
             yield from self._match_free_text(path, state)
-        elif re.search(r"(?:interfaces?|tunnel_source)$", path[-1]) and (name := self._match_interface(path, state)):
+        elif _INTERFACE_NAME.search(".".join(path)) and (name := self._match_interface(path, state)):
             yield name
         else:
             yield from self._match_word(path, word, state)

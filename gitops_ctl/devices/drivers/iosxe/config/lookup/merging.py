@@ -61,7 +61,7 @@ class MergedCommands:
             self._example_parents = chosen.line[:-1]
 
         for position, earlier in list(self._readings.items()):
-            if earlier.line[:-1] != chosen.line[:-1]:
+            if earlier.form.is_mode or earlier.line[:-1] != chosen.line[:-1]:
                 continue
             joined = join_continued(earlier.line[-1], chosen.line[-1])
             if joined and (both := search_line(joined, chosen.line[:-1]).readings):

@@ -55,7 +55,7 @@ def describe_miss(line: TypedLine, search: LineSearch) -> LineAnswer:
         return answer(LookupResult.INVALID, message=search.rejected[0])
     if search.removals:
         keys = list(dict.fromkeys(".".join(path) for _, path in search.removals))
-        message = f"no value stands for this; leave it out of the data, where it is {' or '.join(keys[:_SHOWN])}"
+        message = f"no value stands for this `no` form; to undo what the data sets, remove {' or '.join(keys[:_SHOWN])}"
         return answer(LookupResult.REMOVE_KEY, message=message)
     for pattern, advice in _WITH_ADVICE.items():
         if re.match(pattern, " ".join(line.text.lower().split())):
@@ -90,7 +90,7 @@ def _judge_stop(read: Sequence[str], rest: Sequence[str], stops: Sequence[MatchS
         return LookupResult.INVALID, f"<{keys[0][-1]}> takes {_describe_values(keys[0])}"
     if not is_keyword:
         return LookupResult.NOT_UNDERSTOOD, "it has a value where the known commands have none"
-    if candidates := _find_keys_without_command([*read, *rest[:2]]):
+    if candidates := _find_keys_without_command(read, rest):
         return LookupResult.NOT_UNDERSTOOD, f"the command is not known, but see {format_list(candidates[:_SHOWN])}"
     return LookupResult.NO_KEY, "no key exists for this command; send it with a CLI template"
 
@@ -122,14 +122,15 @@ def _describe_values(path: KeyPath) -> str:
     return ", or ".join(filter(None, (describe_type(YangNode("", "", "leaf", type=tuple(others))), choices)))
 
 
-def _find_keys_without_command(words: Sequence[str]) -> list[str]:
+def _find_keys_without_command(read: Sequence[str], rest: Sequence[str]) -> list[str]:
     """Return the keys that have no template, and whose last name is mostly made of these words."""
-    typed = set(re.split("[ -]", " ".join(words)))
+    typed = set(re.split("[ -]", " ".join((*read, *rest[:2]))))
+    needed = set(re.split("[ -]", " ".join((*read[:1], *rest[: 1 if read else 2])))) - {"ip"}
+    needed = set(filter(str.isalpha, needed))
     found = []
     for key in _list_keys_without_command():
         own = set(key.rpartition(".")[2].split("_"))
-        shared = typed & set(re.split("[._]", key)) - {"ip", "ipv6"}
-        if 2 * len(own & typed) >= len(own) and len(shared) >= min(2, len(words) - 1 or 1):
+        if 2 * len(own & typed) >= len(own) and needed <= set(re.split("[._]", key)):
             found.append(key)
     return found
 

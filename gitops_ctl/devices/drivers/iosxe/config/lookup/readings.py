@@ -26,6 +26,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.matching import (
     accepts_value,
     list_choices,
 )
+from gitops_ctl.devices.drivers.iosxe.config.lookup.options import is_valid_combination
 
 _EXAMPLES: Final = {
     ("ethernets", "type"): "GigabitEthernet",
@@ -153,26 +154,11 @@ def _match(form: CommandForm, template: PlacedTemplate, text: str, search: LineS
     if template.text[0].isalpha() and template.text[0] != text[:1].lower():
         return []
     matcher = TemplateMatcher(template, text, has_one_item="$each" in form.rule)
-    matches = [found for found in matcher.match() if template is form.head or _is_whole(found.values)]
+    matches = [found for found in matcher.match() if template is form.head or is_valid_combination(found.values)]
     if matches and find_key_shape(template.path).unsupported:
         return []
     search.stops += matcher.stops
     return matches
-
-
-def _is_whole(values: KeyValues) -> bool:
-    """Return False if optional parts of a template were chosen in a way that IOS does not allow."""
-    names = {name for path in values for name in path}
-    if {"snmp_server", "hosts"} <= names:
-        is_v3 = values.get(("snmp_server", "hosts", "version")) == ("3",)
-        return names & {"user", "community"} == {"user" if is_v3 else "community"}
-    if {"access_lists", "action"} <= names and not names & {"as_path", "role_based"}:
-        addresses = [path for path in values if path[-1] in ("any", "host", "prefix", "object_group", "fqdn_group")]
-        if "standard" in names:
-            return len(addresses) == 1
-        has_protocol = bool(names & {"protocol", "service_object_group", "mac"})
-        return has_protocol and [path[-2] for path in addresses] == ["source", "destination"]
-    return True
 
 
 def _match_negated(

@@ -26,6 +26,8 @@ _OLDER_FORMS: Final = (
     (r"(redistribute +(?:static|connected))$", r"\1 subnets"),
 )
 _NUMBERED_ACL: Final = re.compile(r"(no +)?access-l\w* +([0-9]{1,4})(?: +(.+))?", re.IGNORECASE)
+_WITH_VLANS: Final = re.compile(r"(vlan|vlan \w+ \S+ vlan-list|monitor session \d+ \w+ vlan) (\d+(?: ?[,-] ?\d+)+)(.*)")
+_WITH_PORTS: Final = re.compile(r"(mon\w* ses\w* \d+ \w+ int\w*) (.+?\d)((?: [a-z].*)?)")
 _PORT_RANGE: Final = re.compile(r" *([a-z-]+) *((?:[0-9]+/)*)([0-9]{1,4})(?: *- *(?:\1 *)?(?:\2)?([0-9]{1,4}))? *")
 
 
@@ -80,18 +82,24 @@ def expand_members(text: str) -> list[str]:
         if spaced.startswith(f"{start} ") and set(words) <= set(flags):
             return [f"{start} {word}" for word in words]
 
-    vlans = re.fullmatch(r"(vlan|vlan \w+ \S+ vlan-list) ([0-9]+ ?[,-][0-9, -]+)", spaced)
-    if vlans and is_vlan_set(vlans[2]):
-        return [f"{vlans[1]} {vlan}" for vlan in sorted(parse_vlans(vlans[2]))]
+    if (vlans := _WITH_VLANS.fullmatch(spaced)) and is_vlan_set(vlans[2]):
+        return [f"{vlans[1]} {vlan}{vlans[3]}" for vlan in sorted(parse_vlans(vlans[2]))]
+    if ports := re.fullmatch(r"int\w* r(?:a|an|ang|ange)? (.+)", spaced.lower()):
+        return [f"interface {port}" for port in _list_ports(ports[1])] or [text]
+    if ports := _WITH_PORTS.fullmatch(spaced.lower()):
+        return [f"{ports[1]} {port}{ports[3]}" for port in _list_ports(ports[2])] or [text]
+    return [text]
 
-    ports = re.fullmatch(r"int\w* +r(?:a|an|ang|ange)? +(.+)", text.lower())
-    lines = []
-    for item in ports[1].split(",") if ports else ():
+
+def _list_ports(text: str) -> list[str]:
+    """Return the ports of `gi1/0/1 - 4 , gi2/0/1`, or nothing if that is no list of ports."""
+    ports = []
+    for item in text.split(","):
         found = _PORT_RANGE.fullmatch(item)
         if found is None or not (numbers := range(int(found[3]), int(found[4] or found[3]) + 1)):
-            return [text]
-        lines += [f"interface {found[1]}{found[2]}{number}" for number in numbers]
-    return lines or [text]
+            return []
+        ports += [f"{found[1]}{found[2]}{number}" for number in numbers]
+    return ports
 
 
 def join_continued(earlier: str, later: str) -> str:
