@@ -182,7 +182,8 @@ def _look_up(text: str) -> CommandLookup:
 def _look_up_word(word: str) -> CommandLookup | None:
     """Look up a word if it is a whole keyword. An abbreviation is more likely the mistyped name of a device."""
     lookup = _look_up(word)
-    return lookup if [line.command for line in lookup.lines] == [word.rpartition("#")[2].strip()] else None
+    understood = [line.command for line in lookup.lines if line.result is not LookupResult.NOT_UNDERSTOOD]
+    return lookup if understood == [word.rpartition("#")[2].strip()] else None
 
 
 def _select_objects(what: str, target: ClusterTarget, form: OutputFormat) -> list[ObjectId]:

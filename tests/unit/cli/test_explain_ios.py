@@ -203,6 +203,23 @@ def test_the_manual_shows_the_real_output(checkout):
     assert checkout.run(*shlex.split(command)).out == output
 
 
+@pytest.mark.parametrize(
+    ("text", "key"),
+    [
+        ("network 192.0.2.0 255.255.255.0", "dhcp_pools.network_number"),
+        ("network 192.0.2.0 0.0.0.255", "routing.eigrp_processes.networks"),
+        ("router-id 192.0.2.1", "routing.ospf_processes.router_id"),
+    ],
+)
+def test_the_usual_place_of_a_line_comes_first(text, key):
+    assert look_up_commands(text).lines[0].places[0].key == key
+
+
+def test_a_passive_default_without_its_exceptions_is_no_answer():
+    lookup = look_up_commands("router eigrp 1\n passive-interface default\n no passive-interface Vlan9")
+    assert lookup.lines[-1].result == "NoKey"
+
+
 def test_a_key_has_the_syntax_of_its_command():
     assert describe_command("interfaces.vlans.ipv4.address_mask") == "ip address <address> <address_mask>"
     assert describe_command("interfaces.ethernets.switchport.mode") == "switchport mode <mode>"

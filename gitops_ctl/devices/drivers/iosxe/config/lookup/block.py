@@ -118,6 +118,11 @@ class _BlockReader:
             misses.append((spelling, search))
         return min(misses, key=lambda miss: len(miss[0]) - max((stop.before.end for stop in miss[1].stops), default=0))
 
+    def _is_passive_exception(self, command: str, place: PlacedLine | None) -> bool:
+        """Return True for `no passive-interface` after the default, which would end all adjacencies without it."""
+        has_default = any(item.line[-1] == "passive-interface default" for item in self.merged.list_readings(place))
+        return has_default and command.startswith("no passive-interface")
+
     def _read_at(self, line: TypedLine, place: PlacedLine | None) -> PlacedLine:
         """Add the answer for a line in one place. Return it after its parent lines, or () if it has no data."""
         spelling, search = self._search(line.text, place)
@@ -125,6 +130,9 @@ class _BlockReader:
             answer = describe_miss(replace(line, text=spelling), search)
             if place is not None and not search.has_match and (elsewhere := self._search(line.text, None)[1].readings):
                 answer = replace(answer, message=f"it has no key in this mode, but see {elsewhere[0].key}")
+            if search.removals and self._is_passive_exception(search.removals[0][0], place):
+                message = "no key exists for an exception here; list the passive interfaces in place of the default"
+                answer = replace(answer, result=LookupResult.NO_KEY, message=message)
             self.merged.add_miss(answer, removes=[(*(place or ()), text) for text, _ in search.removals])
             return ()
 

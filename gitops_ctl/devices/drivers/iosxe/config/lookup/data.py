@@ -143,6 +143,8 @@ def find_error(configuration: JsonObject) -> str:
         text = str(leaf.value)
         if _URL_PASSWORD.search(text) or (leaf.path.startswith("eem.") and _COMMAND_SECRET.search(text)):
             return f"the value holds a secret; write all of it as `!env NAME` in {leaf.path}"
+        if leaf.path.endswith("networks.wildcard") and text.startswith("255.") and not text.endswith(".255"):
+            return f"{text} is a subnet mask; write the wildcard, as IOS stores it"
         if _EXPRESSION.search(text):
             return "a value would be read as a template expression; use a CLI template"
     errors = (item for item in check_data(configuration) if item.severity == "error")

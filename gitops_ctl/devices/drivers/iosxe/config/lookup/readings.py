@@ -40,7 +40,7 @@ _USUAL_PLACES: Final = (
     r"interfaces\.vlans\.(?:ipv[46]\.(?:address|helper|secondary|link_local)|hsrp|vrrp)",
     r"interfaces\.ethernets",
     r"interfaces|vlan|line\.vtys|access_lists\.(?:standard|extended)",
-    r"line|routing\.ospf",
+    r"line|routing\.ospf_|dhcp_pools",
     r"",
 )
 """Where a line without its parent most likely belongs, in that order."""
@@ -179,7 +179,7 @@ def _match_negated(
 def _rank_match(form: CommandForm, found: LineMatch) -> tuple[int, ...]:
     # Several keys can give one line. It belongs to the key that sets it, not to one that implies it or enters its mode.
     is_indirect = "$within" in form.rule or (form.is_flag and form.own_value != "true")
-    return bool(form.modes), found.free_words, len(form.modes), _rank_place(form), is_indirect, form.is_mode
+    return len(form.modes), _rank_place(form), found.free_words, is_indirect, form.is_mode
 
 
 @cache
