@@ -150,10 +150,7 @@ def explain_object(
     try:
         objects = _select_objects(text, target, output)
     except Refused as error:
-        # A command of one word, such as `shutdown`, counts only if no reason and no device has that name.
-        if error.code is not ErrorCode.USAGE or not (lookup := lookup or _look_up_word(text)):
-            raise
-        return write_lookup(lookup, form=output)
+        return write_lookup(_require_command(text, lookup, error), form=output)
 
     for object_id in objects:
         found = run_async(_fetch_details(target, object_id=object_id, directory=directory))
@@ -169,7 +166,7 @@ def _is_like_command(text: str) -> bool:
 def _may_be_name(text: str, lookup: CommandLookup) -> bool:
     """Return True if a text with spaces is no command, and could be a device such as `Core 1`."""
     is_unknown = [line.result for line in lookup.lines] == [LookupResult.NOT_UNDERSTOOD]
-    return is_unknown and lookup.lines[0].command in ("...", "switch ...", "router ...") and "/" not in text
+    return is_unknown and lookup.lines[0].command in ("...", "no ...", "switch ...", "router ...") and "/" not in text
 
 
 def _look_up(text: str) -> CommandLookup:
@@ -179,11 +176,21 @@ def _look_up(text: str) -> CommandLookup:
     return look_up_commands(text)
 
 
-def _look_up_word(word: str) -> CommandLookup | None:
-    """Look up a word if it is a whole keyword. An abbreviation is more likely the mistyped name of a device."""
-    lookup = _look_up(word)
+def _require_command(text: str, lookup: CommandLookup | None, error: Refused) -> CommandLookup:
+    """Return the lookup of a one-word command, such as `shutdown`, after `error` said that nothing has that name."""
+    if error.code is not ErrorCode.USAGE:
+        raise error
+    if lookup:
+        # The text is not quoted, since a mistyped command can hold a secret.
+        message = f"this is no device or reason, and is not understood as an IOS command: {lookup.lines[0].message}"
+        raise Refused(message, code=ErrorCode.USAGE, hint=error.hint) from None
+
+    # An abbreviation is more likely the mistyped name of a device.
+    lookup = _look_up(text)
     understood = [line.command for line in lookup.lines if line.result is not LookupResult.NOT_UNDERSTOOD]
-    return lookup if understood == [word.rpartition("#")[2].strip()] else None
+    if understood != [text.rpartition("#")[2].strip()]:
+        raise error
+    return lookup
 
 
 def _select_objects(what: str, target: ClusterTarget, form: OutputFormat) -> list[ObjectId]:

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.drivers.iosxe.config.lookup.block import look_up_commands
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
 from tests.support.devices.config.engine import validate_configuration
@@ -153,7 +154,7 @@ def test_a_line_has_data_only_if_it_is_found(text, result):
 def test_a_secret_is_never_printed(checkout, text):
     for form in ("wide", "json"):
         done = checkout.run("explain", text.format(SECRET), "-o", form)
-        assert done.out
+        assert done.out or ErrorCode.USAGE.label in done.err
         assert SECRET not in (done.out + done.err).lower()
 
 
