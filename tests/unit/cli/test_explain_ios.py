@@ -122,7 +122,7 @@ def test_a_line_below_an_unknown_parent_does_not_go_to_the_parent_before_it(inde
         ("ntp server 192.0.2.1 prefer key 1", "NotUnderstood"),
         ("ip nat i", "Found"),
         ("channel-group 1 mode a", "NotUnderstood"),
-        ("ip unicast-routing", "NotUnderstood"),
+        ("ip unicast-routing", "NoKey"),  # `ip` is not short for `ipv6`
         ("switchport access vlan 5000", "Invalid"),
         ("ip address 192.0.2.0 255.255.255.0", "Invalid"),
         ("description ${site}", "Invalid"),
