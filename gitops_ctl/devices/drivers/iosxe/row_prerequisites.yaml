@@ -177,11 +177,16 @@ snmp_server.users.v3_authentication.privacy.aes.*:
   snmp_server.users.v3_authentication.privacy.aes.password: sample
 snmp_server.users.v3_authentication.privacy.des..*: {snmp_server.users.v3_authentication.privacy.des.password: sample}
 snmp_server.users.v3_authentication.privacy.des3.*: {snmp_server.users.v3_authentication.privacy.des3.password: sample}
+spanning_tree.mst_priorities.priority: {.priority: 4096}
 spanning_tree.vlans.*: {spanning_tree.vlans.priority: 4096}
 
 system.http.authentication_aaa_command_authorizations: {.authentication_aaa_command_authorizations.name: sample}
 system.table_maps.mappings: {.mappings.to: 10}
-system.ip_sla.entries.icmp_echo_source_ip: {.icmp_echo_destination: 192.0.2.1}
+system.archive.log_config_hidekeys: {.log_config_logging_enable: true}
+system.track_objects.ip_vrf: {.ip_route_prefix: 192.0.2.0, .ip_route_mask: 255.255.255.0}
+system.track_objects.objects.negate: {..list_boolean: and}
+system.track_objects.interface_routing: {.interface_protocol: ip}
+system.ip_sla.entries.icmp_echo_(source_\w+|vrf|threshold|timeout|frequency): {.icmp_echo_destination: 192.0.2.1}
 system.ip_sla.schedules.*: {system.ip_sla.entries.number: 10}
 (templates|interfaces.ethernets).service_policy_type_control_subscriber:
   {<<: *policy_map, policy.policy_maps.type: control, policy.policy_maps.subscriber: true}
