@@ -72,7 +72,7 @@ interfaces.ethernets.subinterfaces.ipv4.secondary_addresses.*:
 interfaces.port_channels.subinterfaces.ipv4.secondary_addresses.*:
   {interfaces.port_channels.subinterfaces.encapsulation_dot1q_vlan_id: 10}
 interfaces.*.port_security_maximum_vlan_\w+: {.mode: access, .voice_vlan: 20}
-interfaces.*.eigrp\..*: {routing.eigrp_processes.autonomous_system: 10}
+interfaces.*.eigrp.\w+.*: {routing.eigrp_processes.autonomous_system: 10}
 interfaces.*.ipv6.ospf_\w+: {.ospf_process_id: 10, routing.ospfv3_processes.process_id: 10}
 interfaces.*.ospfv3.process_ids.\w+:
   routing.ospfv3_processes.process_id: 10
