@@ -14,7 +14,7 @@ from gitops_ctl.lab.demo.repository import APPROVER, PLATFORM
 from tests.support.clusters.talos.kubelet import build_mirror_pod, read_images
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(1800)]
 
 API = f"/apis/ichor.maesh.dev/v1alpha1/namespaces/{NAMESPACE}"
 PATCHES = [
@@ -45,14 +45,20 @@ async def request(demo, reported, **fields):
     commit = await demo.commit("Maintain north", author=APPROVER)
 
     async def is_done():
-        await run_kubelets(demo, reported)
         for operation in (await demo.client.list_all(f"{API}/talosoperations")).items:
             assert operation.get("status", {}).get("phase") != "Paused", operation["status"]["conditions"]
         status = (await demo.client.get(f"{API}/talosclusters/north")).get("status", {})
         done = [entry for entry in status.get("maintenance", ()) if entry["commit"] == commit and entry["succeeded"]]
         return done and get_condition(status, "Ready")["status"] == "True"
 
-    await until(is_done, timeout_s=300, what="the operation has succeeded")
+    async def has_progressed():
+        before = dict(reported)
+        await run_kubelets(demo, reported)
+        return reported != before or await is_done()
+
+    # An upgrade changes each machine several times, so the deadline is for one change.
+    while not await is_done():
+        await until(has_progressed, timeout_s=300, what="a machine has changed, or the operation has succeeded")
 
 
 async def add_pod(demo, node):
