@@ -2,6 +2,7 @@
 
 import pytest
 
+from gitops_ctl.api.names import LOGIN_RECORD_SECRET
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
 from gitops_ctl.cli.main import run
 from gitops_ctl.kube.resources import IOSXE_CONFIG, SECRET
@@ -68,7 +69,7 @@ def test_switches_are_replaced_renamed_and_retired_with_one_commit_each(network,
     running = network.read_running("access-3")
     land(network, "device", "retire", "access-2", "access-3", "access-4")
     until(lambda: list_names(network, IOSXE_CONFIG) == {"dist-1", "floor-1"}, timeout_s=240)
-    logins = {"dist-1-login", "access-1-login"}
+    logins = {"dist-1-login", "access-1-login", LOGIN_RECORD_SECRET}
     until(lambda: {name for name in list_names(network, SECRET) if "-login" in name} == logins, timeout_s=240)
     assert network.read_running("access-3") == running
     assert network.checkout.check() == []
