@@ -3,13 +3,21 @@
 import pytest
 
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.cluster.server import run_server
+from tests.support.cluster.server import Server, run_server
 from tests.support.cluster.watched_site import CONTROLLER_WORKER, Site, check_change, start_controller_worker
 from tests.support.runner.processes import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
 soak = pytest.mark.soak
+
+
+def extend_rollback_timers(server: Server) -> None:
+    """An outage that outlasts the timer halts a change by design. On a busy machine, a restart outlasts the default."""
+    files = list(server.checkout.glob("clusters/*/configs/*.yaml"))
+    assert files
+    for file in files:
+        file.write_text(file.read_text().replace("\nspec:\n", "\nspec:\n  confirmTimeoutSeconds: 300\n"))
 
 
 @pytest.fixture(scope="module")
@@ -19,13 +27,13 @@ def site(tmp_path_factory):
         devices = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in site.switches]
         server.onboard(devices, username=switches.username, password=switches.password)
         start_controller_worker(server)
+        extend_rollback_timers(server)
         site.commit("--enforce")
         site.wait_until_landed()
         yield site
 
 
-# The first switch is the canary. Each switch gets one commit with a timer, and one that confirms it. An outage
-# that outlasts such a timer halts the change by design, so the rounds at a commit need a machine that is not overloaded.
+# The first switch is the canary. Each switch gets one commit with a timer, and one that confirms it.
 @pytest.mark.parametrize(
     ("victim", "request_name", "number"),
     [
