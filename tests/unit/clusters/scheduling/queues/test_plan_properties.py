@@ -9,7 +9,7 @@ from dataclasses import replace
 from fractions import Fraction
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from gitops_ctl.clusters.scheduling.flavors.plan import build_flavor, compute_flavors
@@ -48,11 +48,13 @@ def node(cores, profile, *, is_managed=True):
     return {**hardware, **marks, **({PROFILE: profile} if profile else {})}
 
 
+USABLE_COUNTS = ("1", "2")
+WITH_UNUSABLE_COUNT = {"n0": node("1", PROFILES[0]), "n1": node("04", PROFILES[0])}
 NODES = st.dictionaries(
     st.sampled_from([f"n{number}" for number in range(6)]),
     st.builds(
         node,
-        st.sampled_from(["1", "2", "04", ""]),
+        st.sampled_from([*USABLE_COUNTS, "04", ""]),
         st.sampled_from([*PROFILES, ""]),
         is_managed=st.sampled_from([True, True, False]),
     ),
@@ -93,10 +95,12 @@ def edited(flavors, edits):
 
 
 @settings(max_examples=examples(200), deadline=None)
-@given(NODES, NODES, EDITS)
-def test_whatever_the_flavors_say_a_plan_is_whole_disjoint_and_counts_its_nodes(nodes, then, edits):
+@given(NODES, NODES, EDITS, st.booleans())
+@example(WITH_UNUSABLE_COUNT, {}, [], True)
+@example(WITH_UNUSABLE_COUNT, {}, [], False)
+def test_whatever_the_flavors_say_a_plan_is_whole_disjoint_and_counts_its_nodes(nodes, then, edits, needs_approval):
     queue = ManagedQueue.from_json({"metadata": {"name": "q", "uid": "u", "labels": POOL}})
-    options = SchedulingOptions()
+    options = SchedulingOptions(require_drain_approval=needs_approval)
     # The flavors may belong to an earlier state of the Nodes.
     flavors = edited(compute_flavors(then if edits else nodes, options=options).values(), edits)
     topologies = frozenset(f"gpustack-{profile}" for profile in PROFILES)
@@ -115,6 +119,8 @@ def test_whatever_the_flavors_say_a_plan_is_whole_disjoint_and_counts_its_nodes(
         assert quota == sum((Fraction(int(nodes[name][f"{GENERAL}.count"])) for name in chosen[flavor]), Fraction(0))
     if result.groups:
         due = {name for name, labels in pool_nodes(queue, nodes, options=options).items() if labels.get(PROFILE)}
+        if needs_approval:  # only then may a plan leave out a Node with an unusable count
+            due = {name for name in due if nodes[name][f"{GENERAL}.count"] in USABLE_COUNTS}
         assert due <= set(given_out), "a Node of the pool is in no flavor"
         assert result.members == {name: flavor for flavor, names in chosen.items() for name in names}
 
