@@ -124,13 +124,13 @@ async def test_H13_a_stopped_leader_that_goes_on_later_writes_nothing_and_ends(m
 async def test_guarantee_07_sigkill_in_the_middle_of_an_apply_loses_nothing(
     managed: Managed, size: int, after: int
 ) -> None:
-    first = await managed.start("first", lease_s=4.0)
+    first = await managed.start("first")
     await managed.tenant.until_applied(managed.tenant.root)
     commit = await signal_in_the_apply(managed, first, signal.SIGKILL, size=size, after=after)
     assert await first.ended() == -signal.SIGKILL
     done = await applied(managed)
     assert len(done) < size, "the signal came in the middle"
-    await managed.start("second", lease_s=4.0)
+    await managed.start("second")
     await managed.tenant.until_applied(commit)
     now = await applied(managed)
     assert len(now) == size
