@@ -170,7 +170,10 @@ class Trial:
 
         await rig.declare(inline, grant=OPT_IN, **spec)
         if "blockers" in plan:
-            await rig.wait_for_reason("SecretMissing")
+            reason = plan["blockers"][0]["reason"]
+            has_partial_trunk = any("/allowed/vlan/add" in path for path in before)
+            assert reason == "SecretMissing" or (reason == "ConfigurationInvalid" and has_partial_trunk)
+            await rig.wait_for_reason(reason)
             assert rig.count_writes() == 0
             return
         if plan["consentsNeeded"]:
