@@ -13,7 +13,7 @@
   checks: [netconfd]
   reason: Two modules define a node of this name here. netconfd can hold only one, so its copy lacks this one.
 
-- rows: ['access_lists.\w+.entries.\w+.geo_group', 'access_lists.ipv6.entries.\w+.object_group']
+- rows: ['access_lists.\w+.entries.\w+.geo_group', 'access_lists.ipv6.entries.*object_group']
   checks: [libyang, netconfd]
   reason: It refers to an object group of countries or for IPv6, which the data cannot define.
 
