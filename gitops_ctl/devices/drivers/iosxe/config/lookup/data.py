@@ -141,7 +141,9 @@ def find_error(configuration: JsonObject) -> str:
     """Return the first reason for which the data cannot be written, or ""."""
     for leaf in walk_leaves(configuration):
         text = str(leaf.value)
-        if _URL_PASSWORD.search(text) or (leaf.path.startswith("eem.") and _COMMAND_SECRET.search(text)):
+        if _URL_PASSWORD.search(text) or (
+            leaf.path.startswith(("eem.", "system.exec_aliases.")) and _COMMAND_SECRET.search(text)
+        ):
             return f"the value holds a secret; write all of it as `!env NAME` in {leaf.path}"
         if leaf.path.endswith("networks.wildcard") and text.startswith("255.") and not text.endswith(".255"):
             return f"{text} is a subnet mask; write the wildcard, as IOS stores it"

@@ -19,6 +19,8 @@ _OLDER_FORMS: Final = (
     (r"logging +(?=\d+\.\d+\.)", "logging host "),
     (r"standby +(?=ip |pri|pre|timers|track|auth|name)", "standby 0 "),
     (r"sw\w* +port(?= |$)", "switchport port-security"),
+    (r"(standby +\d+ +auth\w*) +text(?= )", r"\1"),
+    (r"(vrrp +\d+ +auth\w*)(?= +\S+$)", r"\1 text"),
     (r"mac-address-table", "mac address-table"),
     (r"(spanning-tree +portfast) +edge(?= +(?:bpdu|default))", r"\1"),
     (r"ip +vrf +forwarding", "vrf forwarding"),
