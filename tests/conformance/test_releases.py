@@ -22,7 +22,8 @@ from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisite
 from tests.support.devices.config.worker import find_condition, run_with_worker
 from tools.conformance.apply import JUDGED_PROFILE
 from tools.conformance.libyang import LibyangValidator
-from tools.conformance.row_checks import check_alone
+from tools.conformance.row_checks import check_alone, check_on_device
+from tools.conformance.validated_datastore import ValidatedDatastore
 from tools.conformance.yang_copies import copy_for_libyang, find_platform_modules
 from tools.yang.facts import build_facts
 from tools.yang.module_sets import FILE_NAMES
@@ -81,9 +82,13 @@ def list_imported_rows(key):
     return {case.name for case in generate_cases(key, find_prerequisites, JUDGED_PROFILE)}
 
 
-def test_every_row_that_a_profile_takes_is_valid_for_it(profile, validator):
+@pytest.fixture(scope="module")
+def cases(profile):
+    return [(key, case) for key in TABLES.keys for case in generate_cases(key, find_prerequisites, profile)]
+
+
+def test_every_row_that_a_profile_takes_is_valid_for_it(cases, validator):
     """Without `must` and `when`: the prerequisites of the rows are those of the release that test_rows.py loads."""
-    cases = [(key, case) for key in TABLES.keys for case in generate_cases(key, find_prerequisites, profile)]
     failures = [
         f"{row}: {check}: {why}"
         for key, case in cases
@@ -93,6 +98,17 @@ def test_every_row_that_a_profile_takes_is_valid_for_it(profile, validator):
         if not any(check == listed and matches(row, pattern) for pattern, listed in NOT_SHOWN)
     ]
     print(f"{len(cases)} row cases")
+    assert not failures, "\n".join(failures)
+
+
+@pytest.mark.timeout(1200)
+def test_every_row_is_applied_and_removed_with_the_nodes_of_its_profile(cases, validator):
+    datastore = ValidatedDatastore(validator)
+    usable = [case for _, case in cases if not case.problem]
+
+    failures = [f"{row}: {why}" for case in usable for row, _, why in check_on_device([case], datastore)]
+
+    assert usable
     assert not failures, "\n".join(failures)
 
 

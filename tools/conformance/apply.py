@@ -1,6 +1,6 @@
 """Drive the mapping engine against netconfd the way the worker does: read, plan, edit, read again."""
 
-from typing import Any
+from typing import Any, Protocol
 
 from lxml import etree
 
@@ -15,11 +15,20 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
-from tools.conformance.netconfd import Netconfd
 from tools.conformance.plan_result import is_applied
 
 JUDGED_PROFILE = Profile("17.15")
 """What netconfd loads: every module and feature of this release, and no deviation."""
+
+
+class ConfigServer(Protocol):
+    """The running configuration of a judge, such as netconfd."""
+
+    def read(self, subtree: etree._Element | None = None) -> etree._Element | None: ...
+
+    def edit(self, native: etree._Element) -> None: ...
+
+    def reset(self) -> None: ...
 
 
 def parse_running(root: etree._Element | None, mask: SecretMask | None, profile: DeviceProfile) -> ConfigNode:
@@ -30,7 +39,7 @@ def parse_running(root: etree._Element | None, mask: SecretMask | None, profile:
 class ManagedDevice:
     """A server, and what the engine owns on it."""
 
-    def __init__(self, server: Netconfd, profile: DeviceProfile = JUDGED_PROFILE) -> None:
+    def __init__(self, server: ConfigServer, profile: DeviceProfile = JUDGED_PROFILE) -> None:
         self._server = server
         self._profile = profile
         self._mask = SecretMask(b"conformance")

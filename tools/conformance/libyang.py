@@ -25,6 +25,8 @@ _SIGNATURES = {
     "ly_log_options": (c_uint32, [c_uint32]),
     "ly_ctx_new": (c_int, [c_char_p, ctypes.c_uint16, POINTER(c_void_p)]),
     "ly_ctx_load_module": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(c_char_p)]),
+    # A `struct lys_module` starts with two pointers: its context and its name.
+    "ly_ctx_get_module_implemented_ns": (POINTER(c_char_p), [c_void_p, c_char_p]),
     "ly_ctx_compile": (c_int, [c_void_p]),
     "ly_errmsg": (c_char_p, [c_void_p]),
     "ly_errpath": (c_char_p, [c_void_p]),
@@ -82,10 +84,12 @@ class LibyangValidator:
         return self._validate(root, _PARSE_STRICT, _VALIDATE_PRESENT)
 
     def find_filter_error(self, subtree: etree._Element, above: str = "") -> str | None:
-        """Return the first node of a subtree filter that the modules lack. A namespace must end in its module's name."""
+        """Return the first node of a subtree filter that the modules lack."""
         name = etree.QName(subtree)
-        module = (name.namespace or "").rpartition("/")[2]
-        path = f"{above}/{module}:{name.localname}"
+        module = self._library.ly_ctx_get_module_implemented_ns(self._context, (name.namespace or "").encode())
+        if not module:
+            return f"no node {above}/{name}"
+        path = f"{above}/{module[1].decode()}:{name.localname}"
         if not self._library.lys_find_path(self._context, None, path.encode(), 0):
             return f"no node {path}"
         return next(filter(None, (self.find_filter_error(child, path) for child in subtree)), None)

@@ -6,6 +6,7 @@ from typing import NamedTuple
 from lxml import etree
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import ALL_VLANS, compute_allowed, is_trunk_vlans
 from gitops_ctl.devices.drivers.iosxr.config.facts import INTERFACES
 from gitops_ctl.devices.selftest.rows.model import RowCase
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -14,8 +15,7 @@ from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.devices.yang.values import normalize_value
-from tools.conformance.apply import ManagedDevice, parse_running
-from tools.conformance.netconfd import Netconfd
+from tools.conformance.apply import ConfigServer, ManagedDevice, parse_running
 
 _MAX_BATCH = 64
 
@@ -56,7 +56,7 @@ def build_batches(cases: list[RowCase]) -> list[list[RowCase]]:
     return [members for _, members in batches]
 
 
-def check_on_device(batch: list[RowCase], server: Netconfd) -> list[RowFailure]:
+def check_on_device(batch: list[RowCase], server: ConfigServer) -> list[RowFailure]:
     """Apply, read back and remove a batch. One that fails is halved until the failure names its row."""
     combined = batch[0]
     for case in batch[1:]:
@@ -71,7 +71,7 @@ def check_on_device(batch: list[RowCase], server: Netconfd) -> list[RowFailure]:
     return failures or [RowFailure(batch[0].name, "netconfd", f"with the next {len(batch) - 1} rows: {problem}")]
 
 
-def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
+def _find_device_problem(case: RowCase, server: ConfigServer) -> str | None:
     if server.read() is not None:
         server.reset()
     device, configuration = ManagedDevice(server, case.profile), case.build_configuration()
@@ -82,7 +82,9 @@ def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
         if not is_applied:
             return "the device does not show the plan"
         # The plan compares no secrets and no write-only values, which netconfd does return.
-        expected = _list_nodes(_drop_unconfigured_ports(case.render()))
+        desired = _drop_unconfigured_ports(case.render())
+        _drop_lists_of_all_vlans(desired)
+        expected = _list_nodes(desired)
         if missing := expected - _list_nodes(parse_running(server.read(), None, case.profile)):
             return f"not read back: {min(missing)}"
         return None if device.apply({}) else "the device does not show the removal"
@@ -96,6 +98,15 @@ def _drop_unconfigured_ports(desired: ConfigNode) -> ConfigNode:
         ports = interfaces.children.items()
         interfaces.children = {node_id: port for node_id, port in ports if not port.permanent or _list_nodes(port)}
     return desired
+
+
+def _drop_lists_of_all_vlans(node: ConfigNode) -> None:
+    """Before 17.15, "all" is rendered as a list. A trunk without a list allows all VLANs, so it is not written."""
+    allowed = node.children.get(("vlan",))
+    if allowed and is_trunk_vlans(allowed.schema) and compute_allowed(allowed) == ALL_VLANS:
+        del node.children["vlan",]
+    for child in node.children.values():
+        _drop_lists_of_all_vlans(child)
 
 
 def _compare_import(case: RowCase, observed: ConfigNode) -> str | None:
