@@ -6,6 +6,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.core.redact import has_url_password
 from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.devices.config.validation.configuration import find_unresolved_values, is_unresolved
 from gitops_ctl.devices.config.validation.products import find_module_defaults
@@ -34,8 +35,8 @@ def import_resolvable(
 ) -> ImportResult:
     """Convert a device's YANG tree into Network as Code data that resolves without changes. It modifies `observed`.
 
-    Text that is unreadable or looks like a template is left out and listed as unmapped. So are other keys in which
-    `mask` finds the value of a Secret.
+    Text that is unreadable, looks like a template or has a password in a URL is left out and listed as unmapped. So are
+    other keys in which `mask` finds the value of a Secret.
 
     Secret values become `(on device)`, and list entries whose key is a secret are left out. With `env_secrets`, both
     get placeholders instead.
@@ -81,10 +82,11 @@ def _keep_secrets(value: Any, pointer: str, secrets: frozenset[str]) -> Any:
 
 def _import_readable(observed: ConfigNode, profile: DeviceProfile, mask: SecretMask | None) -> ImportResult:
     def is_left_out(text: str) -> bool:
-        return is_unresolved(text) or is_unreadable(text) or (mask is not None and mask.has_referenced(text))
+        return is_unresolved(text) or _is_unfit_for_git(text) or (mask is not None and mask.has_referenced(text))
 
     imported = import_configuration(observed, profile)
-    if not (mask or any(find_unresolved_values(imported.configuration)) or is_unreadable(str(imported.configuration))):
+    data = imported.configuration
+    if not (mask or any(find_unresolved_values(data)) or _is_unfit_for_git(str(data))):
         return imported
     # The desired tree has only what was imported. A command in it is left out as a whole.
     configuration = import_configuration(observed, profile, keep_secrets=True).configuration
@@ -92,6 +94,10 @@ def _import_readable(observed: ConfigNode, profile: DeviceProfile, mask: SecretM
     removed = tuple(_remove_nodes(observed, desired, "", is_left_out, profile.dialect.modes))
     imported = import_configuration(observed, profile)
     return replace(imported, unmapped=(*imported.unmapped, *removed))
+
+
+def _is_unfit_for_git(text: str) -> bool:
+    return is_unreadable(text) or has_url_password(text)
 
 
 def _remove_nodes(

@@ -7,6 +7,7 @@ from typing import Any, Final, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.redact import has_url_password
 from gitops_ctl.devices.drivers.iosxe.config.commands import Commands, build_commands, render_commands
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
@@ -17,7 +18,6 @@ from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
 from gitops_ctl.devices.yang.tables.table import Shape
 
-_URL_PASSWORD: Final = re.compile(r"://[^ /:]*:[^ ]*@")
 _COMMAND_SECRET: Final = re.compile(r"(?:password|secret|key|key-string|community) +[^ ]")
 _EXPRESSION: Final = re.compile(r"[$%]\{|<<\s*[A-Za-z_][\w.-]*\s*>>|^!env |^!vault")
 
@@ -141,7 +141,7 @@ def find_error(configuration: JsonObject) -> str:
     """Return the first reason for which the data cannot be written, or ""."""
     for leaf in walk_leaves(configuration):
         text = str(leaf.value)
-        if _URL_PASSWORD.search(text) or (
+        if has_url_password(text) or (
             leaf.path.startswith(("eem.", "system.exec_aliases.")) and _COMMAND_SECRET.search(text)
         ):
             return f"the value holds a secret; write all of it as `!env NAME` in {leaf.path}"
