@@ -4,7 +4,7 @@ The files depend on the installed release, so they stay out of Git. No commit an
 """
 
 import json
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -41,7 +41,10 @@ class EditorSetup:
 
 def plan_editor_setup(checkout: Path, products: Collection[str], *, refresh: bool) -> EditorSetup:
     """Plan the missing files, and with `refresh` also the schemas that exist. Existing settings are never changed."""
-    builders = {KINDS_SCHEMA: format_kinds_schema, DATA_SCHEMA: lambda: _format_data_schema(products)}
+    builders: dict[str, Callable[[], str]] = {
+        KINDS_SCHEMA: format_kinds_schema,
+        DATA_SCHEMA: lambda: _format_data_schema(products),
+    }
     files = {name: build() for name, build in builders.items() if refresh or _is_free(checkout / name)}
 
     settings = checkout / SETTINGS_FILE
