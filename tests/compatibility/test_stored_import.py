@@ -74,6 +74,22 @@ def test_a_word_that_is_added_to_a_whole_entry_is_drift(data, owned):
     assert "[sequence=30]" in change.path
 
 
+def test_a_word_that_has_no_key_yet_is_no_drift_once_it_gets_one(data, owned):
+    without_key = RUNNING.replace("udp</protocol>", "udp</protocol><future>OPEN</future>")
+    with_key = without_key.replace("future>", "time-range>")
+    assert plan(data, plan(data, owned, without_key).ownership, with_key).changes == ()
+
+
+def test_the_new_keys_of_a_port_cause_no_drift(data, owned):
+    module = 'xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-'
+    settings = f'<duplex {module}ethernet">full</duplex><power {module}power"><inline><never/></inline></power>'
+    running = RUNNING.replace("<storm-control>", f"{settings}<storm-control>")
+    running = running.replace("</mode>", f'</mode><port-security-conf {module}switch"/>')
+
+    assert import_resolvable(parse(running), PROFILE).unmapped == ("/version",)
+    assert plan(data, owned, running).changes == ()
+
+
 def test_an_entry_from_git_is_removed_with_what_the_device_has_added(data):
     created = PROFILE.dialect.read_ownership(STORED["created"])
     kept = plan({key: data[key] for key in ("ntp", "policy")}, created).ownership

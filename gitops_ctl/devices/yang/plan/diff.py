@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, list_edit_changes
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
-from gitops_ctl.devices.yang.plan.later_words import ShortenedNode
+from gitops_ctl.devices.yang.plan.later_words import has_every_word
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ordering import order_entries
 from gitops_ctl.devices.yang.plan.originals import (
@@ -193,7 +193,7 @@ class TreePlanner:
         preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
         keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
         after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
-        after.whole = desired.atomic and not isinstance(observed, ShortenedNode)
+        after.whole = desired.atomic and (observed is None or has_every_word(observed))
         self.owned_entries += bool(owned and desired.keys)
         edit = None
         if (observed is None and not is_container) or any(map(is_change, edits)):

@@ -14,6 +14,7 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.devices.yang.encoding.tree import append_children, create_element
+from gitops_ctl.devices.yang.partial.words import list_unmapped_words
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_record
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -26,10 +27,15 @@ _Tree = dict[str, "_Tree"]
 """Names of nodes, each with those below it."""
 
 
-class ShortenedNode(ConfigNode):
+class _ShortenedNode(ConfigNode):
     """A node of a device, at or below which a later word was set aside."""
 
     __slots__ = ()
+
+
+def has_every_word(observed: ConfigNode) -> bool:
+    """Return True if no word of a device's command was set aside, and none can get its key in a later release."""
+    return not isinstance(observed, _ShortenedNode) and not list_unmapped_words(observed)
 
 
 class LaterWords:
@@ -100,7 +106,7 @@ def _copy_once(node: ConfigNode, original: ConfigNode) -> ConfigNode:
     if node is not original:
         return node
     copied = replace(node, children=dict(node.children))
-    return ShortenedNode(*(getattr(copied, item.name) for item in fields(ConfigNode)))
+    return _ShortenedNode(*(getattr(copied, item.name) for item in fields(ConfigNode)))
 
 
 def _move_to_unmapped(word: ConfigNode, parent: ConfigNode) -> None:
