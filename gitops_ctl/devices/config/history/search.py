@@ -6,8 +6,6 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Final
 
-import structlog
-
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history import branches
 from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject
@@ -15,10 +13,8 @@ from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryGap, L
 from gitops_ctl.devices.config.history.repository import MIN_FREE_BYTES, HistoryRepository
 from gitops_ctl.devices.config.history.search_index import NOT_LISTED, DeviceIndex, IndexFiles, build_index
 from gitops_ctl.devices.config.history.search_text import SearchText
-from gitops_ctl.devices.config.history.states import StoredState, find_lister
+from gitops_ctl.devices.config.history.states import StoredState, find_lister, try_listing
 from gitops_ctl.devices.drivers.base import CommandLister
-
-log = structlog.get_logger(__name__)
 
 _PENDING_MESSAGE: Final = "its commands are not indexed yet, so only the words of its YANG model were searched"
 
@@ -144,11 +140,8 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
         return SearchedEntry(device, stored, is_pending=True)
 
     state = StoredState(commit.to_entry(), branches.read_content(files, commit))
-    try:
-        listing = state.build_listing()
-    except (AttributeError, LookupError, TypeError, ValueError) as error:
-        # One unexpected configuration must not end the search of all. Its lines count as without a command.
-        log.warning("commands not listed", device=device.name, error=type(error).__name__)
+    listing = try_listing(state)
+    if listing is None:
         return SearchedEntry(device, stored)
 
     index = build_index(listing, stored.removesuffix("\n").split("\n"))

@@ -4,6 +4,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache, cached_property
 
+import structlog
+
 from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin
@@ -14,6 +16,8 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask, has_masked
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 from gitops_ctl.devices.yang.tree import ConfigNode
+
+log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True)
@@ -67,12 +71,26 @@ def find_lister(driver_name: str) -> CommandLister | None:
     return driver if isinstance(driver, CommandLister) else None
 
 
+def try_listing(state: StoredState, unlike: StoredState | None = None) -> list[ListedLine] | None:
+    """Return the listing of a state, or None if that fails. One unexpected configuration must not hide all others."""
+    try:
+        return state.build_listing(unlike)
+    except (AttributeError, LookupError, TypeError, ValueError) as error:
+        log.warning("commands not listed", entry=state.entry.id, error=type(error).__name__)
+        return None
+
+
 def diff_commands(old: StoredState | None, new: StoredState) -> list[str]:
     """Return the `-` and `+` commands that differ between two stored configurations, below their parent lines."""
     if old is None:
-        return diff_listings([], new.build_listing())
+        return diff_listings([], try_listing(new) or _list_as_stored(new))
+
+    before = try_listing(old, unlike=new)
+    after = try_listing(new, unlike=old)
+    if before is None or after is None:
+        return diff_states(old, new)
     # Two states can have the same commands, for example in other nodes. The difference is then shown as it is stored.
-    return diff_listings(old.build_listing(unlike=new), new.build_listing(unlike=old)) or diff_states(old, new)
+    return diff_listings(before, after) or diff_states(old, new)
 
 
 def list_lines(content: bytes, origin: StateOrigin) -> list[str]:
