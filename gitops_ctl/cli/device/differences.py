@@ -18,7 +18,7 @@ def describe_differences(last: StoredState, new: ChassisSettings, profile: Devic
     if last.profile != profile:
         yield "The release or platform differs, so the defaults may differ too. They are not compared."
     if diff.lost and new.listing is not None:
-        yield "The first list can be pasted after `configure terminal`. Its lines with ! need your own words or secret."
+        yield "The first list can be pasted after `configure terminal`. Complete and enter its lines with ! yourself."
     yield from _format_section("Only on the old switch. Enter what you need by hand:", diff.lost)
     yield from _format_section("Only on the new switch. Remove what you do not want:", diff.added)
     yield from _format_section("Another value on the new switch:", diff.changed)

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.onboarding.command_sets import select_pasted
 from gitops_ctl.devices.yang.listing import LinePath, ListedLine
 from gitops_ctl.devices.yang.secret_mask import has_masked, redact_masked
 
@@ -69,21 +70,22 @@ def _hide_secrets(line: ListedLine) -> LinePath:
 def _format_lines(
     listing: Sequence[ListedLine], chosen: Collection[ListedLine], replacements: Mapping[ListedLine, ListedLine]
 ) -> tuple[str, ...]:
-    """Return the `chosen` lines of a listing in their modes. What cannot be entered as it is shown is a comment.
+    """Return the `chosen` lines of a listing in their modes. What must not be pasted is a comment.
 
     A banner is one item with line breaks, because its text must not be indented.
     """
     parents = {line.path[:depth] for line in chosen for depth in range(1, len(line.path))}
+    shown = [line for line in listing if line in chosen or line.path in parents]
+    pasted = select_pasted(shown)
     children: dict[LinePath, list[ListedLine]] = {}
-    for line in listing:
-        if line in chosen or line.path in parents:
-            children.setdefault(line.path[:-1], []).append(line)
+    for line in shown:
+        children.setdefault(line.path[:-1], []).append(line)
 
     def format_mode(mode: LinePath, *, is_entered: bool) -> Iterator[str]:
         indent = " " * len(mode)
         for line in children.pop(mode, ()):
             text = redact_masked(line.path[-1])
-            is_typed = is_entered and bool(line.typed) and REDACTED not in text
+            is_typed = is_entered and line in pasted
             if line in replacements:
                 yield f"{indent}! new: {redact_masked(replacements[line].path[-1])}"
             yield indent + ("\n".join(line.typed) if is_typed else f"! {text}")

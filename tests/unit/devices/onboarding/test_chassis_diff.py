@@ -153,3 +153,56 @@ def test_a_router_is_compared_too():
     spare = "<vrfs @um-vrf-cfg><vrf><vrf-name>BENCH</vrf-name></vrf></vrfs>"
     diff, _ = replace_chassis(old, spare, driver="XR", releases=("24.4", "24.4"))
     assert diff == ChassisDiff(("vrfs vrf RED future 1",), ("vrfs[name=BENCH]",), (), ())
+
+
+def build_rule(sequence, action, more=""):
+    rule = f"<ace-rule><action>{action}</action><protocol>ip</protocol><any/><dst-any/>{more}</ace-rule>"
+    return f"<access-list-seq-rule><sequence>{sequence}</sequence>{rule}</access-list-seq-rule>"
+
+
+def list_pasted(old):
+    lines = map(str.strip, replace_chassis(old, data={})[0].lost)
+    return [line for line in lines if not line.startswith("!")]
+
+
+@pytest.mark.parametrize(
+    ("old", "by_hand", "dependent"),
+    [
+        (
+            "<ip><access-list><extended @acl><name>A</name>"
+            + build_rule(10, "deny", "{}")
+            + build_rule(20, "permit")
+            + "</extended></access-list></ip>",
+            "<future>1</future>",
+            "20 permit ip any any",
+        ),
+        (
+            "<route-map><name>R</name><route-map-without-order-seq @route-map><seq_no>10</seq_no>"
+            "<operation>permit</operation>{}</route-map-without-order-seq></route-map>",
+            "<match><future>1</future></match>",
+            "route-map R permit 10",
+        ),
+        (
+            "<interface><Vlan><name>1</name><standby><standby-list><group-number>1</group-number>"
+            "<ip><address>192.0.2.1</address></ip>{}</standby-list></standby></Vlan></interface>",
+            "<authentication><word>hunter2</word></authentication>",
+            "standby 1 ip 192.0.2.1",
+        ),
+        (
+            "{}<line><vty><first>0</first><last>4</last><login><local/></login></vty></line>",
+            "<username><name>noc</name><secret><secret>hunter2</secret></secret></username>",
+            "login local",
+        ),
+    ],
+)
+def test_a_command_is_not_pasted_without_one_that_it_needs(old, by_hand, dependent):
+    assert dependent in list_pasted(old.format(""))
+
+    pasted = list_pasted("<iox/>" + old.format(by_hand))
+    assert dependent not in pasted
+    assert "iox" in pasted
+
+
+def test_the_boot_image_of_the_old_chassis_is_a_comment():
+    old = "<boot><system><switch><all><flash>old.bin</flash></all></switch></system></boot>"
+    assert replace_chassis(old)[0].lost == ("! boot system switch all flash:old.bin",)

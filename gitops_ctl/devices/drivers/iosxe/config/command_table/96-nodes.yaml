@@ -12,7 +12,7 @@ $nodes:
      logging (monitor-conf) monitor, logging snmp-authfail, lacp system-priority, aaa authentication attempts login,
      password encryption aes, crypto ikev2 http-url cert, memory reserve critical, port-channel auto]
   aaa: {authentication: {enable: {default: {enable: {$line: aaa authentication enable default enable, $whole: true}}}}}
-  boot: {system: {switch: {all: {flash: "boot system switch all | flash:{.}"}}}}
+  boot: {system: {switch: {all: {flash: {$line: "boot system switch all | flash:{.}", $generated: true}}}}}
   hw_switch:
     switch: {switch_number: {logging: {onboard: {message: "hw-switch switch {^^switch_number} logging onboard message"}}}}
   snmp_server:
