@@ -40,6 +40,7 @@ class TableReader:
     def __init__(self) -> None:
         self._claimed: set[ConfigNode] = set()
         self._indexes: dict[tuple[ConfigNode, int], dict[tuple[str, str], list[ConfigNode]]] = {}
+        self._present: dict[ConfigNode, list[str]] = {}
         self._selected: dict[
             tuple[TableGroup, frozenset[str]], list[tuple[str, tuple[TableRow | TableGroup, ...]]]
         ] = {}
@@ -284,7 +285,7 @@ class TableReader:
                 only = ConfigNode(children[filled], exists=False)
             return [] if only is None else [(only, bindings)]
         matches = []
-        for name in children if filled is None else (filled,):
+        for name in self._list_present(parent) if filled is None else (filled,):
             schema = children[name]
             named = _unify(step.name, name, None, scopes, bindings) if filled is None else bindings
             if named is None or step.keys.keys() != set(schema.keys):
@@ -302,6 +303,13 @@ class TableReader:
             if virtual and not matches and not step.name.placeholders:
                 matches.append((ConfigNode(schema, exists=False), bindings))
         return matches
+
+    def _list_present(self, parent: ConfigNode) -> list[str]:
+        """Return the names of a node's children in the order of its schema, which has many more."""
+        if parent not in self._present:
+            names = {node_id[0] for node_id in parent.children}
+            self._present[parent] = [name for name in parent.schema.children if name in names]
+        return self._present[parent]
 
     def _find_candidates(
         self, step: StepTemplate, parent: ConfigNode, name: str, scopes: Scopes, bindings: Bindings, prefix: str

@@ -1,0 +1,63 @@
+"""Ports that are listed from templates get the same lines as without."""
+
+import pytest
+from lxml import etree
+
+from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.drivers.iosxe.config.listing.builder import _ListingBuilder
+from gitops_ctl.devices.drivers.iosxe.config.listing.ports import PortTemplates
+
+PROFILE = build_profile("XE", "17.15")
+TEXTS = ("desk  1", 'a "b" \\ é', "who?", "false", "true", "007", "12", " x", "a\nb", "", "$string x", "&lt;redacted>")
+
+
+def build_port(name, body="", kind="GigabitEthernet"):
+    return f"<{kind}><name>{name}</name>{body}</{kind}>"
+
+
+def build_series(slot, body="<shutdown/><unknown>1</unknown>", kind="GigabitEthernet"):
+    return "".join(build_port(f"{slot}/0/{number}", body, kind) for number in range(1, 5))
+
+
+def parse(ports):
+    namespace = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
+    return etree.fromstring(f'<native xmlns="{namespace}"><first/><interface>{ports}</interface><last/></native>')
+
+
+def list_lines(native):
+    return _ListingBuilder(native, PROFILE).build(None)
+
+
+CASES = {
+    "descriptions": "".join(build_port(n, f"<description>{text}</description>") for n, text in enumerate(TEXTS)),
+    "no settings": build_series(2, ""),
+    "other type": build_series(2, kind="TenGigabitEthernet") + build_port(10, "<unknown/>", "Vlan"),
+    "subinterface": build_port("3/0/1.10", "<shutdown/>") + build_series(2),
+    "stack link": build_series(2, "<stackwise-virtual><link>1</link></stackwise-virtual>", "TenGigabitEthernet"),
+    "repeated name": build_port("1/0/1", "<mtu>9000</mtu>"),
+    "placeholder in a value": build_series(2, "<unknown>port-placeholder-name</unknown>"),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_new_and_kept_templates_give_the_same_lines_in_the_same_order(case):
+    ports = build_series(1) + CASES[case] + build_series(3)
+    expected = list_lines(parse(ports))
+    templates = PortTemplates()
+    for _ in range(2):
+        assert templates.build_listing(parse(ports), PROFILE, list_lines) == expected
+
+
+@pytest.mark.parametrize(("limit", "expected"), [(1, 1), (0, 2)])
+def test_equal_ports_of_two_switches_are_listed_once_within_the_limit(limit, expected):
+    listed = []
+
+    def note_ports(native):
+        listed.extend(native.iter("{*}shutdown"))
+        return list_lines(native)
+
+    templates = PortTemplates(limit)
+    for slot in (1, 2):
+        ports = build_series(slot, f"<description>floor {slot}</description><shutdown/>")
+        templates.build_listing(parse(ports), PROFILE, note_ports)
+    assert len(listed) == expected
