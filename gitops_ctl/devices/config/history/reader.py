@@ -28,6 +28,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.git_cli import run_git_unattended
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.history.index_cache import link_cached_index
 from gitops_ctl.devices.config.history.location import open_location
 from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryGap
 from gitops_ctl.devices.config.history.queries import (
@@ -128,6 +129,8 @@ class HistoryReader:
         for location in self._locations:
             with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
                 repository = open_location(location, NamespacedName("*", ""), Path(scratch), self._git)
+                if query.read == "Search" and repository.path == Path(scratch):
+                    link_cached_index(repository, location)
                 answers.append(answer_query(repository, query, lambda key: namespace in ("", key.namespace)))
         return answers
 
