@@ -170,7 +170,7 @@ async def history(report: Report, sizes: Sizes, directory: Path) -> None:
 
 
 async def search(report: Report, sizes: Sizes, directory: Path) -> None:
-    await asyncio.to_thread(measure_search, report, directory, devices=sizes.of(2000))
+    await asyncio.to_thread(measure_search, report, directory, devices=sizes.of(2000), rounds=sizes.rounds)
 
 
 async def network_check(report: Report, sizes: Sizes, _directory: Path) -> None:

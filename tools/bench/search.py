@@ -1,20 +1,28 @@
 """`search` over the history of many access switches, each with its own ports, VLANs, descriptions and ACL entries."""
 
+import json
+import os
 import random
-import time
-from collections.abc import Callable
+import subprocess
+import sys
+from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
-from functools import partial
 from pathlib import Path
+from typing import TypeAlias
 
 from lxml import etree
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history.model import StateOrigin
-from gitops_ctl.devices.config.history.queries import search_configurations
 from gitops_ctl.devices.config.history.repository import HistoryRepository
-from tools.bench.figures import Figure, Report
+from tools.bench.figures import Figure, Report, Target
 
+Timings: TypeAlias = dict[str, dict[str, float]]
+"""What `search_timer` measured, by the text of the search."""
+
+REFERENCE = "fb13d45f"
+"""The last release that did not search IOS commands."""
+_ROOT = Path(__file__).resolve().parents[2]
 SEARCHES = ("permit ip any any", "vlan 110", "switchport mode access", "no-such-word")
 _MODULE = 'xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-{}"'.format
 
@@ -67,27 +75,58 @@ def fill_history(repository: HistoryRepository, devices: int) -> None:
         repository.append(device, build_switch(number), StateOrigin(release="17.15"), datetime.now(UTC))
 
 
-def _count_devices(repository: HistoryRepository, text: str) -> int:
-    return search_configurations(repository, repository.list_devices(), text).matching_devices
+def _extract_reference(directory: Path) -> None:
+    """Write the package of the reference release into a new directory."""
+    archive = subprocess.run(["git", "archive", REFERENCE, "gitops_ctl"], cwd=_ROOT, capture_output=True, check=False)
+    if archive.returncode:
+        raise RuntimeError(f"commit {REFERENCE} is not in this checkout; use a clone with the whole Git history")
+    directory.mkdir(parents=True)
+    subprocess.run(["tar", "-xf", "-"], cwd=directory, input=archive.stdout, check=True)
 
 
-def _time(report: Report, name: str, job: Callable[[], object], *, runs: int) -> None:
-    wall_s = []
-    cpu_s = []
-    for _ in range(runs):
-        began_s = time.monotonic()
-        began_cpu_s = time.process_time()
-        job()
-        wall_s.append(time.monotonic() - began_s)
-        cpu_s.append(time.process_time() - began_cpu_s)
-    report.add(Figure(name, "s", tuple(wall_s)), Figure(f"{name}, CPU time", "s", tuple(cpu_s)))
+def _time_searches(source: Path, history: Path, texts: Sequence[str]) -> Timings:
+    """Search in a new process, with the package that is in the directory `source`."""
+    command = [sys.executable, "-P", str(Path(__file__).with_name("search_timer.py")), str(history), *texts]
+    result = json.loads(subprocess.check_output(command, env={**os.environ, "PYTHONPATH": str(source)}))
+    assert Path(result["package"]).is_relative_to(source), "another release was measured"
+    timings: Timings = result["searches"]
+    return timings
 
 
-def measure_search(report: Report, directory: Path, *, devices: int) -> None:
-    """Time what the worker does for a search. The first also builds the index, which a worker does in advance."""
-    repository = HistoryRepository(directory / "history.git")
-    fill_history(repository, devices)
-    _time(report, f"first search of {devices} switches", partial(_count_devices, repository, "edge"), runs=1)
+def _compare(name: str, text: str, ours: Sequence[Timings], reference: Sequence[Timings]) -> Iterator[Figure]:
+    for key, suffix in (("wall_s", ""), ("cpu_s", ", CPU time")):
+        yield Figure(
+            name + suffix,
+            "s",
+            tuple(timings[text][key] for timings in ours),
+            tuple(timings[text][key] for timings in reference),
+            against=REFERENCE,
+            target=Target(2, of_ratio=True),
+        )
+
+
+def measure_search(report: Report, directory: Path, *, devices: int, rounds: int) -> None:
+    """Time what the worker does for a search, in this release and in the reference, on one history.
+
+    The first search also builds the index, which a worker does in advance.
+    """
+    released = directory / REFERENCE
+    _extract_reference(released)
+    history = directory / "history.git"
+    fill_history(HistoryRepository(history), devices)
+
+    first = _time_searches(_ROOT, history, SEARCHES[:1])
+    ours: list[Timings] = []
+    reference: list[Timings] = []
+    sides = [(released, reference), (_ROOT, ours)]
+    for _ in range(rounds):
+        for source, results in sides:
+            results.append(_time_searches(source, history, SEARCHES))
+        sides.reverse()
+
+    report.add(*_compare(f"first search of {devices} switches", SEARCHES[0], [first], reference))
     for text in SEARCHES:
-        _time(report, f"search for `{text}`", partial(_count_devices, repository, text), runs=3)
-    assert _count_devices(repository, SEARCHES[0]) == len(range(0, devices, 10)), "an open ACL was not found"
+        report.add(*_compare(f"search for `{text}`", text, ours, reference))
+        assert ours[0][text]["searched"] == reference[0][text]["searched"] == devices, "a switch was not searched"
+    report.counts["search"] = {"ours": ours, REFERENCE: reference}
+    assert ours[0][SEARCHES[0]]["matching"] == len(range(0, devices, 10)), "an open ACL was not found"
