@@ -133,7 +133,7 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
 
     # Damaged lines are derived again, and can then be others than those of an earlier release.
     indexes = IndexFiles(files.path)
-    version = f"{tip} {len(stored)} {lister.digest_listing_rules()}"
+    version = f"{tip} {lister.digest_listing_rules()} {stored}"
     if index := indexes.read(device, version):
         return SearchedEntry(device, stored, index, lister)
     if not may_build():

@@ -4,6 +4,7 @@ The index is no part of the history. It has one file for each device, which is b
 another entry or of other tables.
 """
 
+import hashlib
 import os
 import re
 import zlib
@@ -13,6 +14,8 @@ from typing import Final
 
 import msgspec
 import structlog
+from cryptography.exceptions import InvalidTag
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.system.private_file import write_private
@@ -22,6 +25,7 @@ log = structlog.get_logger(__name__)
 
 DIRECTORY_NAME: Final = "search-index"
 NOT_LISTED: Final = -1
+_NONCE_BYTES: Final = 12
 
 
 class DeviceIndex(msgspec.Struct, frozen=True, array_like=True):
@@ -92,8 +96,16 @@ def _select_fixed_words(words: Sequence[str]) -> frozenset[str]:
     return frozenset((words[0], *(word for word in words if word[:1].isdigit())))
 
 
+def _build_cipher(version: str) -> AESGCM:
+    return AESGCM(hashlib.sha256(version.encode()).digest())
+
+
 class IndexFiles:
-    """The index in a Git directory. A `version` names an entry and the tables that its listing was built from."""
+    """The index in a Git directory. A `version` has the id and the lines of an entry, and a digest of the tables.
+
+    A file is encrypted with its version, so only a reader of the entry can read it. A user's cache therefore does not
+    show a secret that was later masked in the history.
+    """
 
     def __init__(self, git_directory: Path) -> None:
         self._git_directory = git_directory
@@ -102,18 +114,19 @@ class IndexFiles:
         """Return the index of a device, or None if it has to be built."""
         try:
             with open(self._get_path(device), "rb", buffering=0) as file:
-                stored_version, _, data = file.read().partition(b"\n")
-            if stored_version == version.encode():
-                return msgspec.msgpack.decode(zlib.decompress(data), type=DeviceIndex)
-        except FileNotFoundError:
+                encrypted = file.read()
+            data = _build_cipher(version).decrypt(encrypted[:_NONCE_BYTES], encrypted[_NONCE_BYTES:], None)
+            return msgspec.msgpack.decode(zlib.decompress(data), type=DeviceIndex)
+        except (FileNotFoundError, InvalidTag):
             return None
-        except (OSError, zlib.error, msgspec.DecodeError) as error:
+        except (OSError, ValueError, zlib.error, msgspec.DecodeError) as error:
             log.info("search index not read", device=device.name, error=str(error))
         return None
 
     def write(self, device: NamespacedName, version: str, index: DeviceIndex) -> None:
         """Keep the index of a device, if this user owns the directory. A failure only slows the next search."""
-        data = f"{version}\n".encode() + zlib.compress(msgspec.msgpack.encode(index))
+        nonce = os.urandom(_NONCE_BYTES)
+        data = nonce + _build_cipher(version).encrypt(nonce, zlib.compress(msgspec.msgpack.encode(index)), None)
         try:
             if self._git_directory.stat().st_uid == os.geteuid():
                 write_private(Path(self._get_path(device)), data)

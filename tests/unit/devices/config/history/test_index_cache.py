@@ -7,6 +7,7 @@ from gitops_ctl.devices.config.history import index_cache
 from gitops_ctl.devices.config.history.model import StateOrigin
 from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.config.history.repository import HistoryRepository
+from gitops_ctl.devices.config.history.search_index import DIRECTORY_NAME, IndexFiles, build_index
 from gitops_ctl.devices.config.history.states import StoredState
 from tests.support.devices.config.history import START
 
@@ -50,3 +51,13 @@ async def test_former_devices_and_the_least_used_histories_are_deleted(tmp_path,
 async def test_a_search_works_without_a_usable_cache(tmp_path, cache):
     cache.write_text("")
     assert await find_ports(record(tmp_path / "history.git", 1)) == ["interface Loopback1"]
+
+
+def test_an_index_can_only_be_read_with_the_lines_of_its_entry(tmp_path):
+    device = NamespacedName("net", "sw1")
+    files = IndexFiles(tmp_path)
+    index = build_index([], [])
+    files.write(device, "location walnut", index)
+    assert files.read(device, "location walnut") == index
+    assert files.read(device, "location masked") is None
+    assert b"walnut" not in tmp_path.joinpath(DIRECTORY_NAME, *device).read_bytes()

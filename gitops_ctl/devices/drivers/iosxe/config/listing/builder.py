@@ -19,6 +19,7 @@ from gitops_ctl.devices.drivers.iosxe.config.commands import (
     load_command_table,
 )
 from gitops_ctl.devices.drivers.iosxe.config.converters import format_vlans, is_vlan_set
+from gitops_ctl.devices.drivers.iosxe.config.listing.ports import PortTemplates
 from gitops_ctl.devices.drivers.iosxe.config.listing.sources import DataTracer, Element, TracedData, trace_nodes
 from gitops_ctl.devices.drivers.iosxe.config.listing.spelling import list_typed_lines, respell
 from gitops_ctl.devices.drivers.iosxe.config.listing.twins import TwinFinder
@@ -34,6 +35,7 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
 
 _OPEN_TRUNK: Final = "switchport trunk allowed vlan all"
+_PORT_TEMPLATES: Final = PortTemplates()
 
 
 @dataclass(slots=True, eq=False)
@@ -64,7 +66,9 @@ def build_listing(
         rename_older_port_security(native)
     native, _ = fold_second_nodes(native, profile.schema, is_older=profile.is_older)
     _join_priorities(native)
-    return _ListingBuilder(native, profile).build(defaults)
+    if defaults is not None:
+        return _ListingBuilder(native, profile).build(defaults)
+    return _PORT_TEMPLATES.build_listing(native, profile, lambda part: _ListingBuilder(part, profile).build(None))
 
 
 @cache
