@@ -23,6 +23,8 @@ _SEQUENCE_STEP: Final = 10
 _LIKE_PARENT: Final = re.compile(
     r"int|router |line |vlan |vrf d|ip vrf |address-f|class|\S+-map |\S+ access-l", re.IGNORECASE
 )
+_STAYS_ON: Final = re.compile(r"no errdisable detect cause (?!loopdetect|security-violation)")
+"""IOS has these on by default. On IOS XE 17, `false` removes a deprecated node and leaves the one that turns them off."""
 
 
 def look_up_commands(text: str) -> CommandLookup:
@@ -137,6 +139,12 @@ class _BlockReader:
             return ()
 
         reading = search.readings[0]
+        if _STAYS_ON.match(reading.line[-1]):
+            message = f"`{reading.key}: false` does not turn this default off on IOS XE 17; send it with a CLI template"
+            answer = LineAnswer(line.number, LookupResult.NO_KEY, reading.line[-1], message)
+            self.merged.add_miss(answer, removes=[reading.line])
+            return ()
+
         for path, texts in reading.values.items():
             if path[-1:] in (("sequence",), ("seq",)) and texts[0].isdecimal():
                 self._last_sequences[place or ()] = max(self._last_sequences[place or ()], int(texts[0]))

@@ -30,7 +30,7 @@ _OTHER_FIRST_WORDS: Final = (
     "alias ap app-hosting call-home certificate channel-protocol energywise flowcontrol glbp hw-module identity iox "
     "keepalive kron lacp macro macsec mdix mka mls netconf-yang pagp parser platform pnp priority-queue privilege ptp "
     "qos queue-set redundancy rep restconf rmon scheduler sdm srr-queue stack-mac stack-power table-map time-range "
-    "transceiver wireless wlan wsma"
+    "process transceiver wireless wlan wsma"
 )
 """Words that start an IOS command, whether or not the table has it."""
 _BEFORE_SECRET: Final = re.compile(r"pas|sec|.*key|com|auth(?:entication)?$|priv$|md5|sha|psk|pmk|token|text|host")
@@ -39,6 +39,7 @@ _WITH_ADVICE: Final = {
     r"spanning-tree (?:vlan|mst) \S+ root": "IOS stores it as a priority; write `priority 24576` for the primary root",
     r"(?:username|enable) .*algorithm-type": "IOS stores only the hash; leave out algorithm-type",
     r"(?:radius|tacacs)-server host": "use the newer `radius server NAME` or `tacacs server NAME`",
+    r"crypto pki certificate chain": "the switch stores its certificates when it enrolls; leave the block out",
     r"default int": "remove the keys of the interface from the data",
     r"login$|no spanning-tree vlan \S+$": "the YANG model lacks it; send it with a CLI template",
 }
@@ -125,7 +126,8 @@ def _describe_values(path: KeyPath) -> str:
 def _find_keys_without_command(read: Sequence[str], rest: Sequence[str]) -> list[str]:
     """Return the keys that have no template, and whose last name is mostly made of these words."""
     typed = set(re.split("[ -]", " ".join((*read, *rest[:2]))))
-    needed = set(re.split("[ -]", " ".join((*read[:1], *rest[: 1 if read else 2])))) - {"ip"}
+    subject = [word for word in read if word != "ip"][:1]
+    needed = set(re.split("[ -]", " ".join((*subject, *rest[: 1 if read else 2])))) - {"ip"}
     needed = set(filter(str.isalpha, needed))
     found = []
     for key in _list_keys_without_command():

@@ -7,7 +7,7 @@ from typing import Final
 
 _PROMPT: Final = re.compile(r"\s*(?:[\w.-]*\([\w-]+\) ?#|[\w.-]+[#>])\s*")
 _NO_SETTING: Final = re.compile(
-    r"[!#].*|building configuration.*|current configuration.*|enter configuration commands.*|version 1\d\.\d.*"
+    r"[!#].*|building configuration.*|current configuration.*|enter configuration commands.*|version \d\d\.\d.*"
     r"|boot-(?:start|end)-marker|conf\w* t\w*|(?:do|sh|sho|show|copy) .*|wr(?:ite)?(?: mem\w*)?|",
     re.IGNORECASE,
 )

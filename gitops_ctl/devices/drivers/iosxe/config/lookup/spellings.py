@@ -26,6 +26,7 @@ _OLDER_FORMS: Final = (
     (r"ip +vrf +forwarding", "vrf forwarding"),
     (r"(snmp-server +host +\S+(?: +vrf +\S+)?) +traps?(?= )", r"\1"),
     (r"(redistribute +(?:static|connected))$", r"\1 subnets"),
+    (r'((?:action +\S+|event) +(?:cli|syslog) +(?:command|msg|pattern)) +([^" ]+)(?= |$)', r'\1 "\2"'),
 )
 _NUMBERED_ACL: Final = re.compile(r"(no +)?access-l\w* +([0-9]{1,4})(?: +(.+))?", re.IGNORECASE)
 _WITH_VLANS: Final = re.compile(r"(vlan|vlan \w+ \S+ vlan-list|monitor session \d+ \w+ vlan) (\d+(?: ?[,-] ?\d+)+)(.*)")
