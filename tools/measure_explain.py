@@ -16,6 +16,7 @@ from pathlib import Path
 
 from lxml import etree
 
+from gitops_ctl.api.cisco.device_operation import MAX_SEARCH_LENGTH
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import REDACTED
@@ -66,7 +67,7 @@ def apply_to_switch(configuration: JsonObject) -> etree._Element:
 
 def is_found_by_search(lookup: CommandLookup, line: str) -> bool:
     """Return True if `search` finds a line after its YAML is applied."""
-    # History has no secrets, and a search is one line.
+    # History has no secrets.
     if REDACTED in (command := lookup.lines[-1].command):
         line = command.partition(REDACTED)[0]
     try:
@@ -78,8 +79,9 @@ def is_found_by_search(lookup: CommandLookup, line: str) -> bool:
     with tempfile.TemporaryDirectory() as directory:
         repository = HistoryRepository(Path(directory) / "history")
         content = CONFIG_DRIVER.format_masked(running, SecretMask(b"key"), _PROFILE)
-        repository.append(_DEVICE, content, StateOrigin(), datetime.now(UTC))
-        return bool(search_configurations(repository, [_DEVICE], line.splitlines()[0][:200]).matches)
+        origin = StateOrigin(release=_PROFILE.release, platform=_PROFILE.platform)
+        repository.append(_DEVICE, content, origin, datetime.now(UTC))
+        return bool(search_configurations(repository, [_DEVICE], line[:MAX_SEARCH_LENGTH]).matches)
 
 
 def measure_line(path: tuple[str, ...]) -> list[str]:

@@ -17,7 +17,7 @@ from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEnt
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload, TransactionMode
 from gitops_ctl.devices.drivers.registry import DriverCapability
-from gitops_ctl.devices.yang.listing import ListedLine
+from gitops_ctl.devices.yang.listing import LinePath, ListedLine
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -149,8 +149,8 @@ class CommandLister(Protocol):
         Sections that are the same in `unlike` may be left out. Lines that only have a default of `defaults` are.
         """
 
-    def is_implied(self, command: str, lines: str) -> bool:
-        """Return True if a configuration with these lines of `list_lines` has a command by default."""
+    def list_implied(self, text: str, lines: str, release: str, platform: str) -> Iterable[LinePath]:
+        """Return the default commands that `text` ends with, and that a device has beside its `list_lines`."""
 
     def digest_listing_rules(self) -> str:
         """Return a text that changes whenever the same configuration could get another listing."""

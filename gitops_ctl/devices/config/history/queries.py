@@ -143,6 +143,8 @@ def _report_damage(repository: HistoryRepository, devices: Collection[Namespaced
 
 def require_search_text(text: str) -> None:
     """Raise Refused for a text that cannot be searched for."""
+    if text.lower().startswith("banner "):  # the one command that has several lines
+        text = text.replace("\r", " ").replace("\n", " ")
     if not text.strip() or len(text) > MAX_SEARCH_LENGTH or not text.isprintable():
         hint = f"give 1 to {MAX_SEARCH_LENGTH} printable characters, such as: vlan 10"
         raise Refused("the text to search for is empty, too long, or not one line", code=ErrorCode.USAGE, hint=hint)

@@ -9,12 +9,13 @@ from typing import Final
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history import branches
 from gitops_ctl.devices.config.history.git_files import GitFiles, UnreadableObject
-from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryGap, LineMatch, shorten_line
+from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryGap, LineMatch, StateOrigin, shorten_line
 from gitops_ctl.devices.config.history.repository import MIN_FREE_BYTES, HistoryRepository
 from gitops_ctl.devices.config.history.search_index import NOT_LISTED, DeviceIndex, IndexFiles, build_index
 from gitops_ctl.devices.config.history.search_text import SearchText
 from gitops_ctl.devices.config.history.states import StoredState, find_lister, try_listing
 from gitops_ctl.devices.drivers.base import CommandLister
+from gitops_ctl.devices.yang.listing import LinePath
 
 _PENDING_MESSAGE: Final = "its commands are not indexed yet, so only the words of its YANG model were searched"
 
@@ -27,6 +28,7 @@ class SearchedEntry:
     stored: str
     index: DeviceIndex | None = None
     lister: CommandLister | None = None
+    origin: StateOrigin | None = None
     is_pending: bool = False
 
     @property
@@ -65,14 +67,22 @@ class SearchResults:
             commands = {index.command_positions[number] for number in self._text.find_commands(index.commands)}
             commands.difference_update(listed)
 
-        self._counts[entry.device] = len(values) + len(commands)
+        implied = self._find_implied(entry)
+        self._counts[entry.device] = len(values) + len(commands) + len(implied)
         if values or commands:
             self._matches += islice(_list_matches(entry, values, commands), self._limit - len(self._matches))
-        elif entry.lister and entry.lister.is_implied(self._text.line, entry.stored):
-            # Only for the whole line. Otherwise `aaa new-model` would find each device that lacks it.
-            self._counts[entry.device] = 1
-            if len(self._matches) < self._limit:
-                self._matches.append(LineMatch(entry.device, self._text.line))
+        for position, path in enumerate(implied[: self._limit - len(self._matches)], start=entry.line_count):
+            self._matches.append(LineMatch(entry.device, " ".join(path), path, position))
+
+    def _find_implied(self, entry: SearchedEntry) -> list[LinePath]:
+        """Return the matching defaults, which are not in the listing."""
+        if entry.lister is None or entry.origin is None:
+            return []
+        origin = entry.origin
+        paths = list(entry.lister.list_implied(self._text.line, entry.stored, origin.release, origin.platform))
+        if not paths:
+            return []
+        return [paths[number] for number in self._text.find_commands("\n".join(map(" ".join, paths)).lower())]
 
     def build_answer(self, gaps: Iterable[HistoryGap]) -> HistoryAnswer:
         count = sum(self._counts.values())
@@ -135,7 +145,7 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
     indexes = IndexFiles(files.path)
     version = f"{tip} {lister.digest_listing_rules()} {stored}"
     if index := indexes.read(device, version):
-        return SearchedEntry(device, stored, index, lister)
+        return SearchedEntry(device, stored, index, lister, commit.origin)
     if not may_build():
         return SearchedEntry(device, stored, is_pending=True)
 
@@ -149,4 +159,4 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
         indexes.write(device, version, index)
     if branches.read_tip(files, device) != tip:
         indexes.delete(device)  # a secret in it may have been masked meanwhile
-    return SearchedEntry(device, stored, index, lister)
+    return SearchedEntry(device, stored, index, lister, commit.origin)

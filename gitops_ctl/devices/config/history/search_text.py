@@ -8,13 +8,14 @@ from typing import Final
 _INTERFACE_TYPE_ENDS: Final = "ethernet|gige|eth|channel|ether|loopback|vlan|tunnel"
 """How the name of a type of interface ends, in IOS-XE and IOS-XR."""
 _BEFORE_NUMBER: Final = re.compile(r"(?<=[a-z])(?=[0-9])")
+_BANNER: Final = re.compile(r"(banner +\S+) +(?:\^c(.*?)(?:\^c)?|([^\w\s])(?!\3)(.+)\3)", re.DOTALL)
 
 
 class SearchText:
     """The words of a search. The methods take lines as one text in lower case, and return the numbers of the matches."""
 
     def __init__(self, text: str) -> None:
-        words = text.lower().split()
+        words = _remove_delimiters(text.lower().strip()).split()
         self.line = " ".join(words)
         pieces = (piece for word in words for part in _BEFORE_NUMBER.split(word) for piece in part.split("-"))
         self._pieces = sorted(dict.fromkeys(pieces), key=len, reverse=True)
@@ -42,6 +43,13 @@ class SearchText:
         for piece in others:
             numbers = [number for number in numbers if piece in lines[number]]
         return [number for number in numbers if pattern.match(lines[number])]
+
+
+def _remove_delimiters(text: str) -> str:
+    """Return a banner without its delimiters, which a device does not keep. Any other text stays as it is."""
+    if banner := _BANNER.fullmatch(text):
+        return f"{banner[1]} {banner[2] or banner[4] or ''}"
+    return text
 
 
 def _build_command_pattern(words: Sequence[str]) -> str:

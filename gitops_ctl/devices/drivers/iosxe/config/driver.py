@@ -12,7 +12,7 @@ from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG
 from gitops_ctl.devices.drivers.iosxe.config.impact import assess_impact
 from gitops_ctl.devices.drivers.iosxe.config.listing.builder import build_listing, digest_listing_rules
-from gitops_ctl.devices.drivers.iosxe.config.listing.spelling import is_implied
+from gitops_ctl.devices.drivers.iosxe.config.listing.defaults import list_implied
 from gitops_ctl.devices.drivers.iosxe.config.management import (
     NativeManagementPath,
     find_management_path,
@@ -72,7 +72,7 @@ class IosXeDriver(NetconfDriver):
 
     build_listing = staticmethod(build_listing)
     digest_listing_rules = staticmethod(digest_listing_rules)
-    is_implied = staticmethod(is_implied)
+    list_implied = staticmethod(list_implied)
 
     def split_edit(self, edit: EditNode) -> EditStages:
         return OrderedStages(edit)

@@ -22,6 +22,7 @@ from gitops_ctl.devices.config.history.revealed import reveal_values
 from gitops_ctl.devices.config.history.search import update_index
 from gitops_ctl.devices.config.history.search_index import DIRECTORY_NAME
 from gitops_ctl.devices.config.history.states import StoredState, diff_commands
+from gitops_ctl.devices.drivers.iosxe.config.commands import load_command_table
 from gitops_ctl.devices.yang.listing import format_paths
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from tests.support.devices.config.history import START
@@ -38,12 +39,13 @@ NUMBERED = """<ip><access-list><standard @acl><name>7</name><access-list-seq-rul
 <host-address>192.0.2.9</host-address></std-ace></permit></access-list-seq-rule></standard></access-list></ip>"""
 
 
-def build_state(body, release="17.15", driver="XE"):
+def build_state(body, release="17.15", driver="XE", platform=""):
     """`@acl` stands for the namespace of that module."""
     root = f"<native @native>{body}</native>" if driver == "XE" else f"<data>{body}</data>"
     xml = etree.fromstring(re.sub(r" @([a-z-]+)", rf' xmlns="http://cisco.com/ns/yang/Cisco-IOS-{driver}-\1"', root))
     content = load_driver(driver).format_masked(xml, SecretMask(b"key"), build_profile(driver, release))
-    return StoredState(HistoryEntry("", START, StateOrigin(release=release, driver=driver), is_first=False), content)
+    origin = StateOrigin(release=release, driver=driver, platform=platform)
+    return StoredState(HistoryEntry("", START, origin, is_first=False), content)
 
 
 def record(path, *arguments):
@@ -149,6 +151,55 @@ def test_a_default_that_is_not_reported_is_found_only_by_its_whole_line(tmp_path
     repository = record(tmp_path, "<service><password-encryption/></service>")
     assert search(repository, "no aaa new-model") == ["no aaa new-model"]
     assert search(repository, "aaa new-model") == search(repository, "no service password-encryption") == []
+
+
+@pytest.mark.parametrize(
+    ("text", "numbers"),
+    [("no shutdown", [1, 3]), ("gi1/0/3 no shutdown", [3]), ("duplex auto", [1, 2]), ("no duplex auto", [])],
+)
+def test_a_default_of_a_port_is_found_on_each_port_that_has_it(tmp_path, text, numbers):
+    body = ports("", "<shutdown/><duplex @ethernet>auto</duplex>", "<duplex @ethernet>full</duplex>")
+    answer = search_configurations(record(tmp_path, body, "17.15", "XE", "C9000"), [SWITCH], text)
+    assert sorted(match.path[0] for match in answer.matches) == [f"interface GigabitEthernet1/0/{n}" for n in numbers]
+    assert answer.match_count == len(numbers)
+
+
+@pytest.mark.parametrize(
+    ("body", "release", "platform", "is_found"),
+    [
+        (ports(""), "17.15", "C9000", True),
+        ("<switch @switch><number>1</number><provision>c9300-24t</provision></switch>", "17.15", "", True),
+        ("<spanning-tree><mode @spanning-tree>mst</mode></spanning-tree>", "17.15", "C9000", False),
+        (ports(""), "17.15", "C8000V", False),
+        (ports(""), "17.15", "", False),
+        (ports(""), "16.12", "C9000", False),
+    ],
+)
+def test_a_default_is_found_only_if_the_release_and_the_platform_have_it(tmp_path, body, release, platform, is_found):
+    line = "spanning-tree mode rapid-pvst"
+    assert search(record(tmp_path, body, release, "XE", platform), line) == [line] * is_found
+
+
+def test_each_default_of_the_table_fits_the_model(tmp_path):
+    repository = record(tmp_path, ports(""), "17.15", "XE", "C9000")
+    assert [command for command in load_command_table()["$implied"][0] if not search(repository, command)] == []
+
+
+@pytest.mark.parametrize(
+    ("text", "is_found"),
+    [
+        ('banner motd ^C\nNo entry\nAsk "operations"\n^C', True),
+        ("banner motd ^CNo entry", True),
+        ("banner motd #No entry#", True),
+        ('Ask "operations"', True),
+        ("banner motd ^CWelcome^C", False),
+        ("banner motd *****", False),
+        ("banner login ^CNo entry^C", False),
+    ],
+)
+def test_a_banner_of_several_lines_is_found_as_it_is_printed_or_typed(tmp_path, text, is_found):
+    repository = record(tmp_path, '<banner><motd><banner>No entry\nAsk "operations"</banner></motd></banner>')
+    assert bool(search(repository, text)) == is_found
 
 
 def test_a_setting_in_an_older_node_is_found_once(tmp_path):

@@ -4,4 +4,5 @@
 accounts for every element that is left. `twins` finds those that only repeat another, and `spelling` has the words that
 a device prints differently from what it is given.
 `ports` lists equal ports only once.
+`defaults` finds the commands that a device has without reporting them.
 """

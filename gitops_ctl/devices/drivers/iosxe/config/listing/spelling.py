@@ -11,11 +11,15 @@ _ACL: Final = re.compile(r"ip(?:v6)? access-list (\w+)")
 _ENTRY: Final = re.compile(r"(?:sequence )?(?:[0-9]+ )?(?:permit|deny) (\S+)")
 _PORT_OPERATORS: Final = ("eq", "neq", "gt", "lt", "range")
 _BANNER: Final = re.compile(r"(banner \S+) \^C(.*)\^C")
+_ESCAPE: Final = re.compile(r'\\[nrt"\\]')
 _DELIMITERS: Final = "^#%@~$&"
 
 
 def respell(text: str, parent: str) -> tuple[str, str]:
     """Return a command as a device prints it below the line `parent`, and another spelling of it or ""."""
+    if banner := _BANNER.fullmatch(text):
+        return text, f"{banner[1]} {_unescape(banner[2])}"
+
     acl = _ACL.match(parent)
     entry = acl and _ENTRY.match(text)
     if not acl or not entry:
@@ -27,6 +31,11 @@ def respell(text: str, parent: str) -> tuple[str, str]:
     operands = dict.fromkeys(_PORT_OPERATORS, names.get(entry[1], {}))
     operands |= {"dscp": names["dscp"], "precedence": names["precedence"]}
     return _spell_operands(text, operands)
+
+
+def _unescape(text: str) -> str:
+    """Return the words of a quoted text in one line."""
+    return " ".join(_ESCAPE.sub(lambda escape: json.loads(f'"{escape[0]}"'), text).split())
 
 
 def _spell_operands(text: str, operands: Mapping[str, Mapping[int, str]]) -> tuple[str, str]:
@@ -41,12 +50,6 @@ def _spell_operands(text: str, operands: Mapping[str, Mapping[int, str]]) -> tup
         if number is None and not word.isdecimal():
             names = operands.get(word, {})
     return " ".join(named), " ".join(numbered)
-
-
-def is_implied(command: str, lines: str) -> bool:
-    """Return True if a device with these stored lines has a command by default, without reporting it."""
-    start = load_command_table()["$implied"][0].get(command)
-    return start is not None and f"\n{start}" not in f"\n{lines}"
 
 
 def list_typed_lines(command: Command, text: str) -> tuple[str, ...]:
