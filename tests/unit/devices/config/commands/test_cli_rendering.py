@@ -51,7 +51,7 @@ CHANGES = {
     "secret": ("aaa: {usernames: [{name: a, privilege: 15, secret: tr0ub4dor}]}", "aaa: {usernames: [{name: a, privilege: 15, secret: other}]}", ["username a privilege 15 secret [redacted]"]),
     "option that stays": ("aaa: {usernames: [{name: a, privilege: 15, description: b}]}", "aaa: {usernames: [{name: a, description: b}]}", ["username a", "! - aaa.usernames[name=a].privilege: 15"]),
     "line break": ("{}", 'banner: {motd: "a\\nreload"}', ['banner motd ^C"a\\nreload"^C']),
-    "no rendering": ("{}", "system: {hostname: a, cef_ipv4_include_ports_source: true}", ["hostname a", "! + system.cef_ipv4_include_ports_source: true"]),
+    "no rendering": ("{}", "{system: {hostname: a}, eem: {detector_rpc_max_sessions: 4}}", ["hostname a", "! + eem.detector_rpc_max_sessions: 4"]),
 }  # fmt: skip
 
 

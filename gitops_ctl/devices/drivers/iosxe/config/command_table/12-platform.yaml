@@ -28,6 +28,14 @@ system:
       - {$line: standby redirects, $when: .=none}
       - {$line: "standby redirects | {.}", $when: .!=none}
     table_maps: {$mode: "table-map {name}", mappings: {to: "map from {from} to {.}"}, default: "default | {.}"}
+    cef_ipv4_include_ports_source: &ipv4_ports
+      $line: ip cef load-sharing algorithm | include-ports {cef_ipv4_include_ports_source?source} {cef_ipv4_include_ports_destination?destination}
+      $when: .=true
+    cef_ipv4_include_ports_destination: *ipv4_ports
+    cef_ipv6_include_ports_source: &ipv6_ports
+      $line: ipv6 cef load-sharing algorithm | include-ports {cef_ipv6_include_ports_source?source} {cef_ipv6_include_ports_destination?destination}
+      $when: .=true
+    cef_ipv6_include_ports_destination: *ipv6_ports
     ip_multicast_route_limit: ip multicast route-limit | {.}
     igmp_snooping_querier_version: ip igmp snooping querier version | {.}
     igmp_snooping_querier_max_response_time: ip igmp snooping querier max-response-time | {.}
@@ -44,6 +52,9 @@ system:
 
 service:
   password_recovery: ~service password-recovery
+
+logging:
+  file_name: logging file | {.} [{file_max_size} [{file_min_size}]] [{file_severity}]
 
 license:
   udi_pid: {$line: "license udi | pid {.} sn {udi_sn}", $generated: true}

@@ -64,9 +64,9 @@ aaa:
     system_default_start_stop_groups: "aaa accounting system default | start-stop {.:*=group *}"
     commands_local: aaa accounting commands local
     identity_default_start_stop_groups: "aaa accounting identity default | start-stop {.:*=group *}"
-    identities: {start_stop_groups: "aaa accounting identity {name} | start-stop {.:*=group *}"}
-    dot1x_defaults: "aaa accounting dot1x default | start-stop {.:*=group *}"
-    dot1x: {start_stop_groups: "aaa accounting dot1x {name} | start-stop {.:*=group *}"}
+    identities: {start_stop_groups: "aaa accounting identity {name} | start-stop {start_stop_group_broadcast?broadcast} {.:*=group *}"}
+    dot1x_defaults: "aaa accounting dot1x default | start-stop {dot1x_default_start_stop_group_broadcast?broadcast} {.:*=group *}"
+    dot1x: {start_stop_groups: "aaa accounting dot1x {name} | start-stop {start_stop_group_broadcast?broadcast} {.:*=group *}"}
     networks: {start_stop_groups: "aaa accounting network {name} | start-stop {.:*=group *}"}
     commands: {action_type: "aaa accounting commands {level} {list_name} | {.} {group_broadcast?broadcast} [{groups:*=group *}]"}
     execs:

@@ -25,3 +25,15 @@ ipv6_dhcp_pools:
   link_addresses: {$command: "link-address {address}"}
   dns_servers: {$line: "dns-server {.}", $each: true}
   domain_names: {$line: "domain-name {.}", $each: true}
+  $flags: ["", import dns-server, import domain-name]
+  sntp_addresses: {$line: "sntp address {.}", $each: true}
+  bootfile_url: bootfile-url | {.}
+  information_refresh_days: information refresh | {.} [{information_refresh_hours} [{information_refresh_minutes}]]
+  information_refresh_infinite: information refresh | infinite
+  prefix_delegation_pool_name: prefix-delegation pool {.} | [lifetime {prefix_delegation_pool_valid_lifetime} {prefix_delegation_pool_preferred_lifetime}]
+  vendor_specifics:
+    $mode: vendor-specific {enterprise_id}
+    suboptions: {address: "suboption {number} | address {.}", hex: "suboption {number} | hex {.}"}
+
+ipv6_local_pools:
+  $command: ipv6 local pool {name} || {start_address} {prefix_length} [group {group}]

@@ -1,4 +1,5 @@
 aaa:
+  local_authentication_type: aaa local authentication | {.} authorization {local_authorization}
   radius_dynamic_author: aaa server radius dynamic-author
   accounting: {system_guarantee_first: ~aaa accounting system guarantee-first}
   radius:
@@ -32,6 +33,7 @@ service_templates:
   linksec_policy: linksec policy | {.}
   sgt: sgt | {.}
   vnid: vnid | {.}
+  tunnel_capwap_name: tunnel type capwap name | {.}
   redirect_url: redirect url | {.} [match {redirect_url_match_acl} [{redirect_url_match_action}]]
   service_policy_qos_input: service-policy qos input {.}
   service_policy_qos_output: service-policy qos output {.}

@@ -32,8 +32,16 @@ udld:
 
 bfd:
   slow_timers: bfd slow-timers | {.}
-  single_hop_templates:
+  single_hop_templates: &bfd_template
     $mode: bfd-template single-hop {name}
     interval_milliseconds_min_tx: interval | min-tx {.} min-rx {interval_milliseconds_min_rx} [multiplier {interval_milliseconds_multiplier}]
     interval_milliseconds_both: interval | both {.} [multiplier {interval_milliseconds_multiplier}]
+    authentication_md5_keychain: authentication | md5 keychain {.}
+    authentication_sha_1_keychain: authentication | sha-1 keychain {.}
+    authentication_meticulous_md5_keychain: authentication | meticulous-md5 keychain {.}
+    authentication_meticulous_sha_1_keychain: authentication | meticulous-sha-1 keychain {.}
+    dampening_half_time: dampening | {.} {dampening_unsuppress_time} {dampening_suppress_time} {dampening_max_suppressing_time}
     echo: echo
+  multi_hop_templates: {<<: *bfd_template, $mode: "bfd-template multi-hop {name}"}
+  ipv4_maps: {template: "bfd map ipv4 [vrf {destination_vrf}] {destination_prefix} [vrf {source_vrf}] {source_prefix} {.}"}
+  ipv6_maps: {template: "bfd map ipv6 [vrf {destination_vrf}] {destination_prefix} [vrf {source_vrf}] {source_prefix} {.}"}

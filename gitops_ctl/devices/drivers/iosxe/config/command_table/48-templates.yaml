@@ -57,6 +57,11 @@ templates:
     authentication_timer_reauthenticate_range: authentication timer reauthenticate | {.}
     authentication_timer_reauthenticate_server: authentication timer reauthenticate | server
     cts_role_based_enforcement: ~cts role-based enforcement
+    cts_manual: cts manual
+    $inner:
+      $within: cts manual
+      cts_manual_policy_static_sgt: policy static | sgt {.} {cts_manual_policy_static_trusted?trusted}
+      cts_manual_propagate_sgt: ~propagate sgt
   subscriber_aging_inactivity_timer_value: subscriber aging | inactivity-timer {.} {subscriber_aging_inactivity_timer_probe?probe}
   subscriber_aging_probe: subscriber aging | probe
   service_policy_type_control_subscriber: service-policy type control subscriber {.}

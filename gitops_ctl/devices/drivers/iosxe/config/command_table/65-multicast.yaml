@@ -19,6 +19,12 @@ ipv6_pim:
   vrfs: {rp_address: *ipv6_rp}
 
 msdp:
-  peers: {$command: "ip msdp peer {host} | [connect-source {connect_source_interface_type}{connect_source_interface_id}] [remote-as {remote_as}]"}
-  passwords: {password: "ip msdp password peer {host} | [{encryption}] {.}"}
-  originator_id_interface_id: ip msdp originator-id | {originator_id_interface_type}{.}
+  <<: &msdp
+    peers: {$command: "ip msdp [vrf {^vrf}] peer {host} | [connect-source {connect_source_interface_type}{connect_source_interface_id}] [remote-as {remote_as}]"}
+    passwords: {password: "ip msdp [vrf {^vrf}] password peer {host} | [{encryption}] {.}"}
+    originator_id_interface_id: ip msdp [vrf {vrf}] originator-id | {originator_id_interface_type}{.}
+  vrfs: *msdp
+
+multicast:
+  multipath: ip multicast multipath | [s-g-hash {multipath_s_g_hash}]
+  vrfs: {multipath: "ip multicast vrf {vrf} multipath | [s-g-hash {multipath_s_g_hash}]"}

@@ -20,10 +20,12 @@ logging:
   source_interfaces_vrf: {interface_id: "logging source-interface {interface_type}{.} vrf {vrf}"}
   hosts:
     - $when: "ip!~:"
-      $command: {$line: "logging host {ip} [vrf {vrf}]", $when: "!transport_udp_ports && !transport_tcp_ports"}
+      $command: {$line: "logging host {ip} [vrf {vrf}]", $when: "!transport_udp_ports && !transport_tcp_ports && !transport_tls_ports"}
       transport_udp_ports: {$line: "logging host {ip} [vrf {vrf}] transport udp port {.}", $each: true}
       transport_tcp_ports: {$line: "logging host {ip} [vrf {vrf}] transport tcp port {.}", $each: true}
+      transport_tls_ports: {$command: "logging host {^ip} [vrf {^vrf}] transport tls port {port} | [profile {profile}]"}
     - $when: "ip~:"
-      $command: {$line: "logging host ipv6 {ip} [vrf {vrf}]", $when: "!transport_udp_ports && !transport_tcp_ports"}
+      $command: {$line: "logging host ipv6 {ip} [vrf {vrf}]", $when: "!transport_udp_ports && !transport_tcp_ports && !transport_tls_ports"}
       transport_udp_ports: {$line: "logging host ipv6 {ip} [vrf {vrf}] transport udp port {.}", $each: true}
       transport_tcp_ports: {$line: "logging host ipv6 {ip} [vrf {vrf}] transport tcp port {.}", $each: true}
+      transport_tls_ports: {$command: "logging host ipv6 {^ip} [vrf {^vrf}] transport tls port {port} | [profile {profile}]"}

@@ -9,8 +9,13 @@ snmp_server:
     v3_authentication:
       $command: >-
         snmp-server user {^name} {^group} v3 | auth {algorithm:sha-2-256=sha-2 256,sha-2-384=sha-2 384,sha-2-512=sha-2 512} {password}
-        [priv {privacy.aes.enable?aes} {privacy.aes.algorithm} {privacy.aes.password}] [priv {privacy.des.enable?des} {privacy.des.password}]
-        [priv {privacy.des3.enable?3des} {privacy.des3.password}]
+        [access [ipv6 {access.ipv6_acl}] [{access.standard_acl}] [{access.acl_name}]]
+        [priv {privacy.aes.enable?aes} {privacy.aes.algorithm} {privacy.aes.password}
+        [access [ipv6 {privacy.aes.access.ipv6_acl}] [{privacy.aes.access.standard_acl}] [{privacy.aes.access.acl_name}]]]
+        [priv {privacy.des.enable?des} {privacy.des.password}
+        [access [ipv6 {privacy.des.access.ipv6_acl}] [{privacy.des.access.standard_acl}] [{privacy.des.access.acl_name}]]]
+        [priv {privacy.des3.enable?3des} {privacy.des3.password}
+        [access [ipv6 {privacy.des3.access.ipv6_acl}] [{privacy.des3.access.standard_acl}] [{privacy.des3.access.acl_name}]]]
   snmp_communities: {$command: "snmp-server community {name} | [view {view}] [{permission:ro=RO,rw=RW}] [ipv6 {ipv6_acl}] [{ipv4_acl}]"}
   source_interface_traps_id: snmp-server trap-source | {source_interface_traps_type}{.}
   source_interface_informs_id: snmp-server source-interface informs | {source_interface_informs_type}{.}
