@@ -207,6 +207,12 @@ def test_the_hint_for_an_unknown_key_has_the_right_key_and_its_command(key):
     assert "channel-group <port_channel_id>" in error.hint
 
 
+@pytest.mark.parametrize(("key", "right"), [("standby", "hsrp"), ("PoE", "power_inline")])
+def test_the_hint_for_the_name_of_a_feature_has_its_key(key, right):
+    (error,) = validate_configuration({"interfaces": {"ethernets": [{"type": "GigabitEthernet", "id": "1", key: 1}]}})
+    assert f"{right}?" in error.hint
+
+
 def test_the_manual_shows_the_real_output(checkout):
     page = (Path(__file__).parents[3] / "docs/howto/find-keys.md").read_text()
     command, _, output = page.split("```")[1].removeprefix("console\n$ gitops-ctl ").partition("\n")

@@ -15,6 +15,16 @@ from gitops_ctl.devices.yang.values import format_choices
 SEVERAL_VALUES: Final = re.compile(r"[0-9/.]+(?: ?[-,;] ?[0-9/.]+)+")
 _WITH_MASK: Final = re.compile(r"([0-9]+(?:\.[0-9]+){3})(?: ?/ ?([0-9]{1,2})| +([0-9]+(?:\.[0-9]+){3}))")
 _LENGTH: Final = re.compile(r"/?([0-9]|[12][0-9]|3[0-2])")
+_KEYS_BY_FEATURE: Final = {
+    "acl": "access_lists",
+    "acls": "access_lists",
+    "poe": "power_inline",
+    "span": "monitor_sessions",
+    "standby": "hsrp",
+    "stp": "spanning_tree",
+    "syslog": "logging",
+}
+"""Usual names of features whose key is spelled quite differently."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +56,8 @@ def report_unknown_key(
     """
     names = tuple(known)
     commands = {name: describe_command(describe_pointer(f"{pointer}/{name}")) for name in names}
-    if similar := _find_by_command(key, commands) or difflib.get_close_matches(key[:100], names, n=1):
+    by_feature = [name for name in names if name == _KEYS_BY_FEATURE.get(key.lower())]
+    if similar := by_feature or _find_by_command(key, commands) or difflib.get_close_matches(key[:100], names, n=1):
         hint = f"did you mean {similar[0]}?"
         if commands[similar[0]]:
             hint += f" It sets `{commands[similar[0]]}`"
