@@ -50,6 +50,10 @@ $implied:
   ip ssh dh min size 2048: {default: ip/ssh/dh/min/size=2048, unless: ip ssh dh}
   ip tcp RST-count 10 RST-window 5000: {default: ip/tcp/RST-config/RST-count=10, unless: ip tcp RST}
   ip tcp window-size 131072: {default: ip/tcp/window-size=131072, unless: ip tcp window-size}
+  ip tcp ack-tuning: {default: ip/tcp/ack-tuning-default/ack-tuning=true, unless: ip tcp ack-tuning}
+  ip telnet comport enable: {default: ip/telnet/comport/enable=true, unless: ip telnet comport enable}
+  ip rcmd domain-lookup: {default: ip/rcmd/domain-lookup=true, unless: ip rcmd domain-lookup}
+  ip ftp passive: {default: ip/ftp/passive-enable=true, unless: ip ftp passive}
   ip tftp blocksize 512: {default: ip/tftp/blocksize=512, unless: ip tftp blocksize}
   logging trap informational: {default: logging/trap/severity=informational, unless: logging trap\S* \S}
   cdp run: {switch: true, default: cdp/run-enable=true, unless: cdp run}
