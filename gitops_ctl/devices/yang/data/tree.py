@@ -240,4 +240,8 @@ def _list_selecting_keys(group: TableGroup, shape: Shape) -> list[str]:
         names += select(row.value.placeholders if row.value else (), 0)
     for variant in (variant for variants in group.children.values() for variant in variants):
         names += select(variant.path.placeholders, int(isinstance(variant, TableGroup)))
-    return names or [name for name in group.children if shape.children[name].converter]
+    return names or [name for name in group.children if _holds_several(shape.children[name])]
+
+
+def _holds_several(shape: Shape) -> bool:
+    return shape.converter is not None or "values" in shape.kinds

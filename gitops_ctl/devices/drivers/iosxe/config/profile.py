@@ -35,6 +35,7 @@ from gitops_ctl.devices.drivers.iosxe.config.unknown_trunks import (
     require_known_trunks,
 )
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses, check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.validation.errdisable import check_detect_causes
 from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.drivers.iosxe.config.validation.lines import check_local_logins
 from gitops_ctl.devices.drivers.iosxe.config.validation.links import read_links
@@ -98,6 +99,7 @@ class _IosXeDialect(Dialect):
         yield from check_routing(configuration)
         yield from check_monitor_sessions(configuration)
         yield from check_local_logins(configuration)
+        yield from check_detect_causes(configuration, profile)
         yield from check_references(configuration, secret_pointers=secret_pointers)
 
     def check_edit(self, before: JsonObject, after: JsonObject) -> Iterator[ObjectDiagnostic]:

@@ -2,6 +2,7 @@ system:
   hostname: hostname | {.}
   mtu: system mtu | {.}
   switch_provision: {provision: "switch {number} provision | {.}"}
+  stack_mac_persistent_timer: stack-mac persistent timer | {.}
   boot_system_bootfiles: {$line: "boot system {.}", $each: true}
   boot_system_flash_files: {$line: "boot system flash {.}", $each: true}
   diagnostic_bootup_level: diagnostic bootup level | {.}
@@ -24,6 +25,8 @@ system:
   login_quiet_mode_access_class: login quiet-mode access-class | {.}
   login_on_failure: login on-failure | {login_on_failure_log?log}
   login_on_success: login on-success | {login_on_success_log?log}
+  privilege_levels: {commands: {$line: "privilege {mode} level {level} {.}", $each: true}}
+  privilege_all_levels: {commands: {$line: "privilege {mode} all level {level} {.}", $each: true}}
   ip_routing: ~ip routing
   ipv6_unicast_routing: ipv6 unicast-routing
   ip_default_gateway: ip default-gateway | {.}
@@ -153,7 +156,9 @@ system:
     schedules: {$command: "ip sla schedule {entry_number} || [life {life}] {start_time_now?start-time now}"}
 
 service:
-  $flags: [service, password-encryption, tcp-keepalives-in, tcp-keepalives-out, compress-config, sequence-numbers, call-home, internal, unsupported-transceiver]
+  $flags: [service, password-encryption, tcp-keepalives-in, tcp-keepalives-out, compress-config, sequence-numbers, call-home, internal, unsupported-transceiver,
+           tcp-small-servers, udp-small-servers]
+  counters_max_age: service counters max age | {.}
   pad: ~service pad
   dhcp_config: ~service dhcp
   timestamps:

@@ -11,6 +11,10 @@ arp:
   inspection_validate_ip: *validate
   inspection_log_buffer_entries: ip arp inspection log-buffer entries | {.}
   inspection_log_buffer_logs_entries: ip arp inspection log-buffer logs | {.} interval {inspection_log_buffer_logs_interval}
+  inspection_filters:
+    vlans:
+      ids: {$line: "ip arp inspection filter {^name} vlan {.} {static?}", $each: true}
+      ranges: ip arp inspection filter {^name} vlan {.} {static?}
 
 errdisable:
   detect_cause:

@@ -8,6 +8,7 @@ ntp:
   access_group_serve_acl: ntp access-group serve | {.}
   access_group_serve_only_acl: ntp access-group serve-only | {.}
   access_group_query_only_acl: ntp access-group query-only | {.}
+  allow_mode_control_delay: ntp allow mode control | {.}
   master: ntp master | [{master_stratum}]
   peers: {$command: "ntp peer [vrf {vrf}] {ip} || [key {key}] {prefer?} [source {source_interface_type}{source_interface_id}] [version {version}]"}
   servers:

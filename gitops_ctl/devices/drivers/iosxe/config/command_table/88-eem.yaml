@@ -10,6 +10,7 @@ eem:
     description: description | {.}
     event:
       cli: {pattern: 'event cli | pattern "{.}" [sync {sync}] [skip {skip}]'}
+      none: event none | [sync {none_sync}] [maxrun {none_maxrun}]
       syslog: {pattern: 'event syslog | [occurs {occurs}] pattern "{.}" [period {period}] [maxrun {maxrun}] [ratelimit {ratelimit}]'}
       timer_cron: {cron_entry: 'event timer | cron [name {name}] cron-entry "{.}" [maxrun {maxrun}] [ratelimit {ratelimit}]'}
       timer_watchdog: {time: "event timer | watchdog [name {name}] time {.} [maxrun {maxrun}] [ratelimit {ratelimit}]"}

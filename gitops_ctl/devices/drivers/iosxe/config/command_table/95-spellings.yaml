@@ -27,6 +27,9 @@ $implied:
   no service password-encryption: {unless: service password-encryption}
   no service pad: {unless: service pad}
   no service call-home: {unless: service call-home}
+  no service tcp-small-servers: {unless: service tcp-small-servers}
+  no service udp-small-servers: {unless: service udp-small-servers}
+  no device-tracking logging theft: {switch: true, unless: device-tracking logging.* theft}
   no lldp run: {unless: lldp run}
   no ipv6 unicast-routing: {unless: ipv6 unicast-routing}
   no ip dhcp snooping: {switch: true, unless: 'ip dhcp snooping(?!-)'}

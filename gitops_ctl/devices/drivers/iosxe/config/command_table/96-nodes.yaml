@@ -4,8 +4,8 @@ $nodes:
   boot_start_marker: {$line: boot-start-marker, $generated: true}
   boot_end_marker: {$line: boot-end-marker, $generated: true}
   $leaves:
-    [cdp run, cdp advertise-v2, lldp reinit, service dhcp, service config, service nagle, service linenumber, service counters max age,
-     service private-config-encryption, ethernet cfm alarm delay, ethernet cfm alarm reset, standby redirects, stack-mac persistent timer,
+    [cdp run, cdp advertise-v2, lldp reinit, service dhcp, service config, service nagle, service linenumber,
+     service private-config-encryption, ethernet cfm alarm delay, ethernet cfm alarm reset, standby redirects,
      ip ftp passive, ip igmp snooping querier, ip multicast route-limit, ip nbar classification dns classify-by-domain, ip ssh version,
      ip ssh rsa keypair-name, ip ssh dscp, ip tcp timestamp, ip finger, ip http port, ip http secure-port, ip domain timeout, ip dns server,
      ip sla responder, ip routing, ipv6 cef, ipv6 source-route, logging console (severity), logging (console-conf) console,

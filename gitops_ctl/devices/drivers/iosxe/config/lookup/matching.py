@@ -23,7 +23,8 @@ from gitops_ctl.devices.yang.tables.leaf_types import find_types
 from gitops_ctl.devices.yang.values import accepts_text
 
 _FREE_TEXT: Final = re.compile(
-    r"^banner\.|^vlan\.vlans\.name$|(?:description|remarks?|location|contact|regex|chassis_id|aliases\.command)$"
+    r"^banner\.|^vlan\.vlans\.name$|^system\.privilege_\w+\.commands$"
+    r"|(?:description|remarks?|location|contact|regex|chassis_id|aliases\.command)$"
 )
 """Keys whose value is the rest of the line. The YANG types do not tell them from names."""
 _INTERFACE_NAME: Final = re.compile(r"(?:interfaces?|interfaces?\.name|tunnel_source)$")

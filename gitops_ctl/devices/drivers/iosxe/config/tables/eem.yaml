@@ -25,6 +25,9 @@ applets:
       pattern: pattern
       skip: skip
       sync: sync
+    +none: none-choice
+    +none_maxrun: {$first: [none-choice/maxrun-set, none-choice/maxrun]}
+    +none_sync: none-choice/sync
     syslog:
       $at: syslog-choice
       pattern: pattern

@@ -18,6 +18,7 @@ access_group_peer_acl: access-group/peer/acl
 access_group_query_only_acl: access-group/query-only/acl
 access_group_serve_acl: access-group/serve/acl
 access_group_serve_only_acl: access-group/serve-only/acl
++allow_mode_control_delay: allow/mode/control/delay
 clock_period: clock-period
 master: master
 master_stratum: master/stratum-number

@@ -11,6 +11,9 @@ sequence_numbers: sequence-numbers
 call_home: call-home
 +internal: internal
 +unsupported_transceiver: unsupported-transceiver
++tcp_small_servers: tcp-small-servers
++udp_small_servers: udp-small-servers
++counters_max_age: counters/max/age
 timestamps:
   $at: timestamps
   enable: .

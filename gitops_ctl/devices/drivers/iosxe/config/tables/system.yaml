@@ -4,6 +4,7 @@ switch_provision:
   $list: switch[number={number}]
   $permanent: true
   provision: provision
++stack_mac_persistent_timer: stack-mac/persistent/timer
 boot_system_bootfiles: {$items: "boot/system/bootfile/filename-list-ordered-by-user[filename={.}]"}
 boot_system_flash_files: {$items: "boot/system/flash/flash-list-ordered-by-user[flash-leaf={.}]"}
 diagnostic_bootup_level: diagnostic/bootup/level
@@ -73,6 +74,12 @@ login_on_success_log: login/on-success/log
   attempts: attempts
   within: within
 +login_quiet_mode_access_class: login/quiet-mode/access-class
++privilege_levels:
+  $list: privilege/mode[name={mode}]/level[privilege={level}]
+  commands: {$items: "command-list[command={.}]"}
++privilege_all_levels:
+  $list: privilege/mode[name={mode}]/all/level[privilege={level}]
+  commands: {$items: "command-list[command={.}]"}
 ip_scp_server_enable: ip/scp/server/enable
 ip_ftp_passive: ip/ftp/passive-enable
 +ftp:
