@@ -174,7 +174,7 @@ def test_two_projects_are_told_apart(resolved):
         "{type: BGP, name: core-1}",
         "{type: Route, name: 10.1.0.1/16}",
         "{type: Route, name: 10.1.0.0}",
-        "{type: EIGRP, name: 10.0.0.2}",
+        "{type: RIP, name: 10.0.0.2}",
         "{type: OSPF, name: 10.0.0.2, minPrefixes: 1}",
         "{type: BGP}",
         "{type: Ping, name: 192.0.2.53, vrf:guests}",
