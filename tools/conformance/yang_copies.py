@@ -33,7 +33,7 @@ _NAME_CLASHES = (
     ("switch", "container", "load-balancing", None),
     ("bgp", "container", "bgp", "snmp-server-trap-bgp-deprecated-grouping"),
     ("nhrp", "container", "nhrp", "snmp-server-trap-nhrp-grouping"),
-    ("eigrp", "list", "eigrp", "config-eigrp-interface-summary-address-ipv4-grouping"),
+    ("interfaces", "list", "eigrp", None),
     ("atm", "container", "ip", "config-interface-atm-grouping"),
     ("atm", "leaf", "load-interval", "config-interface-atm-grouping"),
 )
