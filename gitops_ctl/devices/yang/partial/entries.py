@@ -6,7 +6,7 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.devices.yang.partial.modes import CommandModes, is_command_start, is_filter, is_sequence
+from gitops_ctl.devices.yang.partial.modes import CommandModes, has_list, is_command_start, is_filter, is_sequence
 from gitops_ctl.devices.yang.partial.words import format_words, is_whole, list_unmapped_words
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_node
@@ -122,7 +122,7 @@ class _EntryFinder:
             is_command = self.modes.is_command(observed.schema, node.schema)
             if is_command or is_filter(node.schema) or (node.keys and declared is None):
                 yield from self._describe(trail, declared, record, is_command=is_command)
-            if not is_command or is_command_start(node.schema):
+            if not is_command or has_list(node.schema):
                 yield from self.visit(declared, node, record or _NOT_OWNED, trail)
 
     def _describe(

@@ -33,7 +33,7 @@ class CommandModes:
         patterns = list_patterns(parent, node)
         if not self.commands.isdisjoint(patterns):
             return True
-        if node.kind not in ("list", "presence") or _has_list(node):
+        if node.kind not in ("list", "presence") or has_list(node):
             return False
         return self.modes.isdisjoint(patterns)
 
@@ -48,7 +48,7 @@ def list_patterns(parent: YangNode, node: YangNode) -> frozenset[str]:
 @cache
 def is_command_start(node: YangNode) -> bool:
     """Return True for a list entry that says nothing without an entry below it, such as the prefix of a route."""
-    return node.kind == "list" and _has_list(node) and (node.name == _ROUTE_PREFIX or not _has_own_setting(node))
+    return node.kind == "list" and has_list(node) and (node.name == _ROUTE_PREFIX or not _has_own_setting(node))
 
 
 @cache
@@ -71,8 +71,9 @@ def _list_children(node: YangNode) -> Iterator[YangNode]:
 
 
 @cache
-def _has_list(node: YangNode) -> bool:
-    return any(child.kind == "list" or _has_list(child) for child in _list_children(node))
+def has_list(node: YangNode) -> bool:
+    """Return True if the tables map a list anywhere below a node."""
+    return any(child.kind == "list" or has_list(child) for child in _list_children(node))
 
 
 def _has_own_setting(node: YangNode) -> bool:

@@ -381,3 +381,15 @@ def test_each_listed_mode_is_in_the_schema(profile):
     modes = profile.dialect.modes
 
     assert (modes.modes | modes.commands) - set(list_places(profile.schema, set())) == set()
+
+
+def test_a_member_of_a_track_list_does_not_move_without_its_weight():
+    def declare(member):
+        return {"system": {"track_objects": [{"number": 1, "objects": [{"number": member}]}]}}
+
+    device = parse(
+        "<track><tracked-object-v2 @track><object-number>1</object-number>"
+        "<object><number>10</number><weight>30</weight></object></tracked-object-v2></track>"
+    )
+
+    assert list_lost(declare(20), device, store(declare(10), device)) == ["weight 30"]
