@@ -3,19 +3,19 @@
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
-from gitops_ctl.controllers import names
-from gitops_ctl.controllers.model import WorkerBinding
-from gitops_ctl.controllers.worker.material import MaterialPaths
-from gitops_ctl.controllers.worker.startup import StartRefusedError, fetch_bound_controller, verify_pod
-from gitops_ctl.controllers.worker.worker import ControllerWorker
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown_signals
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_worker_apps
 from gitops_ctl.kube.telemetry.logs import get_logger
+from gitops_ctl.network_controllers import names
+from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
+from gitops_ctl.network_controllers.model import WorkerBinding
+from gitops_ctl.network_controllers.worker.material import MaterialPaths
+from gitops_ctl.network_controllers.worker.startup import StartRefusedError, fetch_bound_controller, verify_pod
+from gitops_ctl.network_controllers.worker.worker import ControllerWorker
 
 log = get_logger(__name__)
 

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
-from gitops_ctl.app.follow.monitor import DeliveryMonitor
+from gitops_ctl.app.delivery_monitor import DeliveryMonitor
 from gitops_ctl.app.lifecycle import Runnable
 from gitops_ctl.app.on_demand import run_together
 from gitops_ctl.app.optional_domains import OptionalDomains, prepare_domains
@@ -20,7 +20,6 @@ from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.remote.transport import ChildTransport
@@ -38,6 +37,7 @@ from gitops_ctl.git.source.resolved_files import StaleSandbox
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
+from gitops_ctl.network_controllers.options import NetworkOptions
 from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
 from gitops_ctl.trust.provenance import AcceptedRevisions

@@ -1,7 +1,7 @@
 """The manager process: all controllers, their HTTP endpoints and leader election.
 
 At startup the manager checks the CRDs, opens its endpoints, and then waits for the Lease. A process that loses the
-Lease stops writing and exits with 1; it never leads again. With `--shards`, several processes are active (`app.shards`).
+Lease stops writing and exits with 1; it never leads again. With `--shards`, several processes are active (`app.sharding.controllers`).
 """
 
 import asyncio
@@ -14,7 +14,6 @@ from typing import Any
 
 from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
-from gitops_ctl.app.crds import require_crds
 from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher, measure_domains
@@ -22,7 +21,6 @@ from gitops_ctl.app.monitoring import NotifyOptions, run_monitoring
 from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.app.sharding.coordinator import ShardCoordinator
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.repository.remote.transport import ChildTransport
@@ -39,7 +37,9 @@ from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLos
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, build_metrics_app
 from gitops_ctl.kube.telemetry.metrics import Metrics
+from gitops_ctl.network_controllers.options import NetworkOptions
 from gitops_ctl.sync.dependencies import SyncDependencies
+from gitops_ctl.workflows.crds import require_crds
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,7 +150,7 @@ def _get_holds(leader: Leadership) -> HoldsSource:
 def _build_work(controllers: Controllers, leader: Leadership, metrics: Metrics) -> LeaderWork:
     if not isinstance(leader, ShardCoordinator):
         return partial(run_controllers, controllers)
-    from gitops_ctl.app.shards import ShardedControllers  # noqa: PLC0415 - keeps a manager without shards small
+    from gitops_ctl.app.sharding.controllers import ShardedControllers  # noqa: PLC0415 - keeps a manager without shards small
 
     sharded = ShardedControllers(controllers, leader)
     sharded.instrument(metrics)

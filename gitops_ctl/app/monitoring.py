@@ -15,8 +15,6 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 from gitops_ctl.api.summary import ObjectSummary, summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.metrics import HoldsSource
-from gitops_ctl.app.notify.model import NotificationSubject
-from gitops_ctl.app.notify.plan import list_problems
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -27,10 +25,12 @@ from gitops_ctl.kube.runtime.events import EventKind, EventRecorder
 from gitops_ctl.kube.runtime.informer import Informer
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.kube.telemetry.resource_metrics import ResourceState
+from gitops_ctl.notify.model import NotificationSubject
+from gitops_ctl.notify.plan import list_problems
 
 if TYPE_CHECKING:
-    from gitops_ctl.app.notify.notifier import Notifier
-    from gitops_ctl.app.notify.record import RecordStore
+    from gitops_ctl.notify.notifier import Notifier
+    from gitops_ctl.notify.record import RecordStore
 
 T = TypeVar("T")
 
@@ -114,8 +114,8 @@ class ResourceMonitor:
             domains.fleet.when_loaded(
                 lambda fleet: self._watch_trimmed(*fleet.configs.informer.members, fleet.rollouts.rollouts)
             )
-        if domains.network is not None:
-            domains.network.when_loaded(lambda network: self._watch_trimmed(network.configs))
+        if domains.network_controllers is not None:
+            domains.network_controllers.when_loaded(lambda network: self._watch_trimmed(network.configs))
 
     def list_states(self) -> Iterator[ResourceState]:
         """Yield the state of each object that this replica reconciles, for the per-object metrics."""
@@ -126,7 +126,7 @@ class ResourceMonitor:
         self, notifier: "Notifier", store: "RecordStore", is_elected: asyncio.Event, client: KubeClient
     ) -> None:
         """Once this replica is elected, pass changes and lasting trouble to the notifier until cancelled."""
-        from gitops_ctl.app.trouble.watch import TroubleWatch  # noqa: PLC0415 - as for the notifier
+        from gitops_ctl.app.trouble_watch import TroubleWatch  # noqa: PLC0415 - as for the notifier
 
         await is_elected.wait()
         await notifier.resume(store)
@@ -166,7 +166,7 @@ async def run_monitoring(
     monitor, clock, tasks = ResourceMonitor(controllers, holds=holds), client.clock, []
     metrics.resources.read, metrics.resources.clock = monitor.list_states, clock
     if notify is not None:
-        from gitops_ctl.app.notify.record import RecordStore  # noqa: PLC0415
+        from gitops_ctl.notify.record import RecordStore  # noqa: PLC0415
 
         notifier, store = _build_notifier(notify.path, metrics, events, clock), RecordStore(client, notify.namespace)
         work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, client))
@@ -179,9 +179,9 @@ async def run_monitoring(
 
 def _build_notifier(path: Path, metrics: Metrics, events: EventRecorder, clock: Clock) -> "Notifier":
     # Imported here, so that a manager without notifications stays small.
-    from gitops_ctl.app.notify.notifier import Notifier  # noqa: PLC0415
-    from gitops_ctl.app.notify.outbox import NotifyDependencies  # noqa: PLC0415
-    from gitops_ctl.app.notify.sender import ChildSender  # noqa: PLC0415
+    from gitops_ctl.notify.notifier import Notifier  # noqa: PLC0415
+    from gitops_ctl.notify.outbox import NotifyDependencies  # noqa: PLC0415
+    from gitops_ctl.notify.sender import ChildSender  # noqa: PLC0415
 
     def emit(obj: JsonObject, kind: EventKind, reason: str, note: str) -> None:
         events.emit(obj, type=kind, reason=reason, action="Notify", note=note)

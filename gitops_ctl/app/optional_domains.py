@@ -13,27 +13,27 @@ from gitops_ctl.app.on_demand import DomainControllers, OnDemandDomain, Trigger,
 from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube import resources
+from gitops_ctl.network_controllers.options import NetworkOptions
 
 if TYPE_CHECKING:
     from gitops_ctl.app.wiring.devices import ShardedDevices
     from gitops_ctl.app.wiring.fleet import FleetControllers
-    from gitops_ctl.clusters.kube_proxy.controller import CniController
+    from gitops_ctl.clusters.operations.controller import TalosClusterController
     from gitops_ctl.clusters.scheduling.controller import SchedulingController
-    from gitops_ctl.controllers.controller import NetworkControllerManager
+    from gitops_ctl.network_controllers.controller import NetworkControllerManager
 
 
 @dataclass(frozen=True, slots=True)
 class OptionalDomains:
     """The groups of controllers that a manager starts on demand; None for those that its options disable."""
 
-    cni: "OnDemandDomain[CniController]"
+    cluster_operations: "OnDemandDomain[TalosClusterController]"
     scheduling: "OnDemandDomain[SchedulingController] | None"
     fleet: "OnDemandDomain[FleetControllers] | None"
-    network: "OnDemandDomain[NetworkControllerManager] | None"
+    network_controllers: "OnDemandDomain[NetworkControllerManager] | None"
     models: OnDemandDomain[DomainControllers] | None = None
     """Answers ModelDeployments if `scheduling` runs none."""
     devices: "OnDemandDomain[ShardedDevices] | None" = None
@@ -42,7 +42,14 @@ class OptionalDomains:
     @property
     def enabled(self) -> tuple[OnDemandDomain[DomainControllers], ...]:
         """The domains that may start in this process."""
-        domains = (self.cni, self.scheduling, self.fleet, self.network, self.models, self.devices)
+        domains = (
+            self.cluster_operations,
+            self.scheduling,
+            self.fleet,
+            self.network_controllers,
+            self.models,
+            self.devices,
+        )
         return tuple(domain for domain in domains if domain is not None)
 
     async def wait_for_quiet_fleet(self) -> None:
@@ -67,11 +74,11 @@ def prepare_domains(
     sharded = None if devices is None or shared.held is None else _prepare_devices(shared, devices, shared.held)
     fleet = None if sharded is None else _prepare_sharded_fleet(shared, sharded, intervals)
     return OptionalDomains(
-        cni=_prepare_cni(shared),
+        cluster_operations=_prepare_cluster_operations(shared),
         scheduling=None if scheduling is None else _prepare_scheduling(shared, scheduling),
         fleet=None if devices is None else fleet or _prepare_fleet(shared, devices, intervals),
         devices=sharded,
-        network=None if network is None else _prepare_network(shared, network),
+        network_controllers=None if network is None else _prepare_network_controllers(shared, network),
         models=None if scheduling is None or scheduling.model_namespaces else _prepare_models(shared),
     )
 
@@ -80,13 +87,15 @@ def _watch_for(shared: SharedDependencies, *kinds: resources.Resource, namespace
     return [partial(wait_for_object, shared.client, kind, namespace=namespace, timing=shared.timing) for kind in kinds]
 
 
-def _prepare_cni(shared: SharedDependencies) -> "OnDemandDomain[CniController]":
-    def build() -> "CniController":
-        from gitops_ctl.app.wiring.cni import build_cni  # noqa: PLC0415
+def _prepare_cluster_operations(shared: SharedDependencies) -> "OnDemandDomain[TalosClusterController]":
+    def build() -> "TalosClusterController":
+        from gitops_ctl.app.wiring.cluster_operations import build_cluster_operations  # noqa: PLC0415
 
-        return build_cni(shared)
+        return build_cluster_operations(shared)
 
-    return OnDemandDomain("cni", build, _watch_for(shared, resources.TALOS_CLUSTER, namespace=shared.namespace))
+    return OnDemandDomain(
+        "cluster_operations", build, _watch_for(shared, resources.TALOS_CLUSTER, namespace=shared.namespace)
+    )
 
 
 def _prepare_scheduling(
@@ -159,11 +168,13 @@ def _watch_for_fleet(shared: SharedDependencies) -> list[Trigger]:
     ]
 
 
-def _prepare_network(shared: SharedDependencies, options: NetworkOptions) -> "OnDemandDomain[NetworkControllerManager]":
+def _prepare_network_controllers(
+    shared: SharedDependencies, options: NetworkOptions
+) -> "OnDemandDomain[NetworkControllerManager]":
     def build() -> "NetworkControllerManager":
-        from gitops_ctl.app.wiring.network import build_network  # noqa: PLC0415
+        from gitops_ctl.app.wiring.network_controllers import build_network_controllers  # noqa: PLC0415
 
-        return build_network(shared, options)
+        return build_network_controllers(shared, options)
 
     kinds = (resources.NETWORK_CONTROLLER, resources.NETWORK_CONTROLLER_CONFIG)
-    return OnDemandDomain("network", build, _watch_for(shared, *kinds, namespace=shared.namespace))
+    return OnDemandDomain("network_controllers", build, _watch_for(shared, *kinds, namespace=shared.namespace))

@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 
-DOMAINS: Final = ("trust", "kube_proxy", "iosxe", "nodes", "controllers", "upgrades", "scheduling")
+DOMAINS: Final = ("trust", "cluster_operations", "iosxe", "nodes", "network_controllers", "upgrades", "scheduling")
 """Modules of `app.domains`, imported on first use. Rules for the same kind run in this order."""
 
 

@@ -8,10 +8,10 @@ from typing import Any, Final, TypeVar
 import click
 import msgspec
 
-from gitops_ctl.app.backup.archive import parse_recipients, read_key_file
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.server.backup_schedule import DEFAULT_DIRECTORY, DEFAULT_HOURS, DEFAULT_MIB, BackupSchedule
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.archive import parse_recipients, read_key_file
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _FIELDS: Final = ("recipients", "directory", "every_hours", "max_mib")

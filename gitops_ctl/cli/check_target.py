@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.app.checkout.scope import CheckScope, is_within, list_changed_files, list_unknown_paths
 from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.documents.files.renderers import is_renderer_file
 from gitops_ctl.documents.files.selection import format_path, has_ignore_name, is_document_name
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
+from gitops_ctl.workflows.checkout.scope import CheckScope, is_within, list_changed_files, list_unknown_paths
 
 if TYPE_CHECKING:
     import pygit2

@@ -8,13 +8,13 @@ from gitops_ctl.api.cisco.iosxe_config_status import DriftEntry
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.view import get_json
 from gitops_ctl.api.write_holds import WRITES_PAUSED
-from gitops_ctl.app.status.configs import summarize_config
-from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.cli.kinds import DEVICE_CONFIGS
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.devices.config.objects import view_config
+from gitops_ctl.workflows.status.configs import summarize_config
+from gitops_ctl.workflows.status.objects import list_visible_objects
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -14,10 +14,10 @@ import click
 from click.core import ParameterSource
 
 from gitops_ctl.api.object_names import validate_namespace
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

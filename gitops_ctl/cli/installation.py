@@ -7,13 +7,13 @@ from typing import TypeVar
 
 import click
 
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, load_cluster_config
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.state import SystemDirectory, default_directory, find_system
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 

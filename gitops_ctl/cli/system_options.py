@@ -81,7 +81,7 @@ def _read_endpoints(_context: click.Context, _option: click.Parameter, value: st
     if "://" in value:
         raise click.BadParameter("give a file, since a URL is a secret; see docs/howto/monitoring.md#notifications")
 
-    from gitops_ctl.app.notify.options import parse_settings, read_settings_file  # noqa: PLC0415 - keeps `up` small
+    from gitops_ctl.notify.options import parse_settings, read_settings_file  # noqa: PLC0415 - keeps `up` small
 
     content = read_settings_file(Path(value))
     if not parse_settings(content, path=Path(value)).endpoints:

@@ -3,13 +3,13 @@
 from typing import Final
 
 from gitops_ctl.api.names import PRODUCT_MANAGER
-from gitops_ctl.app.bootstrap.install import with_image
-from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.managed_topology import install_cluster_topology
+from gitops_ctl.workflows.bootstrap.install import with_image
+from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 
 _TOPOLOGY_ARGUMENTS: Final = (
     "--managed-topology",

@@ -5,10 +5,10 @@ They are in its state directory, so this works only on the machine that runs the
 
 import msgspec
 
-from gitops_ctl.app.backup.model import Backup
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.owner import act_as_owner
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.model import Backup
 
 
 def add_endpoints(backup: Backup, system: SystemDirectory | None) -> Backup:

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Final
 
-from gitops_ctl.app.trouble.model import Trouble
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.notify.trouble.model import Trouble
 from gitops_ctl.server.backup_schedule import read_last_backup
 from gitops_ctl.server.certificates import read_validity
 from gitops_ctl.server.cluster.damage import find_damage, format_recovery_hint

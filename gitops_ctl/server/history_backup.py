@@ -8,8 +8,6 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.app.backup.archive import MAX_BYTES
-from gitops_ctl.app.backup.model import Backup
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.config.history.repair import export_readable
@@ -17,6 +15,8 @@ from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.server.hints import format_admin_command
 from gitops_ctl.server.owner import act_as_owner
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.archive import MAX_BYTES
+from gitops_ctl.workflows.backup.model import Backup
 
 _MAX_PACK_BYTES: Final = MAX_BYTES // 2
 """As base64, this leaves a third of a backup for its objects."""

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.names import GROUP, MANAGER_ACCOUNT, PRODUCT_MANAGER, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import GroupVersionKind
@@ -26,6 +25,7 @@ from gitops_ctl.server.processes import (
     ProcessSpec,
 )
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 
 _COMPILED_KINDS: Final = ("CustomResourceDefinition", "ValidatingAdmissionPolicy")
 _SOLE_LEASE_S: Final = 40

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Final
 
-from gitops_ctl.app.trouble.expiry import find_expiry
-from gitops_ctl.app.trouble.model import SERVER, Trouble, TroubleReason
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.notify.trouble.expiry import find_expiry
+from gitops_ctl.notify.trouble.model import SERVER, Trouble, TroubleReason
 from gitops_ctl.server.backup_schedule import BackupSchedule, read_last_backup
 from gitops_ctl.server.certificates import read_validity
 from gitops_ctl.server.replacements import Replacement

@@ -5,7 +5,6 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.app.backup.rotation import list_series
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.server.backup_schedule import BackupSchedule
 from gitops_ctl.server.certificates import is_renewal_due
@@ -14,6 +13,7 @@ from gitops_ctl.server.cluster.encryption import encrypt_stored_secrets
 from gitops_ctl.server.cluster.store import StoreStatus, open_store
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, rotate_log
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.rotation import list_series
 
 PERIOD_S: Final = 60.0
 _BACKUP_RETRY_S: Final = 600.0

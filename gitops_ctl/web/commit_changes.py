@@ -5,7 +5,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
@@ -16,6 +15,7 @@ from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.changes import ShownChange, show_diff
 from gitops_ctl.web.commits import find_checkout
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _CACHED_COMMITS: Final = 4
 

@@ -14,7 +14,6 @@ from typing import Final
 from gitops_ctl.api.gitops.git_source import GitSource, TrustSpec
 from gitops_ctl.api.gitops.kinds import parse_git_source
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
@@ -28,6 +27,7 @@ from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, report_history
 from gitops_ctl.trust.report import to_row
 from gitops_ctl.web.summaries import describe_rejection
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 FIRST_PARENTS: Final = 50
 MAX_ROWS: Final = 200

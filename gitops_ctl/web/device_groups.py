@@ -15,7 +15,6 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects
 from gitops_ctl.core.lru import LruCache
@@ -30,6 +29,7 @@ from gitops_ctl.documents.nac.model import NacError
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.commits import find_checkout
 from gitops_ctl.web.snapshot import Key, get_key
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _MEMBERSHIPS: Final[LruCache[tuple[str, str], tuple[tuple[str, str], ...]]] = LruCache(50_000)
 """By blob and product, so that a new commit costs only its changed files, and the viewers of a team share the work."""

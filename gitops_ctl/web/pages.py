@@ -6,7 +6,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
-from gitops_ctl.app.changes.cluster_view import get_accepted_commit
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import EMPTY, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -33,6 +32,7 @@ from gitops_ctl.web.snapshot import LISTED, Key, get_key
 from gitops_ctl.web.steps import Wait
 from gitops_ctl.web.summaries import is_open_proposal
 from gitops_ctl.web.timelines import build_timelines
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _ACTIVITY_ROWS: Final = 10
 _ACTIVITY_SOURCES: Final = 5

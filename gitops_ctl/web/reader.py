@@ -7,8 +7,6 @@ from functools import cached_property
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.app.changes.cluster_view import get_accepted_commit
-from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.core.errors import Forbidden, NotFound, Unavailable
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -29,6 +27,8 @@ from gitops_ctl.web.objects import HealthReader, fetch_declaring_files
 from gitops_ctl.web.snapshot import Key, Snapshot, fetch_snapshot, get_key
 from gitops_ctl.web.steps import Wait
 from gitops_ctl.web.waits import list_waits
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
+from gitops_ctl.workflows.status.manager import fetch_manager_hint
 
 STATE_DEADLINE_S: Final = 30.0
 FRESH_S: Final = 2.0

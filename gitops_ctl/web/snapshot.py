@@ -9,9 +9,6 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.status.controllers import summarize_controller, summarize_controller_config
-from gitops_ctl.app.status.migrations import select_operations, summarize_operation
-from gitops_ctl.app.status.scheduling import queue_summary, source_summary
 from gitops_ctl.clusters.scheduling.queues.model import is_managed
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
@@ -32,6 +29,9 @@ from gitops_ctl.web.summaries import (
     summarize_source,
     summarize_sync,
 )
+from gitops_ctl.workflows.status.controllers import summarize_controller, summarize_controller_config
+from gitops_ctl.workflows.status.migrations import select_operations, summarize_operation
+from gitops_ctl.workflows.status.scheduling import queue_summary, source_summary
 
 LISTED: Final = (
     resources.GIT_SOURCE,

@@ -8,12 +8,12 @@ from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE
 from gitops_ctl.api.view import get_json, view_as
-from gitops_ctl.app.status.migrations import summarize_proposal
-from gitops_ctl.app.status.objects import summarize_object
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.config.explain.verdict import DRIFTED
 from gitops_ctl.devices.model.names import REGION, ZONE
 from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, SYNC
+from gitops_ctl.workflows.status.migrations import summarize_proposal
+from gitops_ctl.workflows.status.objects import summarize_object
 
 _DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
 

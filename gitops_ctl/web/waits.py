@@ -5,7 +5,6 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.write_holds import HOLD_REASONS, WRITES_PAUSED
-from gitops_ctl.app.status.objects import list_resume_words
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
@@ -16,6 +15,7 @@ from gitops_ctl.web.rollout_waits import list_rollout_waits
 from gitops_ctl.web.snapshot import LISTED, Snapshot, get_key
 from gitops_ctl.web.steps import Wait
 from gitops_ctl.web.summaries import describe_rejection
+from gitops_ctl.workflows.status.objects import list_resume_words
 
 _SHOWN_HOLDS: Final = 5
 _SIGN: Final = "then sign and push the change"

@@ -5,8 +5,6 @@ import os
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
-from gitops_ctl.app.backup.archive import decrypt_backup, read_identities
-from gitops_ctl.app.backup.model import OWN_RESOURCES, get_path
 from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import is_true
@@ -15,6 +13,8 @@ from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.supervisor import stop_supervisor
 from gitops_ctl.server.system import Provider, bring_up
+from gitops_ctl.workflows.backup.archive import decrypt_backup, read_identities
+from gitops_ctl.workflows.backup.model import OWN_RESOURCES, get_path
 from tests.compatibility.releases import clone_repository
 from tests.support.sync.harness import until
 

@@ -10,7 +10,6 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_PAUSES, ANNOTATION_REQUESTED_AT
 from gitops_ctl.api.write_holds import SyncHolds, encode_pauses, parse_pauses
-from gitops_ctl.app.backup.model import get_path
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.access.credentials import parse_device_endpoint
@@ -22,6 +21,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.lab.simulators.logins import DeviceLogins
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.model import get_path
 from tests.compatibility.releases import FIXTURES, extract_archive, read_json
 from tests.compatibility.sites import NAMESPACE, OPTIONS, assert_site_continues, read_backup, run_server
 from tests.support.devices.replay import list_unread

@@ -4,14 +4,14 @@ from dataclasses import replace
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
-from gitops_ctl.controllers.adapters.model import Key, Observed
-from gitops_ctl.controllers.worker.plan.journal import decode_journal
-from gitops_ctl.controllers.worker.plan.model import PlanPolicy
-from gitops_ctl.controllers.worker.plan.operations import compute_plan
-from gitops_ctl.controllers.worker.source import build_desired_state
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.network_controllers.adapters.model import Key, Observed
+from gitops_ctl.network_controllers.worker.plan.journal import decode_journal
+from gitops_ctl.network_controllers.worker.plan.model import PlanPolicy
+from gitops_ctl.network_controllers.worker.plan.operations import compute_plan
+from gitops_ctl.network_controllers.worker.source import build_desired_state
 from tests.compatibility.releases import FIXTURES, read_json
-from tests.support.controllers.example import ExampleAdapter
+from tests.support.network_controllers.example import ExampleAdapter
 
 STATE = FIXTURES / "1b339986" / "state"
 SECTIONS = frozenset({"teams", "members"})

@@ -15,11 +15,6 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MASS_REMOVAL,
     SYSTEM_NAMESPACE,
 )
-from gitops_ctl.app.backup import restore
-from gitops_ctl.app.backup.archive import decrypt_backup, read_identities
-from gitops_ctl.app.backup.lease import FIELD_MANAGER
-from gitops_ctl.app.backup.model import OWN_RESOURCES, RESOURCES, format_name
-from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Unavailable
@@ -42,6 +37,11 @@ from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.switches import SimulatedFleet, SwitchSpec
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
+from gitops_ctl.workflows.backup import restore
+from gitops_ctl.workflows.backup.archive import decrypt_backup, read_identities
+from gitops_ctl.workflows.backup.lease import FIELD_MANAGER
+from gitops_ctl.workflows.backup.model import OWN_RESOURCES, RESOURCES, format_name
+from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
 from tests.support.cluster.backup_site import NAMESPACE, BackupSite, list_chart_objects
 from tests.support.cluster.controllers import ADMIN
 from tests.support.devices.config.worker import WRITES

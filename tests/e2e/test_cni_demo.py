@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.clusters.kube_proxy.demo import (
+from tests.support.clusters.operations.demo import (
     Demo,
     Watch,
     assert_printed,

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.clusters.kube_proxy.demo import assert_printed, kept_demo
+from tests.support.clusters.operations.demo import assert_printed, kept_demo
 from tests.support.runner.processes import processes_of
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]

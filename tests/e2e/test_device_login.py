@@ -10,8 +10,6 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.api.names import LOGIN_RECORD_SECRET
-from gitops_ctl.app.logins.stored import fetch_logins
-from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
 from gitops_ctl.cli.device import rotation
 from gitops_ctl.core.repository.git_cli import run_git
@@ -22,6 +20,8 @@ from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING, SimulatedSw
 from gitops_ctl.lab.simulators.logins import AaaServer, DeviceLogins, LoginBlock
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.state import SystemDirectory, default_directory
+from gitops_ctl.workflows.logins.stored import fetch_logins
+from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE
 from tests.support.devices.config.nac_checkout import NacCheckout
 from tests.support.devices.config.onboarding import PASSWORD, become_new_user
 

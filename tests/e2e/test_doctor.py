@@ -8,7 +8,6 @@ from contextlib import AsyncExitStack
 import pytest
 import pytest_asyncio
 
-from gitops_ctl.app.doctor.cluster import check_cluster
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube import resources
@@ -16,6 +15,7 @@ from gitops_ctl.lab.demo.campus.environment import start_campus
 from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.environment import DemoEnvironment
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
+from gitops_ctl.workflows.doctor.cluster import check_cluster
 from tests.support.api.documents import a_source, a_sync
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600), pytest.mark.asyncio(loop_scope="module")]

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.lab.git.server import find_git
-from tests.support.clusters.kube_proxy.demo import assert_printed
+from tests.support.clusters.operations.demo import assert_printed
 from tests.support.runner.processes import processes_of, until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]

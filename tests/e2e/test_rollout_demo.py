@@ -12,7 +12,7 @@ from itertools import pairwise
 
 import pytest
 
-from tests.support.clusters.kube_proxy.demo import Demo, assert_printed, kept_demo
+from tests.support.clusters.operations.demo import Demo, assert_printed, kept_demo
 from tests.support.runner.processes import processes_of
 
 pytestmark = [

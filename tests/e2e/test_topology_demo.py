@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.clusters.kube_proxy.demo import Demo, assert_printed, kept_demo
+from tests.support.clusters.operations.demo import Demo, assert_printed, kept_demo
 from tests.support.runner.processes import processes_of
 
 pytestmark = [

@@ -14,7 +14,6 @@ import pytest_asyncio
 import yaml
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
-from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.cli.commands.report import fetch_report_state, render_report
 from gitops_ctl.core.json_value import get_int, get_str
 from gitops_ctl.kube import resources
@@ -24,6 +23,7 @@ from gitops_ctl.lab.demo.environment import DemoEnvironment
 from gitops_ctl.lab.demo.repository import NETWORK, PLATFORM, build_apply_rule
 from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
+from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
 from tests.support.ui.browser import Browser, open_browser
 from tests.support.ui.oidc import run_oidc_proxy
 from tests.support.ui.view import check_page, run_view

@@ -13,9 +13,9 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.app.notify.endpoints import TOKEN, Receiver, run_receiver, write_settings
 from tests.support.cluster.server import Server, run_server
 from tests.support.cluster.watched_site import Site
+from tests.support.notify.endpoints import TOKEN, Receiver, run_receiver, write_settings
 from tests.support.runner.processes import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]

@@ -27,7 +27,6 @@ from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.server.replacements import read_replacements
 from tests.support.api.talos import a_cluster
-from tests.support.app.notify.endpoints import Receiver, write_settings
 from tests.support.cluster.server import NAMESPACE, Server, run_server
 from tests.support.cluster.unattended import (
     WATCHDOG_S,
@@ -44,6 +43,7 @@ from tests.support.cluster.unattended import (
 )
 from tests.support.cluster.watched_site import CONTROLLER_WORKER, Site, start_controller_worker
 from tests.support.clusters.talos.pki import TalosPki
+from tests.support.notify.endpoints import Receiver, write_settings
 from tests.support.runner.processes import until
 
 SWITCHES = int(os.environ.get("SOAK_SWITCHES", "50"))

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.controllers.names import WORKER_SELECTOR
 from gitops_ctl.lab.demo.controllers.environment import CONTROLLER, NAMESPACE, build_access_objects
 from gitops_ctl.lab.demo.repository import read_example
 from gitops_ctl.lab.simulators.controllers.catalyst_center.server import CatalystCenterSimulator
 from gitops_ctl.lab.simulators.controllers.server import LoggedRequest
+from gitops_ctl.network_controllers.names import WORKER_SELECTOR
 from tests.support.pods.cluster import DEADLINE_S, PodCluster, poll
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import add_rules, count_restarts, grant_rights, wait_for_field

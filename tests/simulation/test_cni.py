@@ -10,9 +10,9 @@ from collections.abc import Callable
 
 import pytest
 
-from gitops_ctl.clusters.kube_proxy.worker import cluster
-from tests.support.clusters.kube_proxy.simulation.real_worker import scripted_target
-from tests.support.clusters.kube_proxy.simulation.scenarios import (
+from gitops_ctl.clusters.operations.worker import cluster
+from tests.support.clusters.operations.simulation.real_worker import scripted_target
+from tests.support.clusters.operations.simulation.scenarios import (
     STORIES,
     Scenario,
     doubled,
@@ -104,7 +104,7 @@ def test_two_reconcilers_and_two_workers_at_once_make_one_migration(target: str)
 def test_the_rules_see_a_removal_while_an_agent_runs_the_old_mode() -> None:
     from datetime import UTC, datetime
 
-    from tests.support.clusters.kube_proxy.live_cluster import Live, LiveMachine
+    from tests.support.clusters.operations.live_cluster import Live, LiveMachine
 
     live = Live(datetime(2026, 3, 1, tzinfo=UTC), {"cp-1": LiveMachine("cp-1", "controlplane", "disabled")})
     live.act({"id": "x/1-y/z#1", "action": "remove-kube-proxy"})

@@ -9,11 +9,11 @@ from collections.abc import Callable
 
 import pytest
 
-from gitops_ctl.clusters.kube_proxy.model import Mode
-from gitops_ctl.clusters.kube_proxy.worker import cluster, helm_release
-from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import JOBS
-from tests.support.clusters.kube_proxy.simulation.environment import API, CLUSTER, CniSimulation
-from tests.support.clusters.kube_proxy.simulation.helm_jobs import (
+from gitops_ctl.clusters.operations.model import Mode
+from gitops_ctl.clusters.operations.worker import cluster, helm_release
+from gitops_ctl.clusters.operations.worker.observe.target_cluster import JOBS
+from tests.support.clusters.operations.simulation.environment import API, CLUSTER, CniSimulation
+from tests.support.clusters.operations.simulation.helm_jobs import (
     SCENARIOS,
     build_scenario,
     change_spec_only,
@@ -24,8 +24,8 @@ from tests.support.clusters.kube_proxy.simulation.helm_jobs import (
     opt_in,
     verbose,
 )
-from tests.support.clusters.kube_proxy.simulation.real_worker import scripted_target
-from tests.support.clusters.kube_proxy.simulation.scenarios import Scenario, doubled, end_of, explorer_of
+from tests.support.clusters.operations.simulation.real_worker import scripted_target
+from tests.support.clusters.operations.simulation.scenarios import Scenario, doubled, end_of, explorer_of
 from tests.support.clusters.talos.read_once import read_once
 from tests.support.simulation.counts import RUNS
 from tests.support.simulation.environment import Broken

@@ -9,11 +9,11 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.api.write_holds import SyncHolds
-from gitops_ctl.clusters.kube_proxy import authorization
-from gitops_ctl.clusters.kube_proxy.worker import cluster
+from gitops_ctl.clusters.operations import authorization
+from gitops_ctl.clusters.operations.worker import cluster
 from gitops_ctl.kube.resources import SYNC as SYNC_RESOURCE
-from tests.support.clusters.kube_proxy.simulation.environment import API, NAMESPACE, SYNC
-from tests.support.clusters.kube_proxy.simulation.maintenance import (
+from tests.support.clusters.operations.simulation.environment import API, NAMESPACE, SYNC
+from tests.support.clusters.operations.simulation.maintenance import (
     POISON,
     TYPO,
     VOTERS,
@@ -25,8 +25,8 @@ from tests.support.clusters.kube_proxy.simulation.maintenance import (
     paused,
     scenario_of,
 )
-from tests.support.clusters.kube_proxy.simulation.real_worker import scripted_target
-from tests.support.clusters.kube_proxy.simulation.scenarios import end_of
+from tests.support.clusters.operations.simulation.real_worker import scripted_target
+from tests.support.clusters.operations.simulation.scenarios import end_of
 from tests.support.clusters.talos.read_once import read_once
 
 __all__ = ["read_once"]

@@ -2,8 +2,8 @@
 
 import pytest
 
-from gitops_ctl.clusters.kube_proxy.worker import cluster
-from tests.support.clusters.kube_proxy.simulation.maintenance import (
+from gitops_ctl.clusters.operations.worker import cluster
+from tests.support.clusters.operations.simulation.maintenance import (
     ALL,
     VOTERS,
     cluster_ready,
@@ -14,9 +14,9 @@ from tests.support.clusters.kube_proxy.simulation.maintenance import (
     paused,
     scenario_of,
 )
-from tests.support.clusters.kube_proxy.simulation.real_worker import scripted_target
-from tests.support.clusters.kube_proxy.simulation.scenarios import end_of
-from tests.support.clusters.kube_proxy.target_cluster_fakes import COMPONENTS
+from tests.support.clusters.operations.simulation.real_worker import scripted_target
+from tests.support.clusters.operations.simulation.scenarios import end_of
+from tests.support.clusters.operations.target_cluster_fakes import COMPONENTS
 from tests.support.clusters.talos.read_once import read_once
 
 __all__ = ["read_once"]

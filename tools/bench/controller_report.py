@@ -13,8 +13,6 @@ from typing import Any
 
 import aiohttp
 
-from gitops_ctl.app.bootstrap.manifests import force_apply
-from gitops_ctl.controllers.names import build_worker_name
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import DEPLOYMENT, NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.lab.demo.controllers.environment import CONTROLLER, NAMESPACE, build_access_objects
@@ -22,6 +20,7 @@ from gitops_ctl.lab.demo.repository import load_example_documents
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import NetworkDesign
 from gitops_ctl.lab.simulators.controllers.catalyst_center.server import CatalystCenterSimulator
 from gitops_ctl.lab.simulators.controllers.server import LoggedRequest
+from gitops_ctl.network_controllers.names import build_worker_name
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.managed_topology import LOCAL_IMAGE_OPTION
 from gitops_ctl.server.network_controllers import install_controllers
@@ -29,6 +28,7 @@ from gitops_ctl.server.processes import ProcessGroup
 from gitops_ctl.server.workers.controller import build_worker_process
 from gitops_ctl.server.workers.device import parse_pod
 from gitops_ctl.server.workers.volumes import mount_volumes
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from tools.bench.environment import BenchEnvironment
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.idle_fleet import free_address, until

@@ -16,8 +16,6 @@ from typing import Any
 
 import gitops_ctl
 from gitops_ctl.api.names import API_VERSION, MANAGER_ACCOUNT, POLICY_PATH, PRODUCT_MANAGER, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.install import Tenant, build_tenant_objects
-from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.progress import open_progress
@@ -32,6 +30,8 @@ from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOp
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, read_log_tail
 from gitops_ctl.server.programs.binaries import find_binaries
 from gitops_ctl.sync.model import OwnerId
+from gitops_ctl.workflows.bootstrap.install import Tenant, build_tenant_objects
+from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from tools.bench.process import Audit
 
 NAMESPACE, SOURCE, SYNC, ACCOUNT = "bench", "network", "site", "applier"

@@ -50,7 +50,7 @@ _ONBOARD_ENFORCED = """
 import sys
 from functools import partial
 from gitops_ctl.cli.main import run
-from gitops_ctl.app.onboarding import device_files
+from gitops_ctl.workflows.onboarding import device_files
 from gitops_ctl.cli.onboard import onboarding
 from gitops_ctl.devices.onboarding.model import Comparison
 async def skip(_client, _tenant, devices, **_):

@@ -9,13 +9,13 @@ import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import decode_ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.workflows.projects.resolve import resolve_files
 from tools.bench.figures import Figure, Report, Target
 
 PROGRAM = (sys.executable, "-m", "gitops_ctl")

@@ -11,7 +11,6 @@ from base64 import b64encode
 from typing import Any
 
 from gitops_ctl.api.names import API_VERSION, MANAGER_ACCOUNT, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
@@ -21,6 +20,7 @@ from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposa
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.forge.gitea import BOT, OWNER, GiteaServer, find_gitea
 from gitops_ctl.server.forge.gitea_client import GiteaClient
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from tools.bench.environment import NAMESPACE, BenchEnvironment
 from tools.bench.figures import Figure, Report, Target
 

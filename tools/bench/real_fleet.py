@@ -16,13 +16,13 @@ from typing import Any
 import aiohttp
 
 from gitops_ctl.api.names import PRODUCT_MANAGER
-from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.model.names import HOSTNAME
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, read_log_tail
 from gitops_ctl.server.workers.device import WorkerHost, wait_for_worker_pod, write_token_kubeconfig
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from tests.support.devices.nodes.fake_workers import FakeDeviceWorkers
 from tools.bench.devices import FRESHNESS_S, HEARTBEAT_S, Site, collection, is_ready
 from tools.bench.environment import MANAGER_AGENT, BenchEnvironment

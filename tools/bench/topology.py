@@ -14,7 +14,6 @@ from typing import Any
 
 import yaml
 
-from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.clusters.scheduling.names import WORKER_NAMESPACE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
@@ -27,6 +26,7 @@ from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.lab.programs.kueue import KUEUE_CRDS
 from gitops_ctl.lab.programs.nfd import NFD_CRDS
 from gitops_ctl.server.programs.manifests import fetch_module_files
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from tools.bench.cold_apply import bare_loop
 from tools.bench.environment import MANAGER_AGENT, BenchEnvironment
 from tools.bench.figures import Figure, Report, Target

@@ -9,12 +9,12 @@ import sys
 from dataclasses import dataclass
 
 from gitops_ctl.api.names import LABEL_OWNER, PRODUCT_MANAGER, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
+from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects
 from tools.bench.cold_apply import bare_loop, build_requests
 from tools.bench.documents import config_maps
 from tools.bench.environment import NAMESPACE, BenchEnvironment

@@ -15,13 +15,13 @@ from gitops_ctl.devices.drivers.iosxr.config import converters
 from gitops_ctl.devices.drivers.iosxr.config.facts import FACTS_FILE
 from gitops_ctl.devices.drivers.iosxr.config.profile import TABLES_DIRECTORY
 from gitops_ctl.documents.nac.hcl.parser import parse_file
-from tools.controllers.facts_file import read_commit
 from tools.iosxr.corrections import DEFINITIONS, NO_SECRETS, SKIPPED_RESOURCES, correct_tables
 from tools.iosxr.evaluator import Names, build_names
 from tools.iosxr.models import build_facts, load_models
 from tools.iosxr.provider import read_definitions
 from tools.iosxr.rows import ModuleRows
 from tools.iosxr.tables import TableBuilder, strip_items
+from tools.network_controllers.facts_file import read_commit
 from tools.yang.releases import MergedNode
 
 _NOTICE: Final = """\

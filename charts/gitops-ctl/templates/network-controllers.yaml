@@ -21,7 +21,7 @@
     (dict "apiGroups" (list "coordination.k8s.io") "resources" (list "leases") "verbs" (list "get" "create" "update"))
     (dict "apiGroups" (list "gitops-ctl.dev") "resources" (list "syncs") "verbs" (list "get")))
 }}
-# The only roles that the manager may bind to a controller worker. They must equal gitops_ctl/controllers/roles.py.
+# The only roles that the manager may bind to a controller worker. They must equal gitops_ctl/network_controllers/roles.py.
 {{- range $name, $rules := $workers }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -8,12 +8,7 @@ import msgspec
 import pygit2
 
 from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
-from gitops_ctl.app.changes.cluster_view import ClusterView
-from gitops_ctl.app.changes.groups import list_broken_groups
-from gitops_ctl.app.changes.preview import build_preview, list_unsafe_edits, list_wanted
-from gitops_ctl.app.changes.shared_data import list_unauthorized_data
 from gitops_ctl.app.checks.live_state import LiveState
-from gitops_ctl.app.projects.override_warnings import report_overrides
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject
@@ -29,6 +24,11 @@ from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.nac.overrides import list_files
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.changes.groups import list_broken_groups
+from gitops_ctl.workflows.changes.preview import build_preview, list_unsafe_edits, list_wanted
+from gitops_ctl.workflows.changes.shared_data import list_unauthorized_data
+from gitops_ctl.workflows.projects.override_warnings import report_overrides
 
 
 def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDeviceComparison:

@@ -66,8 +66,8 @@ class _DeviceChecks:
     ) -> list[Diagnostic]:
         if not documents.data_files and all(document.id.kind not in RESOLVED_KINDS for document in documents.documents):
             return []
-        from gitops_ctl.app.projects.check import check_all_projects  # noqa: PLC0415
         from gitops_ctl.documents.nac.files import ListedFiles  # noqa: PLC0415
+        from gitops_ctl.workflows.projects.check import check_all_projects  # noqa: PLC0415
 
         reports = check_all_projects(
             ListedFiles(paths, read),

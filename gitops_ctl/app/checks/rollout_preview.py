@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from datetime import datetime
 
-from gitops_ctl.app.upgrade.plan_text import describe_settings
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
@@ -16,6 +15,7 @@ from gitops_ctl.devices.upgrades.plan.spec import parse_plan
 from gitops_ctl.git.source.checks.previews import (
     PlanPreview,
 )
+from gitops_ctl.workflows.upgrade.plan_text import describe_settings
 
 
 def build_rollout_preview(rollout: JsonObject, documents: tuple[JsonObject, ...], now: datetime) -> PlanPreview:

@@ -1,5 +1,1 @@
-"""Notifications: tell people through webhooks and chat services when the system needs them.
-
-`plan` decides what needs a person, `notifier` watches the objects, and `outbox` sends. `record` keeps unsent messages
-across a restart.
-"""
+"""The former place of `gitops_ctl.notify`. Only the module that is started by name remains."""

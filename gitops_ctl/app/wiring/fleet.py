@@ -4,7 +4,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from gitops_ctl.api.cisco.config_kinds import CONFIG_MODELS
-from gitops_ctl.app.crds import require_crd
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.app.iosxe_inventory import TopologyInventory
 from gitops_ctl.app.on_demand import run_together
@@ -20,6 +19,7 @@ from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.bootstrap import bind_policy
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ManagedController
+from gitops_ctl.workflows.crds import require_crd
 
 
 @dataclass(frozen=True, slots=True)

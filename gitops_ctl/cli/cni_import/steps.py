@@ -14,14 +14,6 @@ from typing import Final
 
 import click
 
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
-from gitops_ctl.app.checkout.files import normalize_repository_path
-from gitops_ctl.app.cni_import import documents, repository, values_source
-from gitops_ctl.app.cni_import.cluster import read_cluster
-from gitops_ctl.app.cni_import.credentials import read_kubeconfig, read_talosconfig, require_same_ca
-from gitops_ctl.app.cni_import.documents import ImportedCluster
-from gitops_ctl.app.cni_import.readiness import wait_until_observed
-from gitops_ctl.app.forge.access import ForgeAccess
 from gitops_ctl.cli.commands.forge import ask_token, read_token, require_certificates
 from gitops_ctl.cli.connection import run_async, run_with_client
 from gitops_ctl.cli.onboard.system import choose_system
@@ -37,6 +29,14 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.system import Provider, bring_up
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
+from gitops_ctl.workflows.checkout.files import normalize_repository_path
+from gitops_ctl.workflows.cni_import import documents, repository, values_source
+from gitops_ctl.workflows.cni_import.cluster import read_cluster
+from gitops_ctl.workflows.cni_import.credentials import read_kubeconfig, read_talosconfig, require_same_ca
+from gitops_ctl.workflows.cni_import.documents import ImportedCluster
+from gitops_ctl.workflows.cni_import.readiness import wait_until_observed
+from gitops_ctl.workflows.forge.access import ForgeAccess
 
 _NAME: Final = "talos"
 """The name of the GitSource and the Sync, and their default namespace."""

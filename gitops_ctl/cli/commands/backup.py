@@ -12,23 +12,6 @@ from typing import Any, BinaryIO, Final
 import click
 
 from gitops_ctl.api.names import HISTORY_OFF_OPTION
-from gitops_ctl.app.backup.archive import (
-    decrypt_backup,
-    encrypt_backup,
-    needs_passphrase,
-    parse_recipients,
-    read_file,
-    read_identities,
-    read_key_file,
-    write_file,
-)
-from gitops_ctl.app.backup.collect import collect_backup
-from gitops_ctl.app.backup.model import Backup, format_name
-from gitops_ctl.app.backup.move import require_movable, stop_installation
-from gitops_ctl.app.backup.plan import has_other_content, list_notes
-from gitops_ctl.app.backup.progress import wait_until_compared
-from gitops_ctl.app.backup.restore import RestorePlan, apply_restore, plan_restore
-from gitops_ctl.app.backup.rotation import MIB, add_to_series
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.installation import find_system_at, installation_options, load_installation
 from gitops_ctl.cli.output import confirm, echo
@@ -46,6 +29,23 @@ from gitops_ctl.server.hints import format_restart_hint
 from gitops_ctl.server.history_backup import add_history, count_devices, restore_history
 from gitops_ctl.server.owner import act_as_owner
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.archive import (
+    decrypt_backup,
+    encrypt_backup,
+    needs_passphrase,
+    parse_recipients,
+    read_file,
+    read_identities,
+    read_key_file,
+    write_file,
+)
+from gitops_ctl.workflows.backup.collect import collect_backup
+from gitops_ctl.workflows.backup.model import Backup, format_name
+from gitops_ctl.workflows.backup.move import require_movable, stop_installation
+from gitops_ctl.workflows.backup.plan import has_other_content, list_notes
+from gitops_ctl.workflows.backup.progress import wait_until_compared
+from gitops_ctl.workflows.backup.restore import RestorePlan, apply_restore, plan_restore
+from gitops_ctl.workflows.backup.rotation import MIB, add_to_series
 
 _EXIT_WAITING: Final = 2
 _MAX_LINE_BYTES: Final = 2**20

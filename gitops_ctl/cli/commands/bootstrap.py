@@ -22,31 +22,6 @@ from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, POLICY_PATH, PRODUCT_MANAGER
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.app.bootstrap.grant import plan_grant
-from gitops_ctl.app.bootstrap.install import (
-    TENANT_MANAGER,
-    PlannedChange,
-    Tenant,
-    apply_change,
-    build_git_source,
-    build_sync,
-    fetch_installed_image,
-    get_manager_image,
-    is_installed_by_helm,
-    plan_change,
-    with_image,
-)
-from gitops_ctl.app.bootstrap.manifests import load_product_objects, wait_until_established
-from gitops_ctl.app.bootstrap.permissions import build_permissions
-from gitops_ctl.app.bootstrap.rbac import Resources
-from gitops_ctl.app.bootstrap.root_summary import RemoteBranch, RootSummary, fetch_root_summary
-from gitops_ctl.app.bootstrap.update import (
-    ExistingObjects,
-    build_desired_objects,
-    fetch_existing,
-    has_sync,
-    merge_existing_settings,
-)
 from gitops_ctl.cli.connection import ClusterTarget, connect, require_namespace, run_async
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.setup.permissions import format_objects, list_account_resources, write_next_steps
@@ -64,6 +39,31 @@ from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.server.state import SystemDirectory, default_directory
+from gitops_ctl.workflows.bootstrap.grant import plan_grant
+from gitops_ctl.workflows.bootstrap.install import (
+    TENANT_MANAGER,
+    PlannedChange,
+    Tenant,
+    apply_change,
+    build_git_source,
+    build_sync,
+    fetch_installed_image,
+    get_manager_image,
+    is_installed_by_helm,
+    plan_change,
+    with_image,
+)
+from gitops_ctl.workflows.bootstrap.manifests import load_product_objects, wait_until_established
+from gitops_ctl.workflows.bootstrap.permissions import build_permissions
+from gitops_ctl.workflows.bootstrap.rbac import Resources
+from gitops_ctl.workflows.bootstrap.root_summary import RemoteBranch, RootSummary, fetch_root_summary
+from gitops_ctl.workflows.bootstrap.update import (
+    ExistingObjects,
+    build_desired_objects,
+    fetch_existing,
+    has_sync,
+    merge_existing_settings,
+)
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,8 +11,6 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, ICHOR_GROUP, WORKER_GROUP
-from gitops_ctl.app.checkout.check import check_checkout, list_holds
-from gitops_ctl.app.checkout.scope import CheckScope
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import build_check_scope, open_repository
 from gitops_ctl.cli.checkout_options import open_renderer
@@ -32,6 +30,8 @@ from gitops_ctl.documents.check.repository import (
 )
 from gitops_ctl.documents.diagnostic import sort_diagnostics
 from gitops_ctl.documents.files.selection import is_document_name
+from gitops_ctl.workflows.checkout.check import check_checkout, list_holds
+from gitops_ctl.workflows.checkout.scope import CheckScope
 
 if TYPE_CHECKING:
     from gitops_ctl.documents.document_set import DocumentSet
@@ -182,7 +182,7 @@ def check(  # noqa: PLR0913 - one parameter per option
 def _check_renders(
     scope: CheckScope, against: str | None, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
 ) -> RenderReport:
-    from gitops_ctl.app.checkout.check_renders import check_renders  # noqa: PLC0415 - few repositories need it
+    from gitops_ctl.workflows.checkout.check_renders import check_renders  # noqa: PLC0415 - few repositories need it
 
     renderer = open_renderer(request.root)
     return check_renders(request, sync_files, crd_files, scope=scope, renderer=renderer, against=against)

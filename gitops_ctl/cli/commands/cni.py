@@ -11,8 +11,6 @@ from typing import Final, Literal
 import click
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
-from gitops_ctl.app.checkout.files import read_checkout_files, require_checkout
-from gitops_ctl.app.cni_import.repository import find_deployed_checkout, get_default_checkout, read_tracked_files
 from gitops_ctl.cli.cni_import.command import import_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.prepare_change import (
@@ -23,22 +21,24 @@ from gitops_ctl.cli.prepare_change import (
     print_patch,
     print_signing_steps,
 )
-from gitops_ctl.clusters.kube_proxy.announcement import describe_migration
-from gitops_ctl.clusters.kube_proxy.cilium_features import FEATURE_NAMES
-from gitops_ctl.clusters.kube_proxy.values.locate import (
+from gitops_ctl.clusters.operations.kube_proxy.announcement import describe_migration
+from gitops_ctl.clusters.operations.kube_proxy.cilium_features import FEATURE_NAMES
+from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
     DesiredValues,
     ValuesLocator,
     ValuesPlan,
     ValuesRefused,
     plan_values,
 )
-from gitops_ctl.clusters.kube_proxy.values.notes import list_repository_notes
+from gitops_ctl.clusters.operations.kube_proxy.values.notes import list_repository_notes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.documents.edit.editor import ABSENT, Absent, SpliceRefused, YamlEdit, splice
 from gitops_ctl.documents.edit.location import DocumentLocation, build_annotation_edits, replace_file, scan_documents
 from gitops_ctl.documents.files.worktree import find_repository_root
+from gitops_ctl.workflows.checkout.files import read_checkout_files, require_checkout
+from gitops_ctl.workflows.cni_import.repository import find_deployed_checkout, get_default_checkout, read_tracked_files
 
 Mode = Literal["enabled", "replaced"]
 _MODE: Final = click.Choice(("enabled", "replaced"))

@@ -27,7 +27,6 @@ from gitops_ctl.api.names import (
     ANNOTATION_RECREATE,
     API_VERSION,
 )
-from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import (
@@ -60,6 +59,7 @@ from gitops_ctl.trust.consent_files import (
     parse_consent_file,
     require_new_content,
 )
+from gitops_ctl.workflows.checkout.files import normalize_repository_path
 
 _FILE = click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 _NAME = click.option("--name", default="", metavar="NAME", help="Name of the object, if the file declares several.")

@@ -7,8 +7,6 @@ from typing import Final
 
 import click
 
-from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
-from gitops_ctl.app.projects.stale import find_stale
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.checkout_options import checkout_option, open_renderer
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
@@ -25,6 +23,8 @@ from gitops_ctl.sync.explain.model import (
     LiveDiagnostic,
     lacks_permissions,
 )
+from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
+from gitops_ctl.workflows.projects.stale import find_stale
 
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
 

@@ -10,9 +10,6 @@ from typing import Final
 import click
 
 from gitops_ctl.api.object_names import validate_namespace
-from gitops_ctl.app.doctor.bundle import SupportBundle
-from gitops_ctl.app.doctor.check import CheckOutcome, DoctorFinding
-from gitops_ctl.app.doctor.cluster import Findings, check_cluster
 from gitops_ctl.cli.commands.transcript import fetch_transcript
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.database_watch import watch_database
@@ -27,6 +24,9 @@ from gitops_ctl.devices.recording.file import require_writable
 from gitops_ctl.server import health
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory, find_system
+from gitops_ctl.workflows.doctor.bundle import SupportBundle
+from gitops_ctl.workflows.doctor.check import CheckOutcome, DoctorFinding
+from gitops_ctl.workflows.doctor.cluster import Findings, check_cluster
 
 _PROGRAMS: Final = {"git": "install Git", "ssh-keygen": "install the OpenSSH client, unless you sign with OpenPGP"}
 _SHOWN_PER_FIX: Final = 5

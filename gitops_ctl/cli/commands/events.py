@@ -4,10 +4,10 @@ from functools import partial
 
 import click
 
-from gitops_ctl.app.status.events import list_newest_events
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.workflows.status.events import list_newest_events
 
 _COLUMNS = ("TIME", "TYPE", "REASON", "OBJECT", "NOTE")
 

@@ -16,11 +16,6 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.checkout.origin import describe_origin
-from gitops_ctl.app.status.configs import explain_config
-from gitops_ctl.app.status.controllers import explain_controller_object, format_controller_explanation
-from gitops_ctl.app.status.migrations import OPERATION, explain_operation
-from gitops_ctl.app.status.ownership import EVIDENCE_KEY, RENDERING_SYNC_KEY, describe_ownership, find_owning_sync
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.config_status import format_config_explanation, format_config_verdict, locate_unverified
 from gitops_ctl.cli.connection import (
@@ -50,6 +45,11 @@ from gitops_ctl.devices.config.objects import find_device_configs, find_similar_
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, LookupResult
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.workflows.checkout.origin import describe_origin
+from gitops_ctl.workflows.status.configs import explain_config
+from gitops_ctl.workflows.status.controllers import explain_controller_object, format_controller_explanation
+from gitops_ctl.workflows.status.migrations import OPERATION, explain_operation
+from gitops_ctl.workflows.status.ownership import EVIDENCE_KEY, RENDERING_SYNC_KEY, describe_ownership, find_owning_sync
 
 _OBJECT = "object"
 _INTERNAL_ROWS = frozenset(

@@ -9,14 +9,6 @@ from typing import Any, Final
 
 import click
 
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
-from gitops_ctl.app.follow.follower import CommitFollower, FollowRequest
-from gitops_ctl.app.follow.migration_steps import MigrationProgress
-from gitops_ctl.app.follow.migrations import MigrationFollower, require_committed_steering, select_migrations
-from gitops_ctl.app.follow.rollouts import RolloutFollower, combine_results, list_rollouts, select_changed
-from gitops_ctl.app.follow.steps import FollowResult, FollowStep, decide_result, is_finished
-from gitops_ctl.app.projects.stale import find_stale_in_commit
-from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
@@ -29,6 +21,14 @@ from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal, list_waiting_proposals
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
+from gitops_ctl.workflows.follow.follower import CommitFollower, FollowRequest
+from gitops_ctl.workflows.follow.migration_steps import MigrationProgress
+from gitops_ctl.workflows.follow.migrations import MigrationFollower, require_committed_steering, select_migrations
+from gitops_ctl.workflows.follow.rollouts import RolloutFollower, combine_results, list_rollouts, select_changed
+from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result, is_finished
+from gitops_ctl.workflows.projects.stale import find_stale_in_commit
+from gitops_ctl.workflows.status.manager import fetch_manager_hint
 
 _TIMEOUT_S: Final = 600.0
 _VERDICTS: Final = {

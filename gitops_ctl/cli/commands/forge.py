@@ -9,7 +9,6 @@ from typing import Any, Final
 
 import click
 
-from gitops_ctl.app.forge.preparation import ConnectPlan, ConnectPreparation, ConnectRequest, fetch_followed_source
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
@@ -25,6 +24,12 @@ from gitops_ctl.git.forge.settings.problems import SettingProblem
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.committing import commit_files
+from gitops_ctl.workflows.forge.preparation import (
+    ConnectPlan,
+    ConnectPreparation,
+    ConnectRequest,
+    fetch_followed_source,
+)
 
 TOKEN_VARIABLE: Final = "GITOPS_CTL_FORGE_TOKEN"  # noqa: S105 - the name of a variable
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)

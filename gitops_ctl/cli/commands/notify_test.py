@@ -6,13 +6,13 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.app.notify.model import Topic
-from gitops_ctl.app.notify.options import load_settings
-from gitops_ctl.app.notify.trial import send_trial
 from gitops_ctl.cli.output import echo, report_error
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused, TransientError
+from gitops_ctl.notify.model import Topic
+from gitops_ctl.notify.options import load_settings
+from gitops_ctl.notify.trial import send_trial
 from gitops_ctl.server.monitoring.trial import request_trial
 from gitops_ctl.server.service.installation import require_root
 from gitops_ctl.server.state import SystemDirectory, find_system

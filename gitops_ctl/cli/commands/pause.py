@@ -14,10 +14,6 @@ import click
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import Pause, SyncHolds
-from gitops_ctl.app.pause.preview import ResumePreview, preview_resume
-from gitops_ctl.app.pause.records import edit_pauses, end_pauses
-from gitops_ctl.app.pause.scope import read_scope
-from gitops_ctl.app.status.objects import describe_targets
 from gitops_ctl.cli.commands.control import set_suspend_and_report
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client
 from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_object_ref, suggest_existing_names
@@ -28,6 +24,10 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube.reviews import fetch_user_info
+from gitops_ctl.workflows.pause.preview import ResumePreview, preview_resume
+from gitops_ctl.workflows.pause.records import edit_pauses, end_pauses
+from gitops_ctl.workflows.pause.scope import read_scope
+from gitops_ctl.workflows.status.objects import describe_targets
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -12,7 +12,6 @@ from typing import Any, Final, TypeVar
 import click
 from pygit2.enums import DiffOption
 
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commit.proposing import hand_over
 from gitops_ctl.cli.commit.publishing import fetch_or_warn
@@ -33,6 +32,7 @@ from gitops_ctl.trust.recovery.revert import RevertPlan, plan_revert
 from gitops_ctl.trust.recovery.stall import RecoverableRange, find_stall
 from gitops_ctl.trust.review_branches import ProposedChange, ReviewBranches
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _STASH_HINT: Final = "commit or stash your changes first"

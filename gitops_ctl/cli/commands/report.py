@@ -11,9 +11,6 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.app.status.events import list_newest_events
-from gitops_ctl.app.status.migrations import list_migration_summaries
-from gitops_ctl.app.status.scheduling import topology_summaries
 from gitops_ctl.cli.config_status import list_config_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
@@ -27,6 +24,9 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.web.summaries import summarize_source, summarize_sync
 from gitops_ctl.web.templating import render_template
 from gitops_ctl.web.timelines import build_timelines
+from gitops_ctl.workflows.status.events import list_newest_events
+from gitops_ctl.workflows.status.migrations import list_migration_summaries
+from gitops_ctl.workflows.status.scheduling import topology_summaries
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

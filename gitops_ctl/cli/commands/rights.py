@@ -9,16 +9,6 @@ import yaml
 from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import MANAGER_ACCOUNT, RBAC_GROUP, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.rbac import (
-    LABEL_RBAC_NAMESPACE,
-    ROLE_KINDS,
-    RbacOptions,
-    ServiceAccountRef,
-    build_rbac,
-    build_role,
-    is_guard,
-)
-from gitops_ctl.app.bootstrap.rollout_rights import add_rollout_rights
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_sync_name, suggest_existing_names
 from gitops_ctl.cli.output import echo
@@ -32,6 +22,16 @@ from gitops_ctl.kube.resources import NAMESPACE, Resource
 from gitops_ctl.sync.explain.cluster_uid import fetch_cluster_uid
 from gitops_ctl.sync.inventory.store import load_recorded_ids
 from gitops_ctl.sync.model import OwnerId
+from gitops_ctl.workflows.bootstrap.rbac import (
+    LABEL_RBAC_NAMESPACE,
+    ROLE_KINDS,
+    RbacOptions,
+    ServiceAccountRef,
+    build_rbac,
+    build_role,
+    is_guard,
+)
+from gitops_ctl.workflows.bootstrap.rollout_rights import add_rollout_rights
 
 _RBAC = f"/apis/{RBAC_GROUP}/v1"
 

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.onboarding.editor import format_kinds_schema, plan_editor_setup, write_editor_files
-from gitops_ctl.app.onboarding.repository import read_contents
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.workflows.onboarding.editor import format_kinds_schema, plan_editor_setup, write_editor_files
+from gitops_ctl.workflows.onboarding.repository import read_contents
 
 
 @click.command()

@@ -9,8 +9,6 @@ import click
 
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
 from gitops_ctl.api.object_names import validate_name
-from gitops_ctl.app.changes.secret_values import SecretUse, convert_for_uses, fetch_secret_uses, store_value
-from gitops_ctl.app.pause.scope import list_owners
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.session import open_cluster_session
@@ -22,6 +20,8 @@ from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.write_holds import fetch_holds
+from gitops_ctl.workflows.changes.secret_values import SecretUse, convert_for_uses, fetch_secret_uses, store_value
+from gitops_ctl.workflows.pause.scope import list_owners
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -87,7 +87,7 @@ async def _require_same_login(client: "KubeClient", namespace: str, uses: Sequen
     """
     if not any(use.users for use in uses):
         return
-    from gitops_ctl.app.logins.stored import fetch_logins  # noqa: PLC0415 - it loads the SSH library
+    from gitops_ctl.workflows.logins.stored import fetch_logins  # noqa: PLC0415 - it loads the SSH library
 
     try:
         logins = (await fetch_logins(client, namespace)).logins

@@ -11,9 +11,6 @@ from typing import Any, Final
 import click
 
 from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER
-from gitops_ctl.app.backup.installation import fetch_installation
-from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
-from gitops_ctl.app.status.manager import describe_manager_absence
 from gitops_ctl.cli.backup_options import backup_options, take_schedule
 from gitops_ctl.cli.commands.reset_database import reset_database
 from gitops_ctl.cli.connection import connect, run_async
@@ -51,6 +48,9 @@ from gitops_ctl.server.service.installation import (
 )
 from gitops_ctl.server.service.people import PersonWithAccess, Role, grant_access, list_people, revoke_access
 from gitops_ctl.server.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
+from gitops_ctl.workflows.backup.installation import fetch_installation
+from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE
+from gitops_ctl.workflows.status.manager import describe_manager_absence
 
 _DEFAULTS: Final = {"devices": DEFAULT_NAMESPACE, "controllers": DEFAULT_NAMESPACE, "port": DEFAULT_PORT}
 _LEAD_TIMEOUT_S: Final = 120.0

@@ -10,17 +10,6 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, DRIVER_BY_CONFIG_KIND, RESOLVED_FILES_STALE
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
-from gitops_ctl.app.status.configs import is_config_pending
-from gitops_ctl.app.status.controllers import (
-    format_controller_details,
-    is_controller_pending,
-    list_controller_summaries,
-)
-from gitops_ctl.app.status.manager import fetch_manager_hint
-from gitops_ctl.app.status.migrations import is_acceptable, list_migration_summaries
-from gitops_ctl.app.status.objects import list_resume_words, summarize_object
-from gitops_ctl.app.status.scheduling import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.cli.config_status import (
     format_config_details,
     format_enforcing,
@@ -44,6 +33,17 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.upgrades.explain.standing import summarize_upgrade
 from gitops_ctl.sync.causes import unify_causes
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
+from gitops_ctl.workflows.status.configs import is_config_pending
+from gitops_ctl.workflows.status.controllers import (
+    format_controller_details,
+    is_controller_pending,
+    list_controller_summaries,
+)
+from gitops_ctl.workflows.status.manager import fetch_manager_hint
+from gitops_ctl.workflows.status.migrations import is_acceptable, list_migration_summaries
+from gitops_ctl.workflows.status.objects import list_resume_words, summarize_object
+from gitops_ctl.workflows.status.scheduling import is_running, list_model_summaries, topology_summaries
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -122,7 +122,7 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
 
 
 def _warn_of_expiring_login(client: "KubeClient") -> None:
-    from gitops_ctl.app.trouble.expiry import find_own_login_trouble  # noqa: PLC0415 - slow to import
+    from gitops_ctl.notify.trouble.expiry import find_own_login_trouble  # noqa: PLC0415 - slow to import
 
     for trouble in find_own_login_trouble(client.config, now=client.clock.wall()):
         echo(f"warning: {trouble.message}; {trouble.fix}", err=True)
@@ -155,8 +155,8 @@ def warn_of_edited_data(directory: Path) -> None:
     """
     if read_checkout_cluster(directory) is None:
         return
-    from gitops_ctl.app.projects.stale import find_stale_in_checkout  # noqa: PLC0415 - slow to import
     from gitops_ctl.documents.files.worktree import find_repository_root  # noqa: PLC0415
+    from gitops_ctl.workflows.projects.stale import find_stale_in_checkout  # noqa: PLC0415 - slow to import
 
     for stale in find_stale_in_checkout(find_repository_root(directory)):
         cause = f"the data was edited, and the resolved files in {stale.directory or '.'} are stale"

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commands.trust_test import test
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -24,6 +23,7 @@ from gitops_ctl.trust.policy.lockout import HINT, find_lockout
 from gitops_ctl.trust.policy.parser import TrustPolicy, load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey, read_git_signing_key
 from gitops_ctl.trust.policy.template import render_initial_policy
+from gitops_ctl.workflows.checkout.files import normalize_repository_path
 
 
 @click.group()

@@ -10,7 +10,6 @@ from typing import get_args
 import click
 
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
-from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode
@@ -24,6 +23,7 @@ from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, PolicyRule
 from gitops_ctl.trust.policy.parser import TrustPolicy, load_policy
 from gitops_ctl.trust.report import to_json
 from gitops_ctl.trust.verify.authorize import FORGE_GATED_VERBS
+from gitops_ctl.workflows.checkout.files import normalize_repository_path
 
 EXIT_NO = 1
 EXIT_DIFFERENT = 2

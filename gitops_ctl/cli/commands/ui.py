@@ -11,7 +11,6 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, load_cluster_config, run_async
@@ -28,6 +27,7 @@ from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.reader import ViewOptions
 from gitops_ctl.web.server import ListenAddress, serve_team_view, serve_view
 from gitops_ctl.web.team import TeamSessions
+from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 

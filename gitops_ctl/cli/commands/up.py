@@ -11,7 +11,6 @@ from typing import Any
 
 import click
 
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.system_options import (
     override_options,
@@ -30,6 +29,7 @@ from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.programs.binaries import list_assets_warnings
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, require_no_server, run_in_foreground, take_down, uses_kind
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
 _FLAG_NAMES = {"names": "name", "image_source_ca": "image-source-ca-file", "endpoints": "notifications-file"}
 _NEED_MANAGER = (

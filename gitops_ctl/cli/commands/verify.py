@@ -12,7 +12,6 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.projects.stale import StaleDirectory, find_stale_in_commit
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -27,6 +26,7 @@ from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, find_range_start, report_history, report_newly_revoked
 from gitops_ctl.trust.report import COLUMNS, to_json, to_row
+from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale_in_commit
 
 EXIT_REFUSED = 1
 _PUSHED_COMMITS = 100

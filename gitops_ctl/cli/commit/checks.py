@@ -8,13 +8,6 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.changes.cluster_view import get_accepted_commit, get_followed_branch
-from gitops_ctl.app.changes.draft import CommitDraft
-from gitops_ctl.app.changes.preview import list_unsafe_edits
-from gitops_ctl.app.changes.shared_data import require_authorized_data
-from gitops_ctl.app.checkout.sources import reads_checkout
-from gitops_ctl.app.projects.override_warnings import report_overrides
-from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
@@ -35,6 +28,13 @@ from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.review_branches import get_branch
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit, get_followed_branch
+from gitops_ctl.workflows.changes.draft import CommitDraft
+from gitops_ctl.workflows.changes.preview import list_unsafe_edits
+from gitops_ctl.workflows.changes.shared_data import require_authorized_data
+from gitops_ctl.workflows.checkout.sources import reads_checkout
+from gitops_ctl.workflows.projects.override_warnings import report_overrides
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
 
 def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonObject]) -> None:

@@ -18,30 +18,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
-from gitops_ctl.app.changes.cluster_view import ClusterView, fetch_cluster_view, find_branches, get_accepted_commit
-from gitops_ctl.app.changes.draft import (
-    CommitDraft,
-    build_draft,
-    move_head,
-    plan_resolved_files,
-    require_no_lost_edits,
-    require_plain_head,
-)
-from gitops_ctl.app.changes.forecast import (
-    list_enforced,
-    list_secret_keys,
-)
-from gitops_ctl.app.changes.migrations import describe_changed_migrations, find_changed_migrations
-from gitops_ctl.app.changes.preview import build_preview, list_wanted
-from gitops_ctl.app.projects.resolve import DirectoryUpdate
-from gitops_ctl.app.projects.stale import check_controllers
-from gitops_ctl.app.projects.trees import (
-    RepositoryTree,
-    ResolvedFiles,
-    apply_edits,
-    find_resolved_files,
-    open_work_tree,
-)
 from gitops_ctl.cli.commit.checks import (
     check_draft,
     require_no_rewrite,
@@ -68,6 +44,35 @@ from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import sign_tree
 from gitops_ctl.trust.review_branches import ReviewBranches
+from gitops_ctl.workflows.changes.cluster_view import (
+    ClusterView,
+    fetch_cluster_view,
+    find_branches,
+    get_accepted_commit,
+)
+from gitops_ctl.workflows.changes.draft import (
+    CommitDraft,
+    build_draft,
+    move_head,
+    plan_resolved_files,
+    require_no_lost_edits,
+    require_plain_head,
+)
+from gitops_ctl.workflows.changes.forecast import (
+    list_enforced,
+    list_secret_keys,
+)
+from gitops_ctl.workflows.changes.migrations import describe_changed_migrations, find_changed_migrations
+from gitops_ctl.workflows.changes.preview import build_preview, list_wanted
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+from gitops_ctl.workflows.projects.stale import check_controllers
+from gitops_ctl.workflows.projects.trees import (
+    RepositoryTree,
+    ResolvedFiles,
+    apply_edits,
+    find_resolved_files,
+    open_work_tree,
+)
 
 _CONFIRM_HINT: Final = "review the change above, then pass --yes"
 _CLUSTER_TIMEOUT_S: Final = 20.0
@@ -107,7 +112,7 @@ def commit_change(
     parent = require_plain_head(checkout)
     tree = tree or open_work_tree(checkout.path)
     if unconfirmed:
-        from gitops_ctl.app.changes.device_files import plan_opt_ins  # noqa: PLC0415 - few commits need the YAML editor
+        from gitops_ctl.workflows.changes.device_files import plan_opt_ins  # noqa: PLC0415 - few commits need the YAML editor
 
         edits = {**edits, **plan_opt_ins(apply_edits(tree, edits), unconfirmed)}
     tree = apply_edits(tree, edits)

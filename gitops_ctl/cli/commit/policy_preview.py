@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from gitops_ctl.app.changes.draft import CommitDraft
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -13,6 +12,7 @@ from gitops_ctl.trust.policy.warnings import find_expiring_keys
 from gitops_ctl.trust.policy_effect_text import describe_policy_change
 from gitops_ctl.trust.policy_effects import PolicyChange
 from gitops_ctl.trust.review_branches import ReviewBranches
+from gitops_ctl.workflows.changes.draft import CommitDraft
 
 
 def show_policy_effects(

@@ -1,11 +1,11 @@
 """Print what a commit will change before it is signed: each device's diff, the files, and the order of the writes."""
 
-from gitops_ctl.app.changes.draft import CommitDraft
-from gitops_ctl.app.changes.preview import ChangePreview
 from gitops_ctl.cli.nac.diff_output import print_diffs
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.workflows.changes.draft import CommitDraft
+from gitops_ctl.workflows.changes.preview import ChangePreview
 
 
 def print_review(draft: CommitDraft, changed: ChangedSpecs, preview: ChangePreview) -> None:

@@ -2,8 +2,6 @@
 
 from collections.abc import Sequence
 
-from gitops_ctl.app.changes.draft import CommitDraft, move_head
-from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.cli.commit.checks import TrustCheck
 from gitops_ctl.cli.commit.publishing import fetch_or_warn
 from gitops_ctl.cli.output import echo
@@ -15,6 +13,8 @@ from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranches, get_branch
+from gitops_ctl.workflows.changes.draft import CommitDraft, move_head
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
 
 def check_proposal(

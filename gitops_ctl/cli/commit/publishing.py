@@ -2,8 +2,6 @@
 
 from collections.abc import Sequence
 
-from gitops_ctl.app.changes.cluster_view import get_followed_branch
-from gitops_ctl.app.checkout.sources import describe_ref, reads_checkout
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -11,6 +9,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git_push
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ReviewBranches, find_remote, get_branch
+from gitops_ctl.workflows.changes.cluster_view import get_followed_branch
+from gitops_ctl.workflows.checkout.sources import describe_ref, reads_checkout
 
 
 def push_head(

@@ -3,7 +3,6 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from gitops_ctl.app.changes.draft import CommitDraft
 from gitops_ctl.cli.commit.checks import TrustCheck
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
@@ -12,6 +11,7 @@ from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.review_branches import PREFIX, ReviewBranches, get_branch
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
+from gitops_ctl.workflows.changes.draft import CommitDraft
 
 
 def choose_trust_check(branches: ReviewBranches, parent: str, *, policy_path: str) -> TrustCheck | None:

@@ -7,9 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from gitops_ctl.app.changes.device_files import DeclaredDevice, DeviceFiles
-from gitops_ctl.app.changes.draft import require_plain_head
-from gitops_ctl.app.changes.live_devices import LiveDevice, fetch_live_devices
 from gitops_ctl.cli.commit.command import commit_options
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import require_namespace, run_with_client
@@ -21,6 +18,9 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.checkout import Checkout, open_checkout
+from gitops_ctl.workflows.changes.device_files import DeclaredDevice, DeviceFiles
+from gitops_ctl.workflows.changes.draft import require_plain_head
+from gitops_ctl.workflows.changes.live_devices import LiveDevice, fetch_live_devices
 
 
 class DeviceEdit(DeviceFiles):

@@ -21,17 +21,6 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import Pause, parse_pauses
-from gitops_ctl.app.changes.device_files import DeclaredDevice, is_resolved
-from gitops_ctl.app.changes.live_devices import (
-    LiveDevice,
-    copy_in_pauses,
-    drop_from_pauses,
-    get_login_name,
-    list_unused_logins,
-    tie_logins,
-    wait_for_removal,
-)
-from gitops_ctl.app.pause.records import edit_pauses
 from gitops_ctl.cli.device.change import DeviceEdit, device_command
 from gitops_ctl.cli.device.login import login as login_command
 from gitops_ctl.cli.device.replace import replace_device
@@ -49,6 +38,17 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.desired.order import Deletion
 from gitops_ctl.sync.model import InventoryEntry
 from gitops_ctl.sync.prune.plan import PruneSpec, check_size_guard
+from gitops_ctl.workflows.changes.device_files import DeclaredDevice, is_resolved
+from gitops_ctl.workflows.changes.live_devices import (
+    LiveDevice,
+    copy_in_pauses,
+    drop_from_pauses,
+    get_login_name,
+    list_unused_logins,
+    tie_logins,
+    wait_for_removal,
+)
+from gitops_ctl.workflows.pause.records import edit_pauses
 
 
 @click.group("device")

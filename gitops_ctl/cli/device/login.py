@@ -9,10 +9,6 @@ from typing import Any, BinaryIO, Final
 
 import click
 
-from gitops_ctl.app.checkout.cluster import require_no_rehearsal
-from gitops_ctl.app.logins.planner import NewLogin
-from gitops_ctl.app.logins.progress import LoginResult, LoginState
-from gitops_ctl.app.logins.stored import LoginStore, StoredLogin, fetch_logins
 from gitops_ctl.cli.commit.command import commit_options, unconfirmed_option
 from gitops_ctl.cli.commit.flow import CommitRequest
 from gitops_ctl.cli.connection import ClusterTarget, require_namespace, run_with_client
@@ -26,6 +22,10 @@ from gitops_ctl.devices.access.pasted_secrets import find_password, read_pasted_
 from gitops_ctl.devices.access.secret_forms import CLEAR_TEXT
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.checkout.cluster import require_no_rehearsal
+from gitops_ctl.workflows.logins.planner import NewLogin
+from gitops_ctl.workflows.logins.progress import LoginResult, LoginState
+from gitops_ctl.workflows.logins.stored import LoginStore, StoredLogin, fetch_logins
 
 _MAX_PASSWORD_LENGTH: Final = 127
 _USERNAME: Final = re.compile(r"[\w.@\\-]{1,64}", re.ASCII)

@@ -10,7 +10,6 @@ import click
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.changes.device_files import DeclaredDevice
 from gitops_ctl.cli.device.change import DeviceEdit
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
@@ -21,6 +20,7 @@ from gitops_ctl.devices.onboarding.cluster_objects import decode_secret
 from gitops_ctl.devices.onboarding.kept_secrets import KeptSecret
 from gitops_ctl.documents.nac.model import ResolvedDevice
 from gitops_ctl.kube.resources import SECRET
+from gitops_ctl.workflows.changes.device_files import DeclaredDevice
 
 _HASH_TYPES: Final = ("5", "8", "9")
 

@@ -29,12 +29,6 @@ from gitops_ctl.api.names import (
     CONSENT_ANNOTATIONS,
 )
 from gitops_ctl.api.view import get_json, view_as
-from gitops_ctl.app.bootstrap.install import TENANT_MANAGER
-from gitops_ctl.app.changes.device_files import DeclaredDevice
-from gitops_ctl.app.changes.draft import plan_resolved_files
-from gitops_ctl.app.changes.live_devices import LiveDevice, get_login_name, list_unused_logins, tie_logins
-from gitops_ctl.app.changes.secret_values import store_value
-from gitops_ctl.app.projects.trees import apply_edits
 from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.device.change import DeviceEdit, device_command
 from gitops_ctl.cli.device.differences import describe_differences, describe_gaps, describe_leftovers
@@ -76,6 +70,12 @@ from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET
+from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER
+from gitops_ctl.workflows.changes.device_files import DeclaredDevice
+from gitops_ctl.workflows.changes.draft import plan_resolved_files
+from gitops_ctl.workflows.changes.live_devices import LiveDevice, get_login_name, list_unused_logins, tie_logins
+from gitops_ctl.workflows.changes.secret_values import store_value
+from gitops_ctl.workflows.projects.trees import apply_edits
 
 
 @dataclass(frozen=True, slots=True)

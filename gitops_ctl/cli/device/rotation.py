@@ -17,15 +17,6 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, REQUEST_FOR_SECRET, RETRY_FOR_SECRET
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.changes.device_files import plan_opt_ins
-from gitops_ctl.app.changes.secret_values import store_value
-from gitops_ctl.app.checkout.sources import list_checkout_sources, reads_checkout
-from gitops_ctl.app.logins.planner import NewLogin, RotationPlan, RotationPlanner
-from gitops_ctl.app.logins.probe import confirm_access, try_logins, try_new_logins
-from gitops_ctl.app.logins.progress import LoginResult, LoginState, RotationConfigSummary, judge_write
-from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
-from gitops_ctl.app.pause.scope import list_owners
-from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import run_with_client
 from gitops_ctl.cli.output import echo
@@ -44,6 +35,15 @@ from gitops_ctl.kube.reconcile_requests import make_request_token, request_compa
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS
 from gitops_ctl.kube.write_holds import fetch_holds
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.changes.device_files import plan_opt_ins
+from gitops_ctl.workflows.changes.secret_values import store_value
+from gitops_ctl.workflows.checkout.sources import list_checkout_sources, reads_checkout
+from gitops_ctl.workflows.logins.planner import NewLogin, RotationPlan, RotationPlanner
+from gitops_ctl.workflows.logins.probe import confirm_access, try_logins, try_new_logins
+from gitops_ctl.workflows.logins.progress import LoginResult, LoginState, RotationConfigSummary, judge_write
+from gitops_ctl.workflows.logins.stored import LoginStore, StoredLogin
+from gitops_ctl.workflows.pause.scope import list_owners
+from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from gitops_ctl.api.write_holds import parse_pauses
-from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, run_with_client
 from gitops_ctl.cli.nac.adopt_missing import adopt_missing
 from gitops_ctl.cli.nac.history_edit import DeviceData, edit_options
@@ -20,6 +19,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.history.model import HistoryEntry
 from gitops_ctl.kube.resources import SYNC
+from gitops_ctl.workflows.status.objects import list_visible_objects
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -6,8 +6,6 @@ from typing import Any, Final, TypeVar, cast
 
 import click
 
-from gitops_ctl.app.projects.revisions import load_commit, load_work_tree
-from gitops_ctl.app.projects.stale import StaleDirectory, find_stale
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
@@ -20,6 +18,8 @@ from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.text import DiffForm
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import Checkout, open_checkout
+from gitops_ctl.workflows.projects.revisions import load_commit, load_work_tree
+from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale
 
 EXIT_DIFFERENT: Final = 2
 _Item = TypeVar("_Item", DeclaredSpec, DeviceDiff)

@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from gitops_ctl.app.projects.stale import StaleDirectory
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, DiffForm, fold_diffs, format_diff, name_devices
 from gitops_ctl.devices.yang.data.diff import format_data_json
+from gitops_ctl.workflows.projects.stale import StaleDirectory
 
 
 def print_diffs(

@@ -9,7 +9,6 @@ from typing import Any, Final
 
 import click
 
-from gitops_ctl.app.projects.on_disk import find_checkout
 from gitops_ctl.cli.nac.options import load_project, path_argument, select_device, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.errors import NotFound
@@ -18,6 +17,7 @@ from gitops_ctl.devices.config.validation.configuration import find_secret_leave
 from gitops_ctl.documents.nac.model import Node, ResolvedDevice
 from gitops_ctl.documents.nac.secrets import describe_secrets, find_secret_key
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
+from gitops_ctl.workflows.projects.on_disk import find_checkout
 
 _KEY_STEP: Final = re.compile(r"\[([^\]]*)\]|([^.\[\]]+)")
 

@@ -6,9 +6,6 @@ from typing import Any, TypeVar
 
 import click
 
-from gitops_ctl.app.projects.on_disk import find_checkout, find_root
-from gitops_ctl.app.projects.resolve import resolve_files
-from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
 from gitops_ctl.cli.nac.history_source import source_options
 from gitops_ctl.cli.nac.options import report_problems, select_device, show_path
 from gitops_ctl.cli.output import echo
@@ -21,6 +18,9 @@ from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.files import DirectoryFiles, RecordingFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 from gitops_ctl.documents.nac.resolve import DeviceSelection
+from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
+from gitops_ctl.workflows.projects.resolve import resolve_files
+from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 

@@ -12,7 +12,6 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, run_with_client
 from gitops_ctl.cli.installation import guess_system
@@ -30,6 +29,7 @@ from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 _SETUP_HINT: Final = f"start the system with --history; if that is a URL, run `git config {SETTING} URL` here"

@@ -9,9 +9,6 @@ from typing import Any, Final
 import click
 from click.core import ParameterSource
 
-from gitops_ctl.app.checkout.cluster import require_no_rehearsal
-from gitops_ctl.app.projects.reimport import require_no_deletion
-from gitops_ctl.app.projects.secret_sources import fetch_origins, load_checkout_places
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.render_command import override_profile, platform_option, release_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
@@ -27,6 +24,9 @@ from gitops_ctl.devices.yang.tables.diagnostics import describe_pointer
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.model import KEPT_SECRET
+from gitops_ctl.workflows.checkout.cluster import require_no_rehearsal
+from gitops_ctl.workflows.projects.reimport import require_no_deletion
+from gitops_ctl.workflows.projects.secret_sources import fetch_origins, load_checkout_places
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _LOGIN_OPTIONS: Final = (

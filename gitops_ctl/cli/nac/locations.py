@@ -4,8 +4,6 @@ from functools import cache
 from pathlib import Path
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
-from gitops_ctl.app.projects.resolve import resolve_files
-from gitops_ctl.app.projects.revisions import load_documents
 from gitops_ctl.cli.nac.options import show_path
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
@@ -13,6 +11,8 @@ from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.parsing.positions import locate
+from gitops_ctl.workflows.projects.resolve import resolve_files
+from gitops_ctl.workflows.projects.revisions import load_documents
 
 _load_documents = cache(load_documents)
 

@@ -11,7 +11,6 @@ from typing import Any, TextIO
 import click
 
 from gitops_ctl.api.names import WORKER_KEY_SECRET
-from gitops_ctl.app.projects.secret_sources import fetch_origins, select_places
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.history_source import location_option, require_locations
@@ -34,6 +33,7 @@ from gitops_ctl.devices.worker.secret_reader import SecretReader
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.revision_cache import load_per_sync
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.projects.secret_sources import fetch_origins, select_places
 
 
 @dataclass(frozen=True, slots=True, repr=False)

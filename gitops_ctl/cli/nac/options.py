@@ -10,8 +10,6 @@ from typing import Final
 
 import click
 
-from gitops_ctl.app.projects.on_disk import find_checkout, find_root
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.cli.findings import render_diagnostic
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.errors import NotFound
@@ -20,6 +18,8 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
+from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
+from gitops_ctl.workflows.projects.resolve import resolve_files
 
 MAX_SHOWN_PROBLEMS: Final = 100
 

@@ -11,8 +11,6 @@ from typing import Any, Final
 import click
 
 from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
-from gitops_ctl.app.projects.merging import stage_repaired_files
-from gitops_ctl.app.projects.on_disk import find_checkout, find_root, plan_resolved_files, write_plan
 from gitops_ctl.cli.nac.options import load_project, path_argument, report_problems, select_device, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.json_value import JsonObject, get_list
@@ -22,6 +20,8 @@ from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, build_gro
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.nac.writer import format_yaml
+from gitops_ctl.workflows.projects.merging import stage_repaired_files
+from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root, plan_resolved_files, write_plan
 
 _CONTROLLER_OPTIONS: Final = ("controller", "name", "show")
 _DEVICE_SETTINGS: Final = ("drift_policy", "checks", "group", "secret_name", "reformat")

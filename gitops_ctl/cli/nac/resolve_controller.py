@@ -4,11 +4,8 @@ import os
 import sys
 from pathlib import Path
 
-from gitops_ctl.app.adapters import ADAPTERS
-from gitops_ctl.app.projects.on_disk import OutputFiles, find_checkout, find_root
 from gitops_ctl.cli.nac.options import report_problems, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, format_json, write_result
-from gitops_ctl.controllers.validation.project import UNSUPPORTED_HINT, ControllerProject, load_controller_project
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
@@ -18,6 +15,13 @@ from gitops_ctl.documents.nac.export import ExportPlan, sort_keys
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
+from gitops_ctl.network_controllers.validation.project import (
+    UNSUPPORTED_HINT,
+    ControllerProject,
+    load_controller_project,
+)
+from gitops_ctl.workflows.projects.on_disk import OutputFiles, find_checkout, find_root
 
 
 def load_project(path: Path, product: str) -> ControllerProject:

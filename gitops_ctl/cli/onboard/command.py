@@ -8,8 +8,6 @@ import click
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.object_names import validate_namespace
-from gitops_ctl.app.checkout.cluster import require_no_rehearsal
-from gitops_ctl.app.onboarding.repository import open_draft
 from gitops_ctl.cli.commands.bootstrap import parse_image
 from gitops_ctl.cli.onboard.access import login_options, read_access_options
 from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
@@ -19,6 +17,8 @@ from gitops_ctl.cli.setup.options import git_options, pop_git_access
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
 from gitops_ctl.devices.onboarding.lists.files import read_device_file
 from gitops_ctl.devices.onboarding.lists.model import DeviceList
+from gitops_ctl.workflows.checkout.cluster import require_no_rehearsal
+from gitops_ctl.workflows.onboarding.repository import open_draft
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 

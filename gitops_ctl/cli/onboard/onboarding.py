@@ -19,19 +19,6 @@ import click
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.bootstrap.install import Tenant, build_sync
-from gitops_ctl.app.checkout.cluster import read_checkout_cluster, record_checkout_cluster
-from gitops_ctl.app.checkout.repository import push_branch
-from gitops_ctl.app.onboarding.comparison import wait_for_comparisons
-from gitops_ctl.app.onboarding.device_files import (
-    DraftEditor,
-    ignore_inventories,
-    stop_enforcing,
-)
-from gitops_ctl.app.onboarding.editor import EditorSetup, plan_editor_setup, write_editor_files
-from gitops_ctl.app.onboarding.installation import LiveState, follow_repository
-from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
-from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.nac.options import report_problems
@@ -55,6 +42,19 @@ from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.server.cluster_install import install_product
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.bootstrap.install import Tenant, build_sync
+from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.workflows.checkout.repository import push_branch
+from gitops_ctl.workflows.onboarding.comparison import wait_for_comparisons
+from gitops_ctl.workflows.onboarding.device_files import (
+    DraftEditor,
+    ignore_inventories,
+    stop_enforcing,
+)
+from gitops_ctl.workflows.onboarding.editor import EditorSetup, plan_editor_setup, write_editor_files
+from gitops_ctl.workflows.onboarding.installation import LiveState, follow_repository
+from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
+from gitops_ctl.workflows.onboarding.repository import DraftRepository
 
 _LOCAL_INTERVAL: Final = "5s"
 """A fetch from the same machine costs almost nothing."""

@@ -4,13 +4,13 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, POLICY_PATH
-from gitops_ctl.app.onboarding.policy_rules import list_missing_rules, list_rules_to_extend
-from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.cli.setup.commit_plan import CommitPlan, CommitPurpose
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.template import DEVICE_RULES
+from gitops_ctl.workflows.onboarding.policy_rules import list_missing_rules, list_rules_to_extend
+from gitops_ctl.workflows.onboarding.repository import DraftRepository
 
 _PURPOSE = CommitPurpose(
     "devices", DEVICE_RULES, "Then run this `onboard` command again. It stores the logins, and compares the devices."

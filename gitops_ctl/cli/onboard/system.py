@@ -11,15 +11,6 @@ from pathlib import Path
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.bootstrap.install import (
-    Tenant,
-    fetch_installed_image,
-)
-from gitops_ctl.app.bootstrap.update import fetch_existing
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster
-from gitops_ctl.app.checkout.scope import is_within
-from gitops_ctl.app.onboarding.installation import LiveState
-from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -32,6 +23,15 @@ from gitops_ctl.kube.resources import ROLE, SECRET
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, take_down
+from gitops_ctl.workflows.bootstrap.install import (
+    Tenant,
+    fetch_installed_image,
+)
+from gitops_ctl.workflows.bootstrap.update import fetch_existing
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster
+from gitops_ctl.workflows.checkout.scope import is_within
+from gitops_ctl.workflows.onboarding.installation import LiveState
+from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 
 _WORKERS_ROLE = "gitops-ctl-device-workers"
 

@@ -12,9 +12,6 @@ from typing import Final
 
 from pygit2.enums import DiffOption, MergeFlag
 
-from gitops_ctl.app.changes.draft import CommitDraft, DraftIndex
-from gitops_ctl.app.projects.resolve import DirectoryUpdate
-from gitops_ctl.app.projects.trees import find_resolved_files, open_commit_tree
 from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, warn_of_held_documents
 from gitops_ctl.cli.commit.flow import require_signing_key, resolve_data, show_change
 from gitops_ctl.cli.commit.policy_preview import show_policy_effects
@@ -45,6 +42,9 @@ from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.approval import format_approval_message
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
+from gitops_ctl.workflows.changes.draft import CommitDraft, DraftIndex
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
 
 _SHOWN_FIELDS: Final = frozenset({"source", "secretRefs", "cli", "modelSource", "driftPolicy", "deviceRef", "checks"})
 """The fields of a resolved file that the diff of its device accounts for."""

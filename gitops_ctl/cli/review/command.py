@@ -11,9 +11,6 @@ from typing import Any
 
 import click
 
-from gitops_ctl.app.changes.cluster_view import find_branches, get_accepted_commit
-from gitops_ctl.app.changes.draft import require_plain_head
-from gitops_ctl.app.projects.trees import find_resolved_files, open_commit_tree
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change, read_cluster
 from gitops_ctl.cli.commit.proposing import hand_over
@@ -47,6 +44,9 @@ from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranches, get_branch
+from gitops_ctl.workflows.changes.cluster_view import find_branches, get_accepted_commit
+from gitops_ctl.workflows.changes.draft import require_plain_head
+from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
 
 _name = click.argument("name", default="")
 _yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")

@@ -12,7 +12,6 @@ from typing import Final
 import click
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.app.checkout.files import require_checkout
 from gitops_ctl.cli.commands.consent import write_consent
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import echo
@@ -44,6 +43,7 @@ from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
 from gitops_ctl.trust.consent_files import compute_blob_id
+from gitops_ctl.workflows.checkout.files import require_checkout
 
 _MAX_REASON_LENGTH: Final = 256
 _OUTCOMES: Final = click.Choice(("DeviceRetired", "OutcomeVerifiedByHand"))

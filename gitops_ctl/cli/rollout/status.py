@@ -2,8 +2,6 @@
 
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.app.status.objects import list_visible_objects
-from gitops_ctl.app.status.rollouts import add_pull_requests
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
@@ -15,6 +13,8 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     summarize_upgrade,
 )
 from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
+from gitops_ctl.workflows.status.objects import list_visible_objects
+from gitops_ctl.workflows.status.rollouts import add_pull_requests
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

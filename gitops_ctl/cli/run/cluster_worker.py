@@ -29,9 +29,9 @@ from gitops_ctl.kube.telemetry.logs import get_logger
 if TYPE_CHECKING:
     from aiohttp import web
 
-    from gitops_ctl.clusters.kube_proxy.worker.cluster import WorkerDependencies
-    from gitops_ctl.clusters.kube_proxy.worker.observe.probe import When
-    from gitops_ctl.clusters.kube_proxy.worker.worker import ClusterWorker
+    from gitops_ctl.clusters.operations.worker.cluster import WorkerDependencies
+    from gitops_ctl.clusters.operations.worker.observe.probe import When
+    from gitops_ctl.clusters.operations.worker.worker import ClusterWorker
 
 log = get_logger(__name__)
 
@@ -111,7 +111,7 @@ async def run_worker(settings: ClusterWorkerSettings) -> int:
     Raises:
         GitopsError: the management cluster is not configured. Nothing was started.
     """
-    from gitops_ctl.clusters.kube_proxy.worker.worker import ClusterWorker  # noqa: PLC0415 - the Talos client is not needed to print a help text
+    from gitops_ctl.clusters.operations.worker.worker import ClusterWorker  # noqa: PLC0415 - the Talos client is not needed to print a help text
 
     shutdown = watch_shutdown_signals()
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
@@ -154,10 +154,10 @@ def build_dependencies(
     client: KubeClient, settings: ClusterWorkerSettings, metrics: ClusterWorkerMetrics
 ) -> "WorkerDependencies":
     """Build the dependencies that all clusters of this worker share."""
-    from gitops_ctl.clusters.kube_proxy.worker.cluster import WorkerDependencies, WorkerIntervals  # noqa: PLC0415 - as above
-    from gitops_ctl.clusters.kube_proxy.worker.connections import build_connector  # noqa: PLC0415 - as above
-    from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials  # noqa: PLC0415 - as above
-    from gitops_ctl.clusters.kube_proxy.worker.observe.probe import ProbeOptions  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.operations.worker.cluster import WorkerDependencies, WorkerIntervals  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.operations.worker.connections import build_connector  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.operations.worker.credentials import MountedCredentials  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.operations.worker.observe.probe import ProbeOptions  # noqa: PLC0415 - as above
 
     observe_s = settings.observation_interval
     return WorkerDependencies(

@@ -18,10 +18,10 @@ from gitops_ctl.cli.run.device_options import NetworkType, device_options
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.cli.scheduling.options import topology_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.process import make_replica_identity
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
+from gitops_ctl.network_controllers.options import NetworkOptions
 
 R = TypeVar("R")
 _GC_THRESHOLDS = (50_000, 20, 20)

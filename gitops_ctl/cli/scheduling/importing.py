@@ -9,9 +9,6 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api import patterns
-from gitops_ctl.app.bootstrap.install import fetch_installed_image
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster, require_no_rehearsal
-from gitops_ctl.app.checkout.repository import find_user_repository
 from gitops_ctl.cli.connection import (
     ClusterTarget,
     load_cluster_config,
@@ -49,6 +46,9 @@ from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
 from gitops_ctl.documents.kubectl_output import load_objects
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.kubeconfig import load_context_from_files, read_current_context
+from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster, require_no_rehearsal
+from gitops_ctl.workflows.checkout.repository import find_user_repository
 
 _SYNC: Final = "topology"
 _KINDS: Final = ("TopologySource", "ConfigMap", "ClusterQueue", "LocalQueue")

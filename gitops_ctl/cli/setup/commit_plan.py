@@ -8,7 +8,6 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.app.checkout.repository import UserRepository
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.output import echo
@@ -30,6 +29,7 @@ from gitops_ctl.trust.policy.editing import add_kind, add_rule
 from gitops_ctl.trust.policy.model import PolicyRule
 from gitops_ctl.trust.policy.template import render_initial_policy
 from gitops_ctl.trust.review_branches import requires_review
+from gitops_ctl.workflows.checkout.repository import UserRepository
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,10 +5,6 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from gitops_ctl.api.names import MANAGER_LEASE, PRODUCT_MANAGER, RBAC_GROUP, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.install import fetch_installed_image, with_image
-from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects
-from gitops_ctl.app.checkout.cluster import CheckoutCluster
-from gitops_ctl.app.status.manager import describe_manager_absence
 from gitops_ctl.cli.installation import find_system_at
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -20,6 +16,10 @@ from gitops_ctl.server.cluster_manager import get_manager_directory, start_manag
 from gitops_ctl.server.manager import install_product
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
+from gitops_ctl.workflows.bootstrap.install import fetch_installed_image, with_image
+from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster
+from gitops_ctl.workflows.status.manager import describe_manager_absence
 
 _ROLE_PATH: Final = f"/apis/{RBAC_GROUP}/v1/clusterroles/gitops-ctl-scheduling"
 

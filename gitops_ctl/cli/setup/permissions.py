@@ -9,9 +9,6 @@ import yaml
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, RBAC_GROUP
-from gitops_ctl.app.bootstrap.install import Tenant, build_sync
-from gitops_ctl.app.bootstrap.permissions import build_permissions, index_resources
-from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.canonical import digest
@@ -23,6 +20,9 @@ from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.sync.render.declared import list_declared_syncs
 from gitops_ctl.sync.render.trees import GitTree
+from gitops_ctl.workflows.bootstrap.install import Tenant, build_sync
+from gitops_ctl.workflows.bootstrap.permissions import build_permissions, index_resources
+from gitops_ctl.workflows.bootstrap.rbac import Resources
 
 _MAX_SYNCS: Final = 5000
 """A chart can render a Sync with new values each time."""

@@ -11,12 +11,6 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.bootstrap.install import build_sync
-from gitops_ctl.app.bootstrap.permissions import list_resources
-from gitops_ctl.app.bootstrap.update import ExistingObjects, fetch_existing
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster, record_checkout_cluster
-from gitops_ctl.app.checkout.repository import find_user_repository, push_branch
-from gitops_ctl.app.onboarding.installation import TenantNeeds, apply_tenant
 from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.output import confirm, echo
@@ -33,6 +27,12 @@ from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.bootstrap.install import build_sync
+from gitops_ctl.workflows.bootstrap.permissions import list_resources
+from gitops_ctl.workflows.bootstrap.update import ExistingObjects, fetch_existing
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.workflows.checkout.repository import find_user_repository, push_branch
+from gitops_ctl.workflows.onboarding.installation import TenantNeeds, apply_tenant
 
 
 class RepositorySetup:

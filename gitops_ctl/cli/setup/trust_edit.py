@@ -13,7 +13,6 @@ import click
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import get_custom_kind
-from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import EXIT_CHANGED, EXIT_UNCHANGED, print_change, print_signing_steps
@@ -30,6 +29,7 @@ from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, TrustP
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.policy.shadowed_rules import list_wider_rules
+from gitops_ctl.workflows.checkout.files import normalize_repository_path
 
 _EPILOG: Final = (
     "Only the new lines are written, and nothing is committed. The command says who has to sign the change.\n\n"

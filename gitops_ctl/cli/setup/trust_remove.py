@@ -6,7 +6,6 @@ from typing import Any, Final
 
 import click
 
-from gitops_ctl.app.changes.cluster_view import find_branches
 from gitops_ctl.cli.commit.command import commit_options
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change, read_cluster
 from gitops_ctl.cli.output import echo
@@ -20,6 +19,7 @@ from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.policy import editing
 from gitops_ctl.trust.policy.removal import find_fingerprint, plan_removal
 from gitops_ctl.trust.review_branches import ReviewBranches
+from gitops_ctl.workflows.changes.cluster_view import find_branches
 
 _EPILOG: Final = (
     "The command shows what would stop, asks, and signs a commit, as `gitops-ctl commit` does.\n\n"

@@ -5,9 +5,6 @@ from typing import Final
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.bootstrap.install import Tenant
-from gitops_ctl.app.status.manager import fetch_manager_hint
-from gitops_ctl.app.status.objects import summarize_object
 from gitops_ctl.cli.commands.status import show_status
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import echo
@@ -16,6 +13,9 @@ from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.workflows.bootstrap.install import Tenant
+from gitops_ctl.workflows.status.manager import fetch_manager_hint
+from gitops_ctl.workflows.status.objects import summarize_object
 
 _POLL_S: Final = 0.25
 

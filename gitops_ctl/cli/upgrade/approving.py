@@ -3,10 +3,6 @@
 from collections.abc import Mapping
 from functools import partial
 
-from gitops_ctl.app.follow.rollouts import fetch_summary
-from gitops_ctl.app.upgrade.live import LiveFleet, wait_for_preflight
-from gitops_ctl.app.upgrade.plan_text import describe_findings, describe_plan
-from gitops_ctl.app.upgrade.targets import get_model
 from gitops_ctl.cli.output import Table, echo, format_table
 from gitops_ctl.cli.upgrade.session import UpgradeSession
 from gitops_ctl.core.clock import SystemClock
@@ -21,6 +17,10 @@ from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.documents.edit.location import DocumentLocation
 from gitops_ctl.trust.committing import find_local_signer
+from gitops_ctl.workflows.follow.rollouts import fetch_summary
+from gitops_ctl.workflows.upgrade.live import LiveFleet, wait_for_preflight
+from gitops_ctl.workflows.upgrade.plan_text import describe_findings, describe_plan
+from gitops_ctl.workflows.upgrade.targets import get_model
 
 
 def wait_for_plan(session: UpgradeSession, name: str) -> tuple[FrozenRollout, LiveFleet]:

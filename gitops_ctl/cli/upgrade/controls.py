@@ -3,9 +3,6 @@
 from collections.abc import Sequence
 from functools import partial
 
-from gitops_ctl.app.follow.rollouts import fetch_summary, list_rollouts
-from gitops_ctl.app.upgrade.live import LiveFleet
-from gitops_ctl.app.upgrade.repository import UpgradeFiles
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.rollout.status import write_upgrade
 from gitops_ctl.cli.upgrade.session import UpgradeSession
@@ -16,6 +13,9 @@ from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.spec_blocks import LiveRollout, build_cancel, build_resume
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing
+from gitops_ctl.workflows.follow.rollouts import fetch_summary, list_rollouts
+from gitops_ctl.workflows.upgrade.live import LiveFleet
+from gitops_ctl.workflows.upgrade.repository import UpgradeFiles
 
 
 def show_upgrades(session: UpgradeSession, name: str) -> None:

@@ -2,13 +2,13 @@
 
 from urllib.parse import urlsplit
 
-from gitops_ctl.app.upgrade.image import SoftwareImage
 from gitops_ctl.cli.connection import load_cluster_config
 from gitops_ctl.cli.installation import find_system_at, guess_system
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.upgrade.session import UpgradeSession
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.server.images import fetch_needed_images, format_copy_commands, require_image_directory, store_image
+from gitops_ctl.workflows.upgrade.image import SoftwareImage
 
 
 def require_image_store(session: UpgradeSession) -> None:

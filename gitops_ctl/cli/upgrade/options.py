@@ -9,11 +9,11 @@ from typing import Any, Final
 import click
 
 from gitops_ctl.api import patterns
-from gitops_ctl.app.upgrade.document import UpgradeSettings
-from gitops_ctl.app.upgrade.image import ALGORITHM_BY_LENGTH, read_image
 from gitops_ctl.cli.upgrade.planning import UpgradeRequest
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.workflows.upgrade.document import UpgradeSettings
+from gitops_ctl.workflows.upgrade.image import ALGORITHM_BY_LENGTH, read_image
 
 _WINDOW: Final = timedelta(hours=6)
 _LONGEST_SOAK_S: Final = 7 * 24 * 3600

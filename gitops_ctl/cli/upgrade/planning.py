@@ -11,23 +11,6 @@ from functools import partial
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef
-from gitops_ctl.app.bootstrap.rollout_rights import add_rollout_rights, list_missing_rollout_rights
-from gitops_ctl.app.upgrade.document import (
-    UpgradeSettings,
-    add_upgrade_rule,
-    build_missing_rule,
-    build_plan,
-    choose_name,
-    format_rollout,
-    needs_forge_verb,
-)
-from gitops_ctl.app.upgrade.earlier import EarlierRollouts, judge_earlier
-from gitops_ctl.app.upgrade.image import SoftwareImage
-from gitops_ctl.app.upgrade.live import LiveFleet, fetch_policy
-from gitops_ctl.app.upgrade.plan_text import describe_downgrades
-from gitops_ctl.app.upgrade.repository import UpgradeFiles
-from gitops_ctl.app.upgrade.targets import TargetChoice, choose_targets
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.upgrade.approving import approve_plan, wait_for_plan
 from gitops_ctl.cli.upgrade.controls import plan_cancel, show_upgrades
@@ -42,6 +25,23 @@ from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.explain.progress import format_bytes
 from gitops_ctl.kube.resources import SYNC
 from gitops_ctl.trust.policy.editing import read_working_policy
+from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef
+from gitops_ctl.workflows.bootstrap.rollout_rights import add_rollout_rights, list_missing_rollout_rights
+from gitops_ctl.workflows.upgrade.document import (
+    UpgradeSettings,
+    add_upgrade_rule,
+    build_missing_rule,
+    build_plan,
+    choose_name,
+    format_rollout,
+    needs_forge_verb,
+)
+from gitops_ctl.workflows.upgrade.earlier import EarlierRollouts, judge_earlier
+from gitops_ctl.workflows.upgrade.image import SoftwareImage
+from gitops_ctl.workflows.upgrade.live import LiveFleet, fetch_policy
+from gitops_ctl.workflows.upgrade.plan_text import describe_downgrades
+from gitops_ctl.workflows.upgrade.repository import UpgradeFiles
+from gitops_ctl.workflows.upgrade.targets import TargetChoice, choose_targets
 
 
 @dataclass(frozen=True, slots=True)

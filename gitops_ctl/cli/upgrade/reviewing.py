@@ -2,8 +2,6 @@
 
 from functools import partial
 
-from gitops_ctl.app.follow.rollouts import fetch_summary
-from gitops_ctl.app.upgrade.proposals import is_upgrade_edit, list_proposed_rollouts, parse_subject
 from gitops_ctl.cli.commit.flow import CommitRequest
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.review.approving import (
@@ -32,6 +30,8 @@ from gitops_ctl.devices.upgrades.plan.frozen import parse_frozen_rollout
 from gitops_ctl.documents.edit.location import DocumentLocation
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ProposedChange
+from gitops_ctl.workflows.follow.rollouts import fetch_summary
+from gitops_ctl.workflows.upgrade.proposals import is_upgrade_edit, list_proposed_rollouts, parse_subject
 
 
 def approve_waiting(session: UpgradeSession, name: str, *, accepts_restarts: bool) -> None:

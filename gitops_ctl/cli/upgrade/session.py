@@ -7,13 +7,6 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Final
 
-from gitops_ctl.app.changes.cluster_view import find_branches, get_accepted_commit
-from gitops_ctl.app.changes.draft import require_plain_head
-from gitops_ctl.app.checkout.sources import list_checkout_sources
-from gitops_ctl.app.follow.follower import CommitFollower, FollowRequest
-from gitops_ctl.app.upgrade.live import LiveFleet, fetch_fleet
-from gitops_ctl.app.upgrade.proposals import parse_subject
-from gitops_ctl.app.upgrade.repository import UpgradeFiles
 from gitops_ctl.cli.commit.checks import TrustCheck, require_no_rewrite
 from gitops_ctl.cli.commit.flow import CommitRequest, require_signing_key
 from gitops_ctl.cli.output import confirm, echo
@@ -30,6 +23,13 @@ from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import find_draft_refusal, sign_tree
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal
+from gitops_ctl.workflows.changes.cluster_view import find_branches, get_accepted_commit
+from gitops_ctl.workflows.changes.draft import require_plain_head
+from gitops_ctl.workflows.checkout.sources import list_checkout_sources
+from gitops_ctl.workflows.follow.follower import CommitFollower, FollowRequest
+from gitops_ctl.workflows.upgrade.live import LiveFleet, fetch_fleet
+from gitops_ctl.workflows.upgrade.proposals import parse_subject
+from gitops_ctl.workflows.upgrade.repository import UpgradeFiles
 
 SUBJECT: Final = "Upgrade"
 """The first word of each commit, and so of the name of each proposal."""

@@ -25,7 +25,17 @@ _RACY_NS: Final = 2 * 10**9
 
 _MAX_BYTES: Final = 256 * 2**20
 _PACKAGE: Final = Path(__file__).parents[2]
-_CHECKER_PACKAGES: Final = ("core", "api", "documents", "trust", "clusters", "controllers", "devices", "app")
+_CHECKER_PACKAGES: Final = (
+    "core",
+    "api",
+    "documents",
+    "trust",
+    "clusters",
+    "network_controllers",
+    "devices",
+    "workflows",
+    "app",
+)
 
 
 @dataclass(slots=True)

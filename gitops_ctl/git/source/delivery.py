@@ -1,4 +1,4 @@
-"""Whether the devices have a commit: the result that `app.follow` gives to the GitSource's status and to the forge."""
+"""Whether the devices have a commit: the result that `workflows.follow` gives to the GitSource's status and to the forge."""
 
 import enum
 from collections.abc import Callable, Sequence

@@ -6,7 +6,6 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.onboarding.repository import open_draft, read_contents
 from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -30,6 +29,7 @@ from gitops_ctl.lab.devices.state import Cable, LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.recorded import DEVICE_NAME, require_servable
 from gitops_ctl.server.lab_processes import LAB_KINDS, stop_lab
+from gitops_ctl.workflows.onboarding.repository import open_draft, read_contents
 
 
 class _LabGroup(DefaultGroup):

@@ -20,12 +20,6 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import HISTORY_LOCAL
-from gitops_ctl.app.bootstrap.install import Tenant
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, record_checkout_cluster
-from gitops_ctl.app.onboarding.comparison import wait_for_comparisons
-from gitops_ctl.app.onboarding.installation import LiveState, follow_repository
-from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
-from gitops_ctl.app.onboarding.repository import DraftRepository, RepositoryContents
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -50,6 +44,12 @@ from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.server.lab_processes import stop_lab
 from gitops_ctl.server.system import Provider, UpRequest, bring_up
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.bootstrap.install import Tenant
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.workflows.onboarding.comparison import wait_for_comparisons
+from gitops_ctl.workflows.onboarding.installation import LiveState, follow_repository
+from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
+from gitops_ctl.workflows.onboarding.repository import DraftRepository, RepositoryContents
 
 _NEWEST_RELEASE: Final = "17.18"
 _WAIT_S: Final = 120.0

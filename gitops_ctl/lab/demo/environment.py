@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError
@@ -24,6 +23,7 @@ from gitops_ctl.server.processes import ProcessGroup, ProcessSpec
 from gitops_ctl.server.state import SystemDirectory, SystemState, get_state_home, hold_lock
 from gitops_ctl.server.supervisor import stop_supervisor
 from gitops_ctl.server.system import Provider, UpRequest, bring_up
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
 
 DEMO_MANAGER: Final = "gitops-ctl-demo"
 """Field manager for writes that a demo makes on behalf of a user or another program."""

@@ -7,8 +7,6 @@ from typing import Final
 
 from gitops_ctl.api.names import MANAGER_ACCOUNT, POLICY_PATH, SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.manifests import find_manifest
-from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant, build_tenant_objects
-from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME
@@ -17,6 +15,8 @@ from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment
 from gitops_ctl.lab.git.checkout import DemoCheckout
 from gitops_ctl.lab.git.server import GitLogin, GitServer
 from gitops_ctl.server.certificates import CertificateAuthority
+from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER, Tenant, build_tenant_objects
+from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
 
 DEVICE_NAMESPACE: Final = "campus"
 PLATFORM: Final = "platform-author"

@@ -7,17 +7,17 @@ from datetime import timedelta
 from functools import partial
 from typing import Final
 
-from gitops_ctl.app.notify.notifier import Notifier
-from gitops_ctl.app.notify.outbox import NotifyDependencies
-from gitops_ctl.app.notify.sender import ChildSender
-from gitops_ctl.app.trouble import credentials
-from gitops_ctl.app.trouble.model import SERVER, Trouble, TroubleReason
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.periodic import PeriodicTask, wait_for_event
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.resources import TALOS_CLUSTER
 from gitops_ctl.kube.telemetry.notification_metrics import NotificationMetrics
+from gitops_ctl.notify.notifier import Notifier
+from gitops_ctl.notify.outbox import NotifyDependencies
+from gitops_ctl.notify.sender import ChildSender
+from gitops_ctl.notify.trouble import credentials
+from gitops_ctl.notify.trouble.model import SERVER, Trouble, TroubleReason
 from gitops_ctl.server import trouble
 from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.liveness.probe import API_SERVER, ProbeResult, send_probe

@@ -6,11 +6,11 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.app.notify.record import DeliveryRecord, encode_record
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.kube.telemetry.logs import get_logger
+from gitops_ctl.notify.record import DeliveryRecord, encode_record
 
 _RESERVED_BYTES: Final = 128 * 1024
 

@@ -12,12 +12,12 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.app.notify.options import load_settings
-from gitops_ctl.app.notify.trial import send_trial
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.kube.telemetry.logs import get_logger
+from gitops_ctl.notify.options import load_settings
+from gitops_ctl.notify.trial import send_trial
 from gitops_ctl.server.hints import format_restart_hint
 from gitops_ctl.server.state import SystemDirectory
 

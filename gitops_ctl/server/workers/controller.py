@@ -15,13 +15,13 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.names import GROUP
-from gitops_ctl.controllers.names import WORKER_SELECTOR
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import POD
+from gitops_ctl.network_controllers.names import WORKER_SELECTOR
 from gitops_ctl.server.processes import ProcessSpec, RestartingProcess
 from gitops_ctl.server.state import RUNTIME_VARIABLE, SystemDirectory
 from gitops_ctl.server.workers.device import WorkerPod, is_running, parse_pod, write_pod_kubeconfig

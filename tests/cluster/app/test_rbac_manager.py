@@ -13,12 +13,12 @@ import yaml
 from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 from gitops_ctl.kube.runtime.events import REPEAT_S
 from tests.support.api.model_deployments import build_deployment, build_role
-from tests.support.app.notify.endpoints import write_settings
 from tests.support.cluster.controllers import AUTHOR, config_map, people  # noqa: F401
 from tests.support.cluster.managed_proposal import propose_and_withdraw
 from tests.support.cluster.managed_topology import peers_defined, schedule_and_retire
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.rbac import Permission, denied, is_of_a_switch, needs_of, rights_of, unused
+from tests.support.notify.endpoints import write_settings
 from tests.support.sync.harness import DEEP, until
 from tools.render_install import install_objects
 

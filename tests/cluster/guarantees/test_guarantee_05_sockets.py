@@ -22,8 +22,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from tests.support.cluster.controllers import ADMIN, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
-from tests.support.clusters.kube_proxy.live_cluster import Live, LiveMachine
-from tests.support.clusters.kube_proxy.simulation.model_worker import ModelWorker
+from tests.support.clusters.operations.live_cluster import Live, LiveMachine
+from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.runner.sockets import Place, family, remote_ends
 from tests.support.sync.harness import until
 

@@ -15,10 +15,10 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube import resources
 from gitops_ctl.lab.demo.environment import create_environment
-from tests.support.app.notify.endpoints import KEY, TOKEN, run_receiver, write_settings
 from tests.support.cluster.planted import other_jobs, outputs, switches
 from tests.support.cluster.planted.switches import CURRENT, FORMER, NAMESPACE, SWITCH
 from tests.support.cluster.planted.system import prepare_system, start_demos
+from tests.support.notify.endpoints import KEY, TOKEN, run_receiver, write_settings
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
 

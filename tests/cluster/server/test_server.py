@@ -14,10 +14,6 @@ from unittest.mock import AsyncMock
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, FIELD_MANAGER, MANAGER_LEASE, MOVED_HOLDER, SYSTEM_NAMESPACE
-from gitops_ctl.app.backup.lease import start_manager
-from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects
-from gitops_ctl.app.bootstrap.rbac import ROLLOUT_VERBS, ServiceAccountRef
-from gitops_ctl.app.bootstrap.rollout_rights import add_rollout_rights, list_missing_rollout_rights
 from gitops_ctl.cli.commands.control import set_suspend
 from gitops_ctl.cli.commands.server import wait_for_manager
 from gitops_ctl.cli.connection import ClusterTarget, connect
@@ -43,6 +39,10 @@ from gitops_ctl.server.process_system import ProcessSystem
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, cancel_task
 from gitops_ctl.server.programs.binaries import Binaries, find_binaries
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.lease import start_manager
+from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects
+from gitops_ctl.workflows.bootstrap.rbac import ROLLOUT_VERBS, ServiceAccountRef
+from gitops_ctl.workflows.bootstrap.rollout_rights import add_rollout_rights, list_missing_rollout_rights
 from tests.support.api.write_holds import PAUSED, RELEASED
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.runner.cli import run_cli

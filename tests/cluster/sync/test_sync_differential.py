@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.sync.explain import dry_run
 from gitops_ctl.sync.explain.model import DiffAction
+from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.cluster.sync.test_sync_apply import widget_definition
 from tests.support.sync.differential import Tree, choose_edit, generate_objects, revise
 from tests.support.sync.harness import SyncHarness, document, is_served, sync_site, until

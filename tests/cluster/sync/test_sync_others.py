@@ -8,10 +8,10 @@ import pytest
 import yaml
 
 from gitops_ctl.api.names import API_VERSION
-from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.sync.apply.outage import PROBE_AFTER
+from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.cluster.sync.test_sync_apply import APPS, quiet, widget_definition
 from tests.support.sync.harness import SyncHarness, document, sync_site, until
 

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.devices.config.validation.products import find_module_defaults
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.workflows.projects.resolve import resolve_files
 from tests.support.devices.config.router_projects import assert_round_trip
 
 MODULE = Path(os.environ.get("GITOPS_CTL_NAC_XR", "GITOPS_CTL_NAC_XR is not set")) / "module"

@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.devices.access.netconf.reply import parse_reply
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
 from gitops_ctl.devices.drivers.iosxr.operational.health import parse_health
@@ -13,6 +12,7 @@ from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
+from gitops_ctl.workflows.projects.resolve import resolve_files
 from tests.conformance.iosxr.test_projects import EXAMPLES, MODULE
 from tests.support.devices.recording import assert_private_and_faithful
 

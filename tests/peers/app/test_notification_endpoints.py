@@ -5,14 +5,14 @@ import json
 import pytest
 
 from gitops_ctl.api.base import parse
-from gitops_ctl.app.notify.options import Endpoint
-from gitops_ctl.app.notify.sender import ChildSender
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from tests.support.app.notify.endpoints import TOKEN, a_notification, run_receiver, write_settings
+from gitops_ctl.notify.options import Endpoint
+from gitops_ctl.notify.sender import ChildSender
 from tests.support.core.repository.children import error_of
 from tests.support.core.repository.http_proxy import HOST, run_proxy
 from tests.support.core.repository.servers import Authority
+from tests.support.notify.endpoints import TOKEN, a_notification, run_receiver, write_settings
 from tests.support.runner.cli import run_cli
 
 pytestmark = pytest.mark.peers

@@ -11,10 +11,6 @@ import pytest
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.doctor.check import CheckedInstallation
-from gitops_ctl.app.doctor.forges import check_forges
-from gitops_ctl.app.forge import access
-from gitops_ctl.app.forge.preparation import ConnectPreparation, ConnectRequest
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
@@ -23,6 +19,10 @@ from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.workflows.doctor.check import CheckedInstallation
+from gitops_ctl.workflows.doctor.forges import check_forges
+from gitops_ctl.workflows.forge import access
+from gitops_ctl.workflows.forge.preparation import ConnectPreparation, ConnectRequest
 from tests.support.git.forge.pull_team import PullTeam
 from tests.support.git.source.checks_gitea import SOURCE, lab_on
 

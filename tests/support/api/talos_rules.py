@@ -5,7 +5,7 @@ from typing import Any
 from tests.support.api.case import SHOULD_MATCH, Case
 from tests.support.api.documents import MOMENT, with_status
 from tests.support.api.talos import ID, PATCHES, a_cluster, a_machine, a_patch, an_operation
-from tests.support.clusters.kube_proxy.helm import build_helm
+from tests.support.clusters.operations.helm import build_helm
 
 _VALUES = {"sourceRef": {"name": "network"}}
 

@@ -9,7 +9,6 @@ import pyrage
 import yaml
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.app.bootstrap.manifests import load_product_objects, wait_until_established
 from gitops_ctl.devices.nodes.workers.plan import Plane
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
@@ -20,6 +19,7 @@ from gitops_ctl.server.manager import build_manager_process
 from gitops_ctl.server.processes import ProcessSpec, RestartingProcess
 from gitops_ctl.server.system import take_down
 from gitops_ctl.server.workers.device_runner import DeviceWorkerRunner
+from gitops_ctl.workflows.bootstrap.manifests import load_product_objects, wait_until_established
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import CommandResult, run_cli

@@ -3,7 +3,7 @@
 from typing import Any
 from uuid import NAMESPACE_URL, uuid5
 
-from gitops_ctl.app.backup.model import FORMAT, RESOURCES, Backup
+from gitops_ctl.workflows.backup.model import FORMAT, RESOURCES, Backup
 from tests.support.devices.config.configs import MOMENT
 
 

@@ -19,8 +19,6 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import PRODUCT_MANAGER, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant, build_tenant_objects
-from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -29,6 +27,8 @@ from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.manager import install_product
 from gitops_ctl.server.programs.binaries import find_binaries
+from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER, Tenant, build_tenant_objects
+from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle, _shared_control_plane
 from tests.support.cluster.controllers import SOURCE, RunningControllers, product
 from tests.support.cluster.rbac import denied

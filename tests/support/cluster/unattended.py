@@ -21,9 +21,9 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.lab.simulators.logins import AaaServer
 from gitops_ctl.server.service.installation import render_unit
 from gitops_ctl.server.state import SystemState
-from tests.support.app.notify.endpoints import Receiver, run_receiver
 from tests.support.cluster.server import Server
 from tests.support.cluster.watched_site import WatchedSwitch
+from tests.support.notify.endpoints import Receiver, run_receiver
 
 WATCHDOG_S = int(re.search(r"^WatchdogSec=(\d+)$", render_unit("python"), re.MULTILINE)[1])
 

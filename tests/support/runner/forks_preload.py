@@ -15,8 +15,8 @@ for _name in (
     ),
     "gitops_ctl.cli.run.manager",
     "gitops_ctl.cli.run.cluster_worker",
-    "gitops_ctl.clusters.kube_proxy.worker.worker",
-    "gitops_ctl.clusters.kube_proxy.worker.connections",
+    "gitops_ctl.clusters.operations.worker.worker",
+    "gitops_ctl.clusters.operations.worker.connections",
     "gitops_ctl.core.repository.remote.push_child",
 ):
     import_module(_name)

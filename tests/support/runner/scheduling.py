@@ -44,8 +44,8 @@ from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
 NEEDS_COMPONENTS = ("cluster", "contract", "peers", "e2e")
 TURNS = {
-    "target_harness": "tests/cluster/clusters/kube_proxy/test_cni_with_worker.py tests/cluster/clusters/kube_proxy/test_cni_worker_requests.py "
-    "tests/cluster/clusters/kube_proxy/test_cni_worker_observation.py",
+    "target_harness": "tests/cluster/clusters/operations/test_cni_with_worker.py tests/cluster/clusters/operations/test_cni_worker_requests.py "
+    "tests/cluster/clusters/operations/test_cni_worker_observation.py",
     "managed": "tests/cluster/guarantees/test_guarantee_05_sockets.py tests/cluster/guarantees/test_guarantee_09_secrets_stay_secret.py "
     "tests/cluster/app/test_notifications.py "
     "tests/cluster/app/test_rbac_manager.py tests/cluster/app/test_rbac_process.py tests/cluster/app/test_shards.py",
@@ -59,7 +59,7 @@ NOT_BESIDE_EACH_OTHER = {
     "nodes of devices": "tests/cluster/devices/test_managed_topology.py tests/cluster/devices/test_device_workers.py "
     "tests/cluster/devices/test_rollout_admission.py tests/cluster/devices/test_rollout_controller.py "
     "tests/cluster/api/test_crds.py tests/cluster/devices/test_rollout_kinds.py "
-    "tests/cluster/controllers/test_network_nexus_dashboard.py tests/cluster/controllers/test_network_nexus_dashboard_adoption.py "
+    "tests/cluster/network_controllers/test_network_nexus_dashboard.py tests/cluster/network_controllers/test_network_nexus_dashboard_adoption.py "
     "tests/cluster/devices/test_config_worker.py tests/cluster/devices/test_config_grants.py tests/cluster/devices/test_app_hosting.py",
 }
 """Files that would disturb each other on the shared control plane.

@@ -10,7 +10,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import ApiRequest, KubeClientLimits
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
-from tests.support.clusters.kube_proxy.simulation.streams import FaultyStreams
+from tests.support.clusters.operations.simulation.streams import FaultyStreams
 from tests.support.simulation.environment import AWAY_S, LATE_S
 from tests.support.simulation.faults import WRITES, Crash, FaultPlan, Kind, Side
 

@@ -11,10 +11,6 @@ from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.app.controllers import build_controllers
 from gitops_ctl.app.metrics import build_refresher
 from gitops_ctl.app.monitoring import SWEEP_S, ResourceMonitor
-from gitops_ctl.app.notify import record
-from gitops_ctl.app.notify.notifier import RELOAD_S, Notifier
-from gitops_ctl.app.notify.outbox import MAX_AGE_S, MAX_RETRY_S, NotifyDependencies
-from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
@@ -22,12 +18,16 @@ from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.kube.runtime.cache import diff_event
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.telemetry.metrics import Metrics
+from gitops_ctl.network_controllers.options import NetworkOptions
+from gitops_ctl.notify import record
+from gitops_ctl.notify.notifier import RELOAD_S, Notifier
+from gitops_ctl.notify.outbox import MAX_AGE_S, MAX_RETRY_S, NotifyDependencies
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
 from tests.support.api.write_holds import a_paused_sync
-from tests.support.app.notify.endpoints import write_settings
 from tests.support.kube.clocks import SteppedClock
+from tests.support.notify.endpoints import write_settings
 
 
 class Harness:
@@ -82,7 +82,7 @@ async def test_a_source_and_its_syncs_are_reported_only_while_their_shard_is_hel
 
 
 async def test_configurations_and_rollouts_are_reported_once_their_domains_start(harness):
-    fleet, network = harness.controllers.domains.fleet.load(), harness.controllers.domains.network.load()
+    fleet, network = harness.controllers.domains.fleet.load(), harness.controllers.domains.network_controllers.load()
     ready = a_condition(type="Ready", status="True", lastTransitionTime="2026-01-01T00:00:00Z")
     obj = {"metadata": {"namespace": "campus", "name": "one"}}
     harness.put(
@@ -238,7 +238,7 @@ async def test_nothing_counts_as_sent_until_the_settings_are_valid(site):
 
 async def test_failures_that_exceed_the_queue_and_the_record_are_all_sent(site, monkeypatch):
     monkeypatch.setattr(record, "MAX_QUEUED_BYTES", 1000)
-    monkeypatch.setattr("gitops_ctl.app.notify.outbox.MAX_QUEUED", 5)
+    monkeypatch.setattr("gitops_ctl.notify.outbox.MAX_QUEUED", 5)
     names, site.away = [f"switch-{number}" for number in range(10)], {"a", "b"}
     async with site.run():
         for name in names:

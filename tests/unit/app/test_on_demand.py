@@ -11,7 +11,6 @@ from gitops_ctl.api.gitops.model_deployment import ModelDeployment
 from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.controllers import build_controllers
-from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.app.on_demand import OnDemandDomain, wait_for_group
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.errors import NotFound, Unavailable
@@ -20,6 +19,7 @@ from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.workflows.crds import REQUIRED_CRDS
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.peer_crds import install
@@ -77,9 +77,9 @@ def test_an_idle_manager_has_every_rule_and_no_optional_controller(tmp_path):
     )
     assert done.returncode == 0, done.stderr
     domains = (
-        "clusters.kube_proxy",
+        "clusters.operations",
         "clusters.scheduling",
-        "controllers",
+        "network_controllers",
         "devices.config",
         "devices.nodes",
         "devices.upgrades",
@@ -165,7 +165,7 @@ def build_open_crd(kind):
 @pytest.mark.parametrize(
     ("kind", "name"),
     [
-        (resources.TALOS_CLUSTER, "cni"),
+        (resources.TALOS_CLUSTER, "cluster_operations"),
         (resources.TOPOLOGY_SOURCE, "scheduling"),
         (resources.MODEL_DEPLOYMENT, "scheduling"),
         (resources.DEVICE, "fleet"),

@@ -1,9 +1,9 @@
-"""The chart's worker roles and the manager's `bind` rule equal the table in `gitops_ctl/controllers/roles.py`."""
+"""The chart's worker roles and the manager's `bind` rule equal the table in `gitops_ctl/network_controllers/roles.py`."""
 
 import pytest
 
 from gitops_ctl.cli.run.manager import manager
-from gitops_ctl.controllers.roles import PRUNING_ROLE, WORKER_ROLES
+from gitops_ctl.network_controllers.roles import PRUNING_ROLE, WORKER_ROLES
 from tests.unit.chart.test_chart import arguments, of_kind, rules_of, the
 from tools.render_install import chart_objects
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from gitops_ctl.app.doctor.check import CheckOutcome
-from gitops_ctl.app.doctor.product import check_quarantine
+from gitops_ctl.workflows.doctor.check import CheckOutcome
+from gitops_ctl.workflows.doctor.product import check_quarantine
 from tools.render_install import chart_objects
 
 

@@ -4,14 +4,14 @@ import kubernetes_validate
 import pytest
 
 from gitops_ctl.cli.run.cluster_worker import worker
-from gitops_ctl.clusters.kube_proxy.worker.cluster import WorkerIntervals
-from gitops_ctl.controllers.plan.lifecycle import decide_worker
-from gitops_ctl.controllers.plan.manifests import build_manifests
+from gitops_ctl.clusters.operations.worker.cluster import WorkerIntervals
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.devices.worker.network.worker import DRAIN_S
 from gitops_ctl.kube.runtime.controller import RetryIntervals
-from tests.support.controllers.manager import DESCRIPTORS, OPTIONS, a_stored_controller
+from gitops_ctl.network_controllers.plan.lifecycle import decide_worker
+from gitops_ctl.network_controllers.plan.manifests import build_manifests
+from tests.support.network_controllers.manager import DESCRIPTORS, OPTIONS, a_stored_controller
 from tools.render_install import chart_objects
 
 

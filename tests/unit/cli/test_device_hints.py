@@ -7,8 +7,6 @@ import pytest
 
 from gitops_ctl.api import names
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
-from gitops_ctl.app.changes import live_devices
-from gitops_ctl.app.pause import preview
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import doctor
 from gitops_ctl.cli.device import replace, rotation
@@ -22,6 +20,8 @@ from gitops_ctl.lab.simulators.iosxe.console import enter_commands
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.lab.simulators.logins import AaaServer, DeviceLogins
+from gitops_ctl.workflows.changes import live_devices
+from gitops_ctl.workflows.pause import preview
 from tests.support.api.documents import a_condition
 from tests.support.devices.config.configs import DIGEST, a_plan, an_outcome
 from tests.support.devices.config.example_network import CONFIGS, INVENTORY

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.app.status.controllers import (
+from gitops_ctl.workflows.status.controllers import (
     explain_controller_object,
     format_controller_details,
     format_controller_explanation,

@@ -5,10 +5,10 @@ import stat
 import pyrage
 import pytest
 
-from gitops_ctl.app.backup.archive import decrypt_backup, encrypt_backup
 from gitops_ctl.server.endpoints_backup import add_endpoints, restore_endpoints
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.archive import decrypt_backup, encrypt_backup
 from tests.support.cluster.backups import a_backup
 
 

@@ -11,13 +11,13 @@ import pytest
 import structlog
 from prometheus_client.parser import text_string_to_metric_families
 
-from gitops_ctl.app.notify.options import load_settings
-from gitops_ctl.app.notify.trial import send_trial
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.telemetry.logs import configure_logs, get_logger
+from gitops_ctl.notify.options import load_settings
+from gitops_ctl.notify.trial import send_trial
 from gitops_ctl.server.backup_schedule import BackupSchedule, LastBackup
 from gitops_ctl.server.liveness.probe import ProbeResult
 from gitops_ctl.server.manager import build_manager_spec
@@ -27,8 +27,8 @@ from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.replacements import Replacement
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.trouble import find_backup_trouble, find_disk_trouble
-from tests.support.app.notify.endpoints import TOKEN, run_receiver, write_settings
 from tests.support.kube.clocks import SteppedClock
+from tests.support.notify.endpoints import TOKEN, run_receiver, write_settings
 
 RUNNING = SystemState("processes", "https://gitops.example.net", "", "v1", 1, {})
 

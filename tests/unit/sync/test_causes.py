@@ -2,7 +2,6 @@
 
 from datetime import UTC, datetime
 
-from gitops_ctl.app.status.objects import summarize_object
 from gitops_ctl.cli.commands.status import _print_table
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.output import OutputFormat
@@ -12,6 +11,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.sync.causes import describe_causes, unify_causes
 from gitops_ctl.sync.model import HeldObject
 from gitops_ctl.sync.status import SyncOutcome, build_status
+from gitops_ctl.workflows.status.objects import summarize_object
 
 NAMES = [f"sw{number}" for number in range(1, 6)]
 

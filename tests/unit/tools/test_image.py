@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.core.json_value import get_int
 from gitops_ctl.server.programs.renderers import PACKAGES, RECIPES, locate_renderer
+from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
 from tools.image import check, shrink
 
 ROOT = Path(__file__).parents[3]

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.names import ICHOR_GROUP, VERSION
-from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import JOBS, SYSTEM
+from gitops_ctl.clusters.operations.worker.observe.target_cluster import JOBS, SYSTEM
 from gitops_ctl.core.json_value import get_object, get_objects, get_str
 from gitops_ctl.lab.demo.cni.environment import CniDriver, start_cni
 from gitops_ctl.lab.demo.cni.repository import CLUSTER, CLUSTER_FILE, NAMESPACE, VALUES_FILE

@@ -11,7 +11,6 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import yaml
 
-from gitops_ctl.app.bootstrap.install import get_manager_image
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.lab.git.server import GitLogin, GitServer
 from gitops_ctl.lab.programs.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process
@@ -21,6 +20,7 @@ from gitops_ctl.server.manager import build_manager_spec
 from gitops_ctl.server.processes import read_log_tail
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
+from gitops_ctl.workflows.bootstrap.install import get_manager_image
 from tests.support.cli.installed import ROOT, install_wheel, run_on_terminal
 from tests.support.clusters.scheduling.control_planes import PeerProcess, install_definitions, load_published_objects
 from tests.support.clusters.scheduling.gpu_nodes import GPU_TAINT, build_node

@@ -7,8 +7,8 @@ from contextlib import AbstractAsyncContextManager, contextmanager
 import pytest
 import yaml
 
-from gitops_ctl.clusters.kube_proxy.worker.connections import build_connector
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineConnection, MachineSpec
+from gitops_ctl.clusters.operations.worker.connections import build_connector
+from gitops_ctl.clusters.operations.worker.observe.machine import MachineConnection, MachineSpec
 from gitops_ctl.clusters.talos.client import TalosClient
 from gitops_ctl.clusters.talos.errors import (
     AnswerUnusable,

@@ -12,7 +12,7 @@ from google.protobuf import duration_pb2, empty_pb2
 
 from gitops_ctl.api.proto.cosi import state_pb2
 from gitops_ctl.api.proto.talos.machine import machine_pb2
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine import read_configuration
+from gitops_ctl.clusters.operations.worker.observe.machine import read_configuration
 from gitops_ctl.clusters.talos import client as client_module
 from gitops_ctl.clusters.talos.errors import AnswerUnusable, ApplyUnknown, MachineUnreachable, NotAuthorised
 from gitops_ctl.clusters.talos.machine_config import config_hash, set_kube_proxy_mode

@@ -6,9 +6,9 @@ from collections import Counter
 import pytest
 import yaml
 
-from gitops_ctl.clusters.kube_proxy.maintenance.config_tree import PatchRefused
-from gitops_ctl.clusters.kube_proxy.maintenance.patches import parse_patch
-from gitops_ctl.clusters.kube_proxy.worker.edits import merge_config
+from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
+from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
+from gitops_ctl.clusters.operations.worker.edits import merge_config
 from tests.support.clusters.talos.patches import FIRST, MERGES, PatchGenerator
 from tools.peers.talosctl import find_talosctl
 

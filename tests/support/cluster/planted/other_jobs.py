@@ -4,14 +4,14 @@ import aiohttp
 import yaml
 
 from gitops_ctl.api.names import MANAGER_ACCOUNT, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.install import build_git_source, build_sync
-from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.lab.demo.cni.repository import CLUSTER_FILE
 from gitops_ctl.lab.demo.environment import build_secret
 from gitops_ctl.lab.demo.repository import APPROVER, NETWORK, PLATFORM, load_example_documents
 from gitops_ctl.lab.demo.rollout.repository import TEAM as ROLLOUT_TEAM
 from gitops_ctl.lab.simulators.controllers.server import Fault
 from gitops_ctl.lab.simulators.talos_machines import render_machine_config
+from gitops_ctl.workflows.bootstrap.install import build_git_source, build_sync
+from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
 from tests.support.cluster.planted.system import MACHINE_TOKEN
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 

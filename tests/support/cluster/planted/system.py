@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from functools import partial
 
 from gitops_ctl.api.names import ADMISSION, SYSTEM_NAMESPACE
-from gitops_ctl.app.bootstrap.install import TENANT_MANAGER
 from gitops_ctl.lab.demo import driver, environment, repository
 from gitops_ctl.lab.demo.campus.environment import start_campus
 from gitops_ctl.lab.demo.cni import environment as cni
 from gitops_ctl.lab.demo.controllers.environment import start_controllers
 from gitops_ctl.lab.simulators.target_cluster import build_target_options
 from gitops_ctl.server import supervisor
+from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER
 
 MACHINE_TOKEN = "plant3d.machine0token0of0talos"
 

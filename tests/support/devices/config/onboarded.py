@@ -11,8 +11,6 @@ from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.schemas.crd import build_crd
-from gitops_ctl.app.changes.cluster_view import ClusterView
-from gitops_ctl.app.onboarding.installation import LiveState
 from gitops_ctl.cli import connection, session
 from gitops_ctl.cli.commands import control, explain, status
 from gitops_ctl.cli.commit import flow
@@ -23,6 +21,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, IOSXE_CONFIG, IOSXR_CONFIG, SECRET, SYNC
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.onboarding.installation import LiveState
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install

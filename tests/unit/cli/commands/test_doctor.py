@@ -8,7 +8,6 @@ from unittest.mock import Mock
 import aiohttp
 import pytest
 
-from gitops_ctl.app.doctor.product import diagnose_pod
 from gitops_ctl.cli.commands import doctor as command
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
@@ -19,6 +18,7 @@ from gitops_ctl.server import health, state
 from gitops_ctl.server.backup_schedule import LastBackup
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.replacements import ReplacementRecord
+from gitops_ctl.workflows.doctor.product import diagnose_pod
 
 OOM = {"lastState": {"terminated": {"reason": "OOMKilled"}}}
 

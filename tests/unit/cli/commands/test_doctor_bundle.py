@@ -6,7 +6,6 @@ from types import SimpleNamespace
 
 import pytest
 
-from gitops_ctl.app.doctor.bundle import MAX_LOG_LINES, MAX_OBJECTS_PER_KIND, SupportBundle
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.devices.access.netconf.exchanges import NetconfExchange
@@ -17,6 +16,7 @@ from gitops_ctl.devices.drivers.message_masking import MessageMasker
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.kube import resources
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.doctor.bundle import MAX_LOG_LINES, MAX_OBJECTS_PER_KIND, SupportBundle
 from tests.support.devices.recording import IPV4, MARKS, NAME, SECRET, SENTENCE
 from tests.support.kube.clocks import JumpingClock
 

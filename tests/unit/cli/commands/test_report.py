@@ -4,9 +4,9 @@ import json
 import re
 from html.parser import HTMLParser
 
-from gitops_ctl.app.status.migrations import summarize_proposal
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.workflows.status.migrations import summarize_proposal
 
 EVIL = "<script>alert(1)</script>\"'&</script><img src=https://example.net/x>"
 STATE: JsonObject = {

@@ -6,12 +6,12 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.commands.control import set_suspend
 from gitops_ctl.cli.kinds import parse_object_ref
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.sync.explain.model import with_declared_spec
+from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.documents import a_sync
 from tests.support.sync.harness import SyncHarness, document, fake_bench

@@ -11,10 +11,6 @@ import pytest
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
-from gitops_ctl.app.checkout.origin import describe_origin
-from gitops_ctl.app.status import ownership
-from gitops_ctl.app.status.objects import summarize_object
-from gitops_ctl.app.status.ownership import get_last_apply_time
 from gitops_ctl.cli import main
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.commands.explain import _resolve_namespace
@@ -29,6 +25,10 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.sync.status import SyncOutcome, build_status
 from gitops_ctl.trust.attribution.declared import SyncOwner, find_declared_document, parse_owner
+from gitops_ctl.workflows.checkout.origin import describe_origin
+from gitops_ctl.workflows.status import ownership
+from gitops_ctl.workflows.status.objects import summarize_object
+from gitops_ctl.workflows.status.ownership import get_last_apply_time
 from tests.support.cluster.controllers import config_map
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.builders import documents

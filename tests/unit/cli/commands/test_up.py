@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, record_checkout_cluster
 from gitops_ctl.cli.commands.status import build_worker_hint
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.server.state import SystemDirectory, SystemState
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
 
 
 def put(directory: Path, *files: str) -> None:

@@ -6,8 +6,8 @@ import jsonschema_rs
 import pytest
 import yaml
 
-from gitops_ctl.app.onboarding.editor import DATA_SCHEMA, SETTINGS_FILE
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.workflows.onboarding.editor import DATA_SCHEMA, SETTINGS_FILE
 from tests.unit.cli.onboard.test_onboard import SCRIPT, checkout, switches  # noqa: F401 - fixtures
 
 pytestmark = pytest.mark.slow

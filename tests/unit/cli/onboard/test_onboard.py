@@ -11,7 +11,6 @@ import yaml
 from lxml import etree
 
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, POLICY_PATH
-from gitops_ctl.app.checkout.repository import UserRepository, push_branch
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.nac.options import load_project
@@ -27,6 +26,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.workflows.checkout.repository import UserRepository, push_branch
 from tests.support.core.repository.keys import SshKey
 from tests.support.devices.config.nac_checkout import NacCheckout
 from tests.support.devices.config.onboarding import HASH, PASSWORD, ListedSwitches, become_new_user

@@ -2,7 +2,6 @@
 
 import pytest
 
-from gitops_ctl.app.status.migrations import is_acceptable
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
@@ -13,6 +12,7 @@ from gitops_ctl.devices.upgrades.explain.progress import (
     list_device_progress,
     rollout_summary,
 )
+from gitops_ctl.workflows.status.migrations import is_acceptable
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.upgrades import a_claim
 from tests.support.devices.upgrades.cluster import rollout_server

@@ -4,13 +4,13 @@ from datetime import UTC, datetime
 
 import pytest
 
-from gitops_ctl.app.checkout.topology import evaluate_sources
 from gitops_ctl.cli.commands.diff import build_diff_result, format_details
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.sources.node_features import feature_name
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.documents.loader import load
 from gitops_ctl.sync.explain.model import CheckoutComparison, LiveDiagnostic
+from gitops_ctl.workflows.checkout.topology import evaluate_sources
 
 RACK, ZONE = "topology.gpustack.ai/rack", "topology.kubernetes.io/zone"
 SOURCE = f"""\

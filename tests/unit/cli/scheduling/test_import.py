@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 import yaml
 
-from gitops_ctl.app.checkout.cluster import CheckoutCluster
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster
 from tests.doubles.apiserver.request import Request
 from tests.doubles.apiserver.server import FakeApiServer
 from tests.doubles.peer_crds import install, kueue_crds, nfd_crds

@@ -4,11 +4,11 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from gitops_ctl.app.upgrade.live import LiveFleet
 from gitops_ctl.cli.upgrade import approving
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.model.device import APPS_NOT_ACCEPTED, decode_device
 from gitops_ctl.devices.upgrades.plan.frozen import parse_frozen_rollout
+from gitops_ctl.workflows.upgrade.live import LiveFleet
 from tests.support.api.documents import DIGEST
 from tests.support.api.rollouts import a_frozen_plan
 from tests.support.devices.upgrades.progress import a_moving_rollout

@@ -9,9 +9,6 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.api.names import LOGIN_RECORD_SECRET
-from gitops_ctl.app.logins import probe
-from gitops_ctl.app.logins.probe import confirm_access, try_logins, try_new_logins
-from gitops_ctl.app.logins.stored import StoredLogin
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
@@ -24,6 +21,9 @@ from gitops_ctl.devices.onboarding.host_keys import scan_host_key
 from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.workflows.logins import probe
+from gitops_ctl.workflows.logins.probe import confirm_access, try_logins, try_new_logins
+from gitops_ctl.workflows.logins.stored import StoredLogin
 from tests.support.devices.access.accounts import ANSWER_S, SharedAccount, send_password
 from tests.support.kube.verbs import WRITE_VERBS
 from tests.support.simulation.loop import LoopClock, run_virtually

@@ -5,9 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.app.bootstrap.install import Tenant, build_git_source
-from gitops_ctl.app.onboarding.installation import LiveState
-from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.cli.onboard.system import TargetSystem, require_usable
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.host_key import HostKey
@@ -17,6 +14,9 @@ from gitops_ctl.devices.onboarding.lists.model import ListedDevice
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.server.cluster_install import build_manager_objects
 from gitops_ctl.server.managed_topology import QUARANTINE_VALUES
+from gitops_ctl.workflows.bootstrap.install import Tenant, build_git_source
+from gitops_ctl.workflows.onboarding.installation import LiveState
+from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 from tools.render_install import chart_objects
 
 TENANT = Tenant("net", "main", "main", "https://git.example.net/net.git", "main", "site", "sync", "", "")

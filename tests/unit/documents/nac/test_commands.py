@@ -10,7 +10,6 @@ from hypothesis import strategies as st
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
@@ -20,6 +19,7 @@ from gitops_ctl.documents.nac import export
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
+from gitops_ctl.workflows.projects.resolve import resolve_files
 
 DATA = """\
 iosxe:

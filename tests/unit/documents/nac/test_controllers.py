@@ -9,11 +9,7 @@ import yaml
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
-from gitops_ctl.app.projects.check import check_all_projects
 from gitops_ctl.cli.main import run
-from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.adapters.model import EntryKind, Intent, IntentProblem
-from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Descriptor, Registration
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.files.nac_data import is_data_file
 from gitops_ctl.documents.loader import load
@@ -21,6 +17,10 @@ from gitops_ctl.documents.nac.controllers import export
 from gitops_ctl.documents.nac.controllers.products import list_products
 from gitops_ctl.documents.nac.controllers.resolve import resolve_document
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.network_controllers.adapters.base import ConfigAdapter
+from gitops_ctl.network_controllers.adapters.model import EntryKind, Intent, IntentProblem
+from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry, Descriptor, Registration
+from gitops_ctl.workflows.projects.check import check_all_projects
 
 SITES = """\
 catalyst_center:

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.devices.config.validation import project as validation
 from gitops_ctl.documents.nac import export, parallel
 from gitops_ctl.documents.nac import resolve as resolve_module
 from gitops_ctl.documents.nac.device import DeviceResolver
 from gitops_ctl.documents.nac.files import ListedFiles
 from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests
+from gitops_ctl.workflows.projects.resolve import resolve_files
 from tests.support.devices.config.nac import build_files
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")

@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.cli.commands.check import check
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.config.validation.spec import check_spec
@@ -18,6 +17,7 @@ from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.nac.controllers.resolve import resolve_document
 from gitops_ctl.documents.nac.export import plan_export
 from gitops_ctl.documents.nac.files import ListedFiles
+from gitops_ctl.workflows.projects.resolve import resolve_files
 
 DATA = "data/a.nac.yaml"
 PORT = "interfaces:\n  ethernets:\n    - type: GigabitEthernet\n      id: 1/0/1\n      "

@@ -5,7 +5,6 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from gitops_ctl.app.forge import policy as edits
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.http import HttpResponse
 from gitops_ctl.git.forge.address import ForgeAddress, find_address, parse_project_url
@@ -15,6 +14,7 @@ from gitops_ctl.trust.policy.editing import add_person
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey, read_key_entries
 from gitops_ctl.trust.policy.template import render_initial_policy
+from gitops_ctl.workflows.forge import policy as edits
 from tests.support.trust.scenario import POLICY_PATH, usual_team
 
 CHECK = "gitops-ctl/check"

@@ -5,7 +5,6 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.app.checkout.origin import describe_origin
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import ObjectId
@@ -13,6 +12,7 @@ from gitops_ctl.git.source import restore, verify_with_reviews
 from gitops_ctl.server.forge.gitea import OWNER
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.recovery.declaration import format_trailer
+from gitops_ctl.workflows.checkout.origin import describe_origin
 from tests.support.git.forge.github import FakeGithub
 from tests.support.git.forge.gitlab import FakeGitlab
 from tests.support.git.forge.merges import APPROVER, AUTHOR, SECOND

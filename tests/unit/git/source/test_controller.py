@@ -14,7 +14,6 @@ import pytest
 from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION
 from gitops_ctl.api.schemas.crd import build_crd
-from gitops_ctl.app.status.objects import summarize_object
 from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import Unavailable
@@ -33,6 +32,7 @@ from gitops_ctl.git.source.verify import has_commits
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.trust.provenance import AcceptedRevisions
+from gitops_ctl.workflows.status.objects import summarize_object
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install

@@ -4,7 +4,7 @@ import stat
 from pathlib import Path
 from typing import Any
 
-from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials
+from gitops_ctl.clusters.operations.worker.credentials import MountedCredentials
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.lab.demo.cni.worker import build_worker_process, mount_credentials
 from gitops_ctl.server.state import SystemDirectory

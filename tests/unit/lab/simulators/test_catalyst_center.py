@@ -7,8 +7,8 @@ import pytest
 from catalystcentersdk.exceptions import ApiError
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.server import CatalystCenterSimulator, list_routes
-from tests.support.controllers.catalyst_center import connect_sdk
-from tests.support.controllers.catalyst_center_schemas import PROVIDER_DEPARTURES, list_objections
+from tests.support.network_controllers.catalyst_center import connect_sdk
+from tests.support.network_controllers.catalyst_center_schemas import PROVIDER_DEPARTURES, list_objections
 
 pytestmark = pytest.mark.slow
 

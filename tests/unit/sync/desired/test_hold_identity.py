@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import CISCO_GROUP, OPS_GROUP
-from gitops_ctl.app.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.sync.explain.model import DiffAction, DiffItem
+from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.rollouts import an_approval
 from tests.support.devices.upgrades.git import APPROVER, AUTHOR, bare_plan, introduced, live, path_of, rollout

@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.trust.changes.verbs import find_verbs, list_authorizing_fields
 from gitops_ctl.trust.verify.authorize import FORGE_GATED_VERBS
-from tests.support.clusters.kube_proxy.helm import build_helm
+from tests.support.clusters.operations.helm import build_helm
 
 
 def cluster(helm: Any) -> Any:

@@ -7,9 +7,9 @@ import pytest
 
 from gitops_ctl.api.gitops.model_deployment import ModelDeployment
 from gitops_ctl.api.schemas.crd import build_crd
-from gitops_ctl.app.status.scheduling import is_running, summarize_model
 from gitops_ctl.clusters.scheduling.deployments.names import GROUP_LABEL, GROUP_WORKLOAD, JOINT_CHECK
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.workflows.status.scheduling import is_running, summarize_model
 from tests.doubles.kueue_objects import condition
 from tests.doubles.peer_crds import install
 from tests.support.api.model_deployments import build_deployment, build_gpustack_crd, build_role

@@ -11,9 +11,6 @@ from unittest.mock import AsyncMock
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
-from gitops_ctl.app.changes import cluster_view
-from gitops_ctl.app.changes.cluster_view import ClusterView
-from gitops_ctl.app.projects.stale import find_stale_in_commit
 from gitops_ctl.cli.commit import flow, publishing
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden
@@ -24,6 +21,9 @@ from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_ob
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.changes import cluster_view
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckout, build_config
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
 from tests.support.trust.sites import a_source

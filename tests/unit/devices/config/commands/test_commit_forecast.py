@@ -13,15 +13,6 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_OUTSIDE_WINDOW,
 )
 from gitops_ctl.api.write_holds import WriteHold
-from gitops_ctl.app.changes.cluster_view import ClusterView
-from gitops_ctl.app.changes.forecast import (
-    add_released_writes,
-    build_diffs,
-    forecast_waves,
-    list_enforced,
-    list_opt_ins,
-)
-from gitops_ctl.app.changes.wave_text import describe_waves
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.waves import PacedFleet
@@ -29,6 +20,15 @@ from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.config.plan.cabling import INDEPENDENT_SITE
 from gitops_ctl.devices.model.neighbors import Announcement
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.changes.forecast import (
+    add_released_writes,
+    build_diffs,
+    forecast_waves,
+    list_enforced,
+    list_opt_ins,
+)
+from gitops_ctl.workflows.changes.wave_text import describe_waves
 from tests.support.devices.config.nac_checkout import build_config
 
 A, B, C, SYNC = (NamespacedName("net", name) for name in ("a", "b", "c", "main"))

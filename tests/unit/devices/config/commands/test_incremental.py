@@ -5,11 +5,11 @@ import posixpath
 import msgspec
 import pytest
 
-from gitops_ctl.app.projects.resolve import ResolveCache, plan_update, resolve_files
-from gitops_ctl.app.projects.trees import ResolveTarget
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.documents.nac.files import ListedFiles
+from gitops_ctl.workflows.projects.resolve import ResolveCache, plan_update, resolve_files
+from gitops_ctl.workflows.projects.trees import ResolveTarget
 
 ALL = {"a", "b", "c", "d"}
 DEVICE = "iosxe:\n  devices:\n    - name: {0}\n      variables: {{host: {0}}}\n      configuration: {{vlan: {{vlans: [{{id: 7, name: '10'}}]}}}}\n"

@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.app.checkout.cluster import CheckoutCluster, record_checkout_cluster
 from gitops_ctl.app.checks import pull_request
 from gitops_ctl.app.controllers import STALE_CHECK_MODULE
-from gitops_ctl.app.projects.stale import find_stale_in_checkout, find_stale_in_commit
 from gitops_ctl.cli.commands.status import warn_of_edited_data
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.workflows.projects.stale import find_stale_in_checkout, find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
 from tests.support.git.source.checks import CheckHarness
 from tests.support.trust.scenario import DEFAULT_RULES

@@ -10,7 +10,6 @@ import click
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
-from gitops_ctl.app.status.configs import is_config_pending, summarize_config
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import explain, status
 from gitops_ctl.cli.config_status import format_config_explanation
@@ -19,6 +18,7 @@ from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.next_step import FILE
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.verdict import judge_device
+from gitops_ctl.workflows.status.configs import is_config_pending, summarize_config
 from tests.support.api.documents import a_condition
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_checked_config, a_plan, an_outcome
 

@@ -9,8 +9,6 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
-from gitops_ctl.app.follow.follower import ProgressEstimator
-from gitops_ctl.app.follow.steps import FollowStep
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden, Unavailable
 from gitops_ctl.core.ids import NamespacedName
@@ -27,6 +25,8 @@ from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME, ZONE
 from gitops_ctl.devices.model.neighbors import Announcement
 from gitops_ctl.devices.model.policy.local_default import build_local_policy, is_default_policy
 from gitops_ctl.server.managed_topology import load_topology_objects
+from gitops_ctl.workflows.follow.follower import ProgressEstimator
+from gitops_ctl.workflows.follow.steps import FollowStep
 from tests.support.devices.config.fleet import a_policy
 
 KEYS = [NamespacedName("net", f"access-{number:02}") for number in range(16)]

@@ -10,7 +10,6 @@ import pygit2
 import pyrage
 import pytest
 
-from gitops_ctl.app.backup.archive import decrypt_backup, encrypt_backup
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history.branches import FILE_NAME
@@ -20,6 +19,7 @@ from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import diff_states
 from gitops_ctl.server import history_backup as backups
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.archive import decrypt_backup, encrypt_backup
 from tests.support.cluster.backups import a_backup
 from tests.support.devices.config.history import START, record_state
 

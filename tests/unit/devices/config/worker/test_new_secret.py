@@ -3,7 +3,6 @@
 from contextlib import nullcontext
 
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
-from gitops_ctl.app.status.configs import summarize_config
 from gitops_ctl.cli.commands import control
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, ObjectRef
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
@@ -11,6 +10,7 @@ from gitops_ctl.devices.config.explain.progress import CommitStage, assess_secre
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
+from gitops_ctl.workflows.status.configs import summarize_config
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
 
 USER = {"aaa": {"usernames": [{"name": "backup", "secret": SECRET_PLACEHOLDER}]}}

@@ -5,7 +5,6 @@ import json
 
 import pytest
 
-from gitops_ctl.app.logins.progress import RotationConfigSummary, judge_write
 from gitops_ctl.devices.access.credentials import LoginRejected
 from gitops_ctl.devices.access.netconf.client import open_with_either_login
 from gitops_ctl.devices.access.passwords import encode_password
@@ -14,6 +13,7 @@ from gitops_ctl.lab.simulators.iosxe.console import enter_commands
 from gitops_ctl.lab.simulators.iosxe.passwords import hash_secret
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
 from gitops_ctl.lab.simulators.logins import DeviceLogins, LoginBlock
+from gitops_ctl.workflows.logins.progress import RotationConfigSummary, judge_write
 from tests.support.devices.access.accounts import send_password
 from tests.support.devices.config.worker import DEVICE, SECRETS, run_with_worker
 

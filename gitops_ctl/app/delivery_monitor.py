@@ -1,0 +1,319 @@
+"""The manager's controller that watches whether the devices have the accepted commits.
+
+It writes nothing. The GitSource controller stores its condition, and the checks controller posts its results. It has
+its own informers, because with shards the controller of the configurations may run in another replica.
+"""
+
+import asyncio
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Final, TypeVar
+
+import structlog
+
+from gitops_ctl.api.fields import find_condition
+from gitops_ctl.api.gitops.kinds import GitSource, Sync
+from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.source.delivery import DELIVERED, Delivery, SourceDelivery
+from gitops_ctl.git.source.status import format_error
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, ROLLOUT
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.informer import Informer, InformerState
+from gitops_ctl.workflows.follow.judge import (
+    CommitHistory,
+    SourceView,
+    WatchedConfig,
+    assess_commit,
+    assess_tip,
+    list_recent_commits,
+    load_history,
+    trim_config,
+)
+from gitops_ctl.workflows.follow.report import build_condition, build_delivery
+from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, trim_rollout
+from gitops_ctl.workflows.follow.steps import FollowStep, get_settle_s, is_finished
+
+T = TypeVar("T")
+
+_DEBOUNCE_S: Final = 0.5
+_DEBOUNCE_S_PER_OBJECT: Final = 0.004
+_RETRY_S: Final = 2.0
+_WHOLE_SOURCE: Final = ""
+
+log = structlog.get_logger(__name__)
+
+
+@dataclass(slots=True)
+class _RevisionState:
+    """What is known about a source, for as long as its accepted commit and the specs of its Syncs are the same.
+
+    Attributes:
+        doubts: by commit, since when it has a failure that may be outdated.
+        results: by commit, until the next reconcile.
+    """
+
+    inputs: tuple[object, ...]
+    view: SourceView
+    recent: Sequence[str] = ()
+    histories: dict[str, CommitHistory] = field(default_factory=dict)
+    doubts: dict[str, float] = field(default_factory=dict)
+    results: dict[str, Delivery] = field(default_factory=dict)
+    delivery: SourceDelivery | None = None
+
+
+class DeliveryMonitor(ManagedController):
+    """Judges the accepted commits of each GitSource whenever it, a Sync, a configuration or a rollout changes.
+
+    Attributes:
+        on_condition: called with a source whose stored condition Delivered is out of date.
+        on_progress: called with a source whose commits may have new results.
+    """
+
+    def __init__(
+        self,
+        shared: SharedDependencies,
+        documents: DocumentCache,
+        *,
+        sources: Informer[JsonObject],
+        syncs: Informer[JsonObject],
+    ) -> None:
+        self.on_condition: Callable[[NamespacedName], None] = lambda _source: None
+        self.on_progress: Callable[[NamespacedName], None] = lambda _source: None
+        self._shared = shared
+        self._documents = documents
+        self._sources = sources
+        self._syncs = syncs
+        self._states: dict[NamespacedName, _RevisionState] = {}
+        self._configs = {
+            kind: Informer(
+                shared.client,
+                resource,
+                trim=trim_config,
+                namespace=shared.namespace,
+                timing=shared.timing,
+                page_size=CONFIG_PAGE_SIZE,
+            )
+            for kind, resource in DEVICE_CONFIGS.items()
+        }
+        self._rollouts = Informer(
+            shared.client, ROLLOUT, trim=trim_rollout, namespace=shared.namespace, timing=shared.timing
+        )
+
+        builder = ControllerBuilder("delivery", shared.client, workers=2)
+        self.queue = builder.queue
+        builder.shares(sources, lambda change: self._enqueue(change.key))
+        builder.shares(syncs, self._on_sync_change)
+        for informer in self._configs.values():
+            builder.watches(informer, self._on_owned_change)
+        builder.watches(self._rollouts, self._on_owned_change)
+        super().__init__(builder.build(self.reconcile))
+        shared.revisions.subscribe(self._enqueue)
+
+    def get_delivery(self, key: NamespacedName) -> SourceDelivery | None:
+        """Return the latest result for a whole source, or None if there is none yet."""
+        state = self._states.get(key)
+        return state.delivery if state else None
+
+    async def list_recent(self, key: NamespacedName) -> Sequence[str]:
+        """Return the latest accepted commits of the branch, oldest first. Empty while they are unknown."""
+        if (state := self._get_current(key)) is None:
+            return ()
+        view = state.view
+        if not state.recent:
+            state.recent = await self._read(key, lambda store: list_recent_commits(store, view.source, view.tip)) or ()
+        return state.recent
+
+    async def judge(self, key: NamespacedName, commit: str) -> Delivery | None:
+        """Return how far an accepted commit got, or None while that is uncertain."""
+        state = self._get_current(key)
+        if state is None or commit not in await self.list_recent(key):
+            return None
+        # A reconcile may replace both while this one waits.
+        view = state.view
+        results = state.results
+        if commit in results:
+            return results[commit]
+
+        history = state.histories.get(commit) or await self._read(
+            key, lambda store: load_history(store, view, commit, cache=self._documents)
+        )
+        if history is None:
+            return None
+        state.histories[commit] = history
+
+        steps = await asyncio.to_thread(assess_commit, view, history)
+        if self._is_doubtful(key, state, commit, steps, keeps_spec=any(history.scope.configs.values())):
+            return None
+        delivery = await asyncio.to_thread(build_delivery, commit, steps)
+        is_replaced = bool(history.replaced) and history.replaced >= history.scope.configs.keys()
+        if history.rollouts:
+            is_replaced = history.removed_rollouts >= history.rollouts
+        is_applied = all(sync.status.last_applied_revision == view.tip for sync in view.syncs)
+        is_final = delivery.state == "failure" and is_replaced and is_applied and is_finished(steps)
+        results[commit] = replace(delivery, is_final=is_final)
+        return results[commit]
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Take a new view of a source, judge it as a whole, and tell the other controllers."""
+        source = view_as(GitSource, self._sources.cache.get(key))
+        held = self._shared.held
+        if source.status.accepted is None or (held is not None and not held.holds(key)):
+            self._states.pop(key, None)
+            return None
+        if not self._is_usable():
+            return _RETRY_S
+
+        view = self._build_view(key, source, source.status.accepted.revision)
+        state = self._states.get(key)
+        if (state is None or _list_applied(state.view) != _list_applied(view)) and await self._is_cache_behind(view):
+            return _RETRY_S
+
+        specs = {sync.metadata.name: get_json(sync.spec) for sync in view.syncs}
+        inputs = (source.metadata.uid, view.tip, specs)
+        if state is None or state.inputs != inputs:
+            state = self._states[key] = _RevisionState(inputs, view)
+        state.view = view
+        state.results = {}
+        await self._update_condition(key, state)
+        self.on_progress(key)
+        return None
+
+    async def _update_condition(self, key: NamespacedName, state: _RevisionState) -> None:
+        view = state.view
+        condition = None
+        if view.configs:
+            steps = await asyncio.to_thread(assess_tip, view)
+            stored = _get_stored_condition(view.source)
+            is_doubtful = self._is_doubtful(key, state, _WHOLE_SOURCE, steps, keeps_spec=True)
+            if is_doubtful and (stored is None or stored.status != "True"):
+                return
+            condition = build_condition(view.tip, steps)
+
+        delivery = SourceDelivery(view.tip, condition)
+        is_new = delivery != state.delivery
+        state.delivery = delivery
+        if is_new and condition != _get_stored_condition(view.source):
+            self.on_condition(key)
+
+    def _is_doubtful(
+        self, key: NamespacedName, state: _RevisionState, commit: str, steps: Sequence[FollowStep], *, keeps_spec: bool
+    ) -> bool:
+        """Return True while every failure may be older than the commit, as `follow` does, and judge again later."""
+        failed = [step for step in steps if step.stage.is_failure]
+        if not failed or not all(step.is_doubtful(keeps_spec=keeps_spec) for step in failed):
+            state.doubts.pop(commit, None)
+            return False
+        now_s = self._shared.client.clock.boot_s()
+        left_s = state.doubts.setdefault(commit, now_s) + get_settle_s(*failed) - now_s
+        if left_s > 0:
+            self.queue.add_after(key, left_s)
+        return left_s > 0
+
+    async def _is_cache_behind(self, view: SourceView) -> bool:
+        """Return True if a Sync has applied a spec that the view lacks. The old one would pass as delivered."""
+        rollouts = {key: rollout.generation for key, rollout in self._rollouts.cache.items()}
+        for group, kind, namespace in {key[:3] for key in view.configs}:
+            cache = self._configs[kind].cache
+            known = {key.name: config.generation for key, config in cache.items() if key.namespace == namespace}
+            path = DEVICE_CONFIGS[kind].path(namespace)
+            listed = await self._shared.client.collect(path, keep=_read_generation, metadata_only=True)
+            for name, generation in listed.items:
+                own = view.configs.get(ObjectId(group, kind, namespace, name))
+                if name not in known or (own is not None and own.generation != generation):
+                    return True
+        return await self._are_rollouts_behind(view, rollouts)
+
+    async def _are_rollouts_behind(self, view: SourceView, known: Mapping[NamespacedName, int]) -> bool:
+        if not self._rollouts.usable:
+            return False
+        for namespace in {key.namespace for key in view.configs} | {key.namespace for key in view.rollouts}:
+            path = ROLLOUT.path(namespace)
+            listed = await self._shared.client.collect(path, keep=_read_generation, metadata_only=True)
+            if any(known.get(NamespacedName(namespace, name)) != generation for name, generation in listed.items):
+                return True
+        return False
+
+    def _is_usable(self) -> bool:
+        """Return True if the caches are complete. An installation may lack the CRD of a kind, or the right to it."""
+        unused = (InformerState.ABSENT, InformerState.FORBIDDEN)
+        informers: list[Informer[WatchedConfig] | Informer[WatchedRollout]] = [*self._configs.values(), self._rollouts]
+        in_use = (item for item in informers if item.cache or item.health.state not in unused)
+        return self._syncs.usable and all(informer.usable for informer in in_use)
+
+    def _build_view(self, key: NamespacedName, source: GitSource, tip: str) -> SourceView:
+        syncs = [view_as(Sync, obj) for _, obj in self._syncs.cache.items() if _get_source_key(obj) == key]
+        configs = {
+            config.id: config
+            for informer in self._configs.values()
+            for _, config in informer.cache.items()
+            if config.owner is not None and (config.owner.namespace, config.owner.source) == key
+        }
+        rollouts = {
+            name: rollout
+            for name, rollout in self._rollouts.cache.items()
+            if rollout.owner is not None and (rollout.owner.namespace, rollout.owner.source) == key
+        }
+        return SourceView(source, tip, syncs, configs, rollouts)
+
+    def _get_current(self, key: NamespacedName) -> _RevisionState | None:
+        """Return the state of a source if it is about the published revision."""
+        state = self._states.get(key)
+        revision = self._shared.revisions.get(key)
+        return state if state and revision and revision.commit == state.view.tip else None
+
+    async def _read(self, key: NamespacedName, read: Callable[[ObjectStore], T]) -> T | None:
+        """Read from the source's clone in a thread. Return None if that fails."""
+        if (revision := self._shared.revisions.get(key)) is None:
+            return None
+
+        def run() -> T:
+            with self._shared.reader.open_store(revision) as store:
+                return read(store)
+
+        try:
+            return await asyncio.to_thread(run)
+        except GitopsError as error:
+            log.warning("commit not followed", source=str(key), error=format_error(error))
+            return None
+
+    def _on_sync_change(self, change: CacheChange[JsonObject]) -> None:
+        for sync in filter(None, change.values):
+            self._enqueue(_get_source_key(sync))
+
+    def _on_owned_change(self, change: CacheChange[WatchedConfig] | CacheChange[WatchedRollout]) -> None:
+        old, new = change.values
+        for item in (old, new) if old != new else ():
+            if item is not None and item.owner is not None:
+                self._enqueue(NamespacedName(item.owner.namespace, item.owner.source))
+
+    def _enqueue(self, key: NamespacedName) -> None:
+        """Queue a source after a delay that grows with its size, because each reconcile looks at all its objects."""
+        state = self._states.get(key)
+        size = len(state.view.syncs) + len(state.view.configs) if state else 0
+        self.queue.add_after(key, _DEBOUNCE_S + size * _DEBOUNCE_S_PER_OBJECT)
+
+
+def _read_generation(obj: JsonObject) -> tuple[str, int]:
+    return get_str(obj, "metadata", "name"), get_int(obj, "metadata", "generation")
+
+
+def _get_source_key(sync: JsonObject) -> NamespacedName:
+    return NamespacedName(get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "sourceRef", "name"))
+
+
+def _list_applied(view: SourceView) -> dict[str, str | None]:
+    return {sync.metadata.name: sync.status.last_applied_revision for sync in view.syncs}
+
+
+def _get_stored_condition(source: GitSource) -> Condition | None:
+    stored = find_condition(source.status.conditions, DELIVERED)
+    return Condition(DELIVERED, stored.status, stored.reason, stored.message) if stored else None

@@ -1,0 +1,308 @@
+"""Preflight checks of a kube-proxy migration. All failures are collected and reported together.
+
+A check that cannot be made counts as failed.
+"""
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from gitops_ctl.clusters.operations.kube_proxy.api_address import is_loopback
+from gitops_ctl.clusters.operations.kube_proxy.cilium_features import describe_blocking
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import (
+    ReplacementValue,
+    check_cilium,
+    check_kube_proxy,
+    current_mode,
+    is_configured_for,
+    is_proxy_gone,
+    parse_replacement,
+)
+from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
+    check_before_change,
+    check_kube_prism,
+    check_survey,
+)
+from gitops_ctl.clusters.operations.kube_proxy.plan.versions import is_in_range, parse_version
+from gitops_ctl.clusters.operations.messages import prism_port
+from gitops_ctl.clusters.operations.model import Cluster, Machine, Mode
+from gitops_ctl.clusters.operations.observed import (
+    DEFAULT_NAMESPACE,
+    ClusterObservation,
+    ClusterProblem,
+    ObservedCilium,
+    ObservedMachine,
+)
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+
+_SAFE_CLASSES: Final = frozenset({"safe", "kube-proxy"})
+_DOCUMENTS_SINCE: Final = (1, 14, 0)
+
+
+def run_preflight_checks(
+    cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation, *, target: Mode
+) -> list[ClusterProblem]:
+    """Return every problem that prevents the migration from starting."""
+    problems = [*observed.problems]
+    if cluster.preset != "cilium":
+        problems.append(
+            ClusterProblem(
+                "PresetNotReadable", f"the CNI preset {cluster.preset} cannot be read, so its mode cannot be verified"
+            )
+        )
+    problems += _check_machines(machines, observed, target=target)
+    problems += _check_cilium(cluster, observed)
+    if target is Mode.REPLACED:
+        problems += _check_kube_prism(machines, observed)
+        problems += check_before_change(cluster, observed)
+    else:
+        problems += _check_way_back(cluster, observed)
+    problems += _check_contract(cluster, machines, observed)
+    problems += check_denied_versions(cluster, observed)
+    return list(dict.fromkeys(problems))
+
+
+def _check_way_back(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
+    if (blocked := check_features(cluster, observed)) is not None:
+        yield blocked
+    # kube-proxy may be urgently needed, so an old worker or a missing permission does not block.
+    if observed.survey is not None and observed.survey.control_planes_known:
+        yield from check_survey(observed)
+
+
+def check_features(cluster: Cluster, observed: ClusterObservation) -> ClusterProblem | None:
+    """Return a problem if enabled Cilium features need the kube-proxy replacement to stay on; otherwise None.
+
+    Features in `ignoredFeatures` do not count. Once the replacement is off, kube-proxy is urgently needed, so nothing
+    blocks any more.
+    """
+    cilium = observed.cilium
+    if cilium is None or not is_configured_for(cilium, Mode.REPLACED):
+        return None
+    # A Helm Job replaces all values together with the mode, so the live ones do not matter.
+    features = cluster.helm.dependent_features if cluster.helm is not None else cilium.dependent_features
+    blocking = describe_blocking(features, ignored=cluster.ignored_features)
+    remedy = "turn them off before kubeProxyReplacement is changed, or list them in spec.cni.ignoredFeatures"
+    return ClusterProblem("FeatureNeedsReplacement", f"{blocking}; {remedy}") if blocking else None
+
+
+def is_done_already(
+    cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation, *, target: Mode
+) -> bool:
+    """Return True if the live mode, the machines and the kube-proxy objects all match the target."""
+    actual = [observed.machines.get(machine.name) for machine in machines]
+    return (
+        current_mode(cluster, observed) is target
+        and _is_target_serving(observed, target)
+        and all(item is not None and is_machine_current(item, target) for item in actual)
+    )
+
+
+def is_machine_current(actual: ObservedMachine, target: Mode) -> bool:
+    """Return True if a machine has the target's kube-proxy setting, or if its configuration needs no change.
+
+    Returns False if it could not be fully observed.
+    """
+    if not actual.reachable or actual.problem is not None or not actual.hash_active:
+        return False
+    return actual.hash_desired == actual.hash_active or actual.proxy == target.proxy_state
+
+
+def check_machine(machine: Machine, actual: ObservedMachine | None) -> ClusterProblem | None:
+    """Return why a reachable machine must not be changed now, or None if it may be changed or is unreachable."""
+    name = machine.name
+    if actual is None or not actual.reachable:
+        return None
+    if actual.problem is not None:
+        return ClusterProblem(actual.problem.reason, f"{name}: {actual.problem.message}")
+    if actual.type != machine.role:
+        return ClusterProblem(
+            "WrongMachine", f"{name} is declared as {machine.role}, but the machine reports {actual.type or 'nothing'}"
+        )
+    if not actual.hash_active or actual.hash_active != actual.hash_persistent:
+        return ClusterProblem(
+            "StagedConfigPending",
+            f"{name}: the active machine configuration may differ from the persistent one because a change was "
+            "staged or tried; apply the intended configuration, or reboot the machine",
+        )
+    unrelated = [item.path for item in actual.pending if item.cls not in _SAFE_CLASSES]
+    if unrelated:
+        paths = format_list(unrelated)
+        return ClusterProblem(
+            "UnrelatedPendingChange", f"{name}: unrelated pending configuration change at {paths}: converge it first"
+        )
+    return (
+        None if actual.hash_desired else ClusterProblem("ConfigUnknown", f"{name}: its configuration was not computed")
+    )
+
+
+def unreachable_problem(machine: Machine) -> ClusterProblem:
+    """Return the problem for a machine that does not respond."""
+    return ClusterProblem("MachineUnreachable", f"{machine.name}: the Talos API does not respond")
+
+
+def check_holds(machines: Sequence[Machine]) -> ClusterProblem | None:
+    """Return a problem if a control plane is on hold: it still renders kube-proxy and would recreate it."""
+    held = [machine.name for machine in machines if machine.held and machine.is_control_plane]
+    if not held:
+        return None
+    return ClusterProblem(
+        "ControlPlaneOnHold",
+        f"on hold and still rendering kube-proxy: {format_list(held)}; remove the hold annotation first",
+    )
+
+
+def _check_machines(
+    machines: Sequence[Machine], observed: ClusterObservation, *, target: Mode
+) -> Iterator[ClusterProblem]:
+    if not any(machine.is_control_plane for machine in machines):
+        yield ClusterProblem("NoControlPlane", "no TalosMachine of this cluster is a control plane")
+    held = check_holds(machines) if target is Mode.REPLACED else None
+    if held is not None:
+        yield held
+    for machine in machines:
+        actual = observed.machines.get(machine.name)
+        if machine.held and not machine.is_control_plane:
+            continue
+        if actual is None or not actual.reachable:
+            problem = unobserved_problem(machine, actual)
+            if machine.is_control_plane or problem.reason != ErrorCode.MACHINE_UNREACHABLE.reason:
+                yield problem  # a worker may be unreachable, but errors that waiting does not fix are reported
+        elif failure := check_machine(machine, actual):
+            yield failure
+
+
+def unobserved_problem(machine: Machine, actual: ObservedMachine | None) -> ClusterProblem:
+    """Return why a machine could not be observed."""
+    problem = actual.problem if actual is not None else None
+    return (
+        ClusterProblem(problem.reason, f"{machine.name}: {problem.message}")
+        if problem
+        else unreachable_problem(machine)
+    )
+
+
+def check_installation(cluster: Cluster, cilium: ObservedCilium) -> Iterator[ClusterProblem]:
+    """Yield a problem if a migration could never see Cilium change, because its objects were not found."""
+    if cluster.helm is not None:  # the Job creates what is missing
+        if cilium.namespace != DEFAULT_NAMESPACE:
+            yield ClusterProblem("CiliumInOtherNamespace", describe_foreign_namespace(cilium.namespace))
+        return
+
+    found = {
+        "ConfigMap cilium-config": cilium.present,
+        "DaemonSet cilium": cilium.agents is not None,
+        "Deployment cilium-operator": cilium.operator is not None,
+    }
+    if missing := [name for name, exists in found.items() if not exists]:
+        remedy = cilium.search_problem or "install Cilium as the cluster's CNI first"
+        yield ClusterProblem("CiliumNotFound", f"not found in {cilium.namespace}: {', '.join(missing)}; {remedy}")
+
+
+def describe_foreign_namespace(namespace: str) -> str:
+    """Say why a Helm Job cannot manage a Cilium outside kube-system."""
+    return f"Cilium runs in {namespace}, and a Helm Job would install another in {DEFAULT_NAMESPACE}; use handover: git"
+
+
+def _check_cilium(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
+    cilium = observed.cilium
+    if cilium is None or observed.proxy is None:
+        if not observed.problems:
+            yield ClusterProblem("ClusterNotReadable", "the CNI and the kube-proxy objects were not read")
+        return
+    yield from check_installation(cluster, cilium)
+    if cilium.present and parse_replacement(cilium.value) is ReplacementValue.MIXED:
+        yield ClusterProblem(
+            "CiliumModeMixed",
+            f"kube-proxy-replacement is {cilium.value}, which is neither mode; set true or false first",
+        )
+    for override in cilium.overrides:
+        nodes = format_list(override.nodes) or "some nodes"
+        yield ClusterProblem(
+            "NodeOverridePresent",
+            f"CiliumNodeConfig {override.object} sets kube-proxy-replacement: {override.value} for {nodes}; remove it first",
+        )
+
+
+def _is_target_serving(observed: ClusterObservation, target: Mode) -> bool:
+    """Return True if kube-proxy is ready (target `enabled`), or is gone while Cilium is ready (target `replaced`)."""
+    if target is Mode.REPLACED:
+        return is_proxy_gone(observed.proxy) and not check_cilium(observed, target, None)
+    return not check_kube_proxy(observed.proxy)
+
+
+def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation) -> Iterator[ClusterProblem]:
+    """Yield a problem for each machine whose KubePrism is unobserved, unhealthy or not on the port that Cilium uses.
+
+    Nothing is checked if Cilium reaches the API server through a host other than the loopback address.
+    """
+    host = observed.cilium.api_host if observed.cilium is not None else ""
+    if host and not is_loopback(host):
+        return  # a working address is kept, so KubePrism does not matter
+    port = _desired_port(observed)
+    for machine in machines:
+        actual = observed.machines.get(machine.name)
+        if actual is None or not actual.reachable or actual.problem is not None:
+            yield unobserved_problem(machine, actual)
+        else:
+            yield from check_kube_prism(actual, port=port)
+
+
+def _desired_port(observed: ClusterObservation) -> int:
+    """Return the port on which Cilium will reach the API server: its current one if it has a host, else KubePrism's."""
+    cilium = observed.cilium
+    kept = cilium.service_port if cilium is not None and cilium.service_host else ""
+    return int(kept) if kept.isdecimal() else prism_port(observed)
+
+
+def _check_contract(
+    cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation
+) -> Iterator[ClusterProblem]:
+    """Yield a problem for each reachable machine whose Talos is too old for the configuration format to be written.
+
+    `spec.contract` selects the format. Without it, machines that use different formats are a problem too.
+    """
+    known = [
+        actual
+        for machine in machines
+        if (actual := observed.machines.get(machine.name)) is not None and actual.reachable
+    ]
+    forms = sorted({actual.contract for actual in known if actual.contract})
+    # If one machine has a KubeProxyConfig document, all get that form, including those with no settings yet.
+    written = cluster.contract or max(forms, default="")
+    for actual in known:
+        version = parse_version(actual.version)
+        if written == "v1.14" and (version is None or version < _DOCUMENTS_SINCE):
+            yield ClusterProblem(
+                "ContractMismatch",
+                f"{actual.name} runs Talos {actual.version or 'unknown'}, which does not support KubeProxyConfig "
+                "documents",
+            )
+    if len(forms) > 1 and not cluster.contract:
+        yield ClusterProblem(
+            "ContractMismatch", f"the machines use different forms of configuration: {', '.join(forms)}"
+        )
+
+
+def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
+    """Yield a problem for each Cilium, Kubernetes or Talos version that is in a range of `deniedVersions`.
+
+    A version that cannot be compared with the range is a problem too. With a Helm Job, the version that it deploys
+    counts for Cilium.
+    """
+    cilium = observed.cilium.version if observed.cilium is not None else ""
+    cilium = cluster.helm.version if cluster.helm is not None else cilium
+    talos = [(actual.version, name) for name, actual in sorted(observed.machines.items()) if actual.reachable]
+    versions = {"cilium": [(cilium, "")], "kubernetes": [(observed.kubernetes_version, "")], "talos": talos}
+    for entry in cluster.denied:
+        for text, machine in versions.get(entry.component, []):
+            version = parse_version(text)
+            suffix = f" on {machine}" if machine else ""
+            is_denied = is_in_range(version, entry.versions) if version is not None else None
+            if is_denied is None:
+                yield ClusterProblem(
+                    "VersionDenied",
+                    f"{entry.component} {text or 'of unknown version'}{suffix} cannot be compared with {entry.versions}",
+                )
+            elif is_denied:
+                yield ClusterProblem("VersionDenied", f"{entry.component} {text}{suffix} is denied: {entry.reason}")

@@ -1,0 +1,154 @@
+"""Read-only steps of a kube-proxy migration: the preflight, and waiting until Cilium is reconfigured and restarted."""
+
+from gitops_ctl.clusters.operations import messages
+from gitops_ctl.clusters.operations.kube_proxy.helm.job import DEADLINE_S
+from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import NOT_AUTHORIZED, RUNNING
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, check_kube_proxy, is_configured_for
+from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
+    PRISM_NOT_HEALTHY,
+    UNKNOWN,
+    check_preconditions,
+    find_live_conflicts,
+)
+from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import (
+    check_features,
+    check_installation,
+    is_done_already,
+    run_preflight_checks,
+)
+from gitops_ctl.clusters.operations.model import Mode, StatusMessage
+from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem
+from gitops_ctl.clusters.operations.plan.start import check_helm_authorized
+from gitops_ctl.clusters.operations.plan.step import (
+    AWAIT_S,
+    VERIFY_S,
+    WORKER_S,
+    StepInputs,
+    StepOutcome,
+    StepVerdict,
+    Timeout,
+    pass_step,
+    pause_step,
+    wait_step,
+)
+
+NOT_READY = "NewSideNotReady"
+
+TRANSIENT_REASONS = frozenset({"MachineUnreachable", "RateLimited", "ReplyLost", "Unavailable"})
+"""Reasons for a failed observation that may succeed on a retry."""
+
+REACHABLE_S = 120.0
+
+SETTLE_S = 60.0
+"""How long a precondition may be unmet after a rollout. A tool applies Cilium's objects one by one."""
+
+HELM_S = DEADLINE_S + 300.0
+"""How long a Helm Job may be observed as running. Kubernetes fails it earlier."""
+
+
+def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Run a migration's preflight checks. Pass if all succeed, or finish early if there is nothing to do.
+
+    If checks fail, pause with all of them, or wait if all are transient. Before the checks, wait while a Helm Job runs
+    or `spec.cni.helm` is not authorized.
+    """
+    if (waiting := wait_for_helm(inputs, observed)) is not None:
+        return waiting
+    problems = run_preflight_checks(inputs.cluster, inputs.machines, observed, target=inputs.target)
+    if problems:
+        reason, message = problems[0].reason, messages.describe_problems(problems)
+        if all(problem.reason in TRANSIENT_REASONS for problem in problems):
+            return wait_step(message, Timeout("reachable", REACHABLE_S, reason, message), reason=reason)
+        return pause_step(reason, message)
+    if not inputs.operation.has_started and is_done_already(
+        inputs.cluster, inputs.machines, observed, target=inputs.target
+    ):
+        return StepOutcome(StepVerdict.FINISH, StatusMessage("NothingToDo", messages.NOTHING_TO_DO), set_mode=True)
+    return pass_step()
+
+
+def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Wait until Cilium's live mode matches the target, whoever changed it and whatever became of the pull request.
+
+    On the way back to kube-proxy, pause if an enabled Cilium feature needs the replacement.
+    """
+    if is_configured_for(observed.cilium, inputs.target):
+        return pass_step()
+    if inputs.target is Mode.ENABLED and (blocked := check_features(inputs.cluster, observed)) is not None:
+        return pause_step(blocked.reason, blocked.message)  # turned on since the preflight
+    if observed.cilium is not None and (lost := next(check_installation(inputs.cluster, observed.cilium), None)):
+        return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
+
+    message = messages.describe_awaiting(observed, target=inputs.target, location=inputs.location)
+    timeouts = []
+    if inputs.target is Mode.REPLACED and (conflicts := find_live_conflicts(inputs.cluster, observed)):
+        message = "; ".join((*(found.describe() for found in conflicts), message))
+        if inputs.location.problem:  # the preflight counted on a pull request, and there is none
+            timeouts.append(Timeout("conflicts", REACHABLE_S, "ReplacementBreaksFeature", message))
+
+    impact = "no node was changed" if inputs.target is Mode.REPLACED else "kube-proxy and Cilium both serve Services"
+    if inputs.target is Mode.ENABLED and (missing := check_kube_proxy(observed.proxy)):
+        # kube-proxy was verified before this step, but the step may last a day.
+        impact, message = (
+            "Cilium still serves Services",
+            f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}",
+        )
+    expired = f"the CNI was not changed in time, {impact}; {message}"
+    return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired), *timeouts)
+
+
+def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a waiting outcome while a Helm Job is running or `spec.cni.helm` is not authorized; otherwise None."""
+    if observed.cilium is not None and observed.cilium.running_job:
+        message = f"the Helm Job kube-system/{observed.cilium.running_job} is running"
+        return wait_step(
+            message,
+            Timeout("helm-job", HELM_S, "HelmJobTimeout", f"{message}; check its Pod, or delete it"),
+            reason=RUNNING,
+        )
+    if (problem := check_helm_authorized(inputs.cluster, inputs.authorization)) is not None:
+        # The live object also differs from Git for a moment after every commit.
+        timeout = Timeout("helm-authorization", WORKER_S, NOT_AUTHORIZED, problem.message)
+        return wait_step(problem.message, timeout, reason=NOT_AUTHORIZED)
+    return None
+
+
+def verify_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Wait until Cilium is ready and every one of its agents runs the target mode, and then pass the step."""
+    return wait_for_agents(inputs, observed) or pass_step()
+
+
+def wait_if_unreadable(observed: ClusterObservation) -> StepOutcome | None:
+    """Return a waiting outcome if the worker could not read the cluster's kube-proxy objects; otherwise None."""
+    if observed.proxy is not None:
+        return None
+    reason = observed.problems[0].reason if observed.problems else "ClusterNotReadable"
+    message = messages.describe_problems(observed.problems) or "the kube-proxy objects were not read"
+    return wait_step(message, Timeout("target", WORKER_S, reason, message))
+
+
+def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a waiting outcome until all agents run the target mode and its preconditions hold; then None."""
+    missing = check_cilium(observed, inputs.target, inputs.state.baseline)
+    problems = check_preconditions(inputs.cluster, observed) if inputs.target is Mode.REPLACED else []
+    if not missing:
+        return _wait_for_preconditions(inputs, problems) if problems else None
+
+    # An unmet precondition may be why the rollout does not finish.
+    missing = (*missing, *(problem.message for problem in problems))
+    return wait_step(
+        "; ".join(missing),
+        Timeout("verify-cni", VERIFY_S, NOT_READY, messages.describe_not_ready(observed, missing)),
+        reason=NOT_READY,
+    )
+
+
+def _wait_for_preconditions(inputs: StepInputs, problems: list[ClusterProblem]) -> StepOutcome:
+    reason = problems[0].reason
+    message = messages.describe_problems(problems)
+    if inputs.cluster.helm is not None:
+        message += "; a change of spec.cni.helm is deployed only after spec.cni.operation.breakLock ends this operation"
+
+    # KubePrism recovers after an API server has restarted, and a worker is upgraded soon after the manager.
+    seconds = WORKER_S if reason in (PRISM_NOT_HEALTHY, UNKNOWN) else SETTLE_S
+    return wait_step(message, Timeout("preconditions", seconds, reason, message), reason=reason)

@@ -1,0 +1,197 @@
+"""Steps that remove or restore the kube-proxy objects and probe the Service `kubernetes`."""
+
+from dataclasses import replace
+
+from gitops_ctl.clusters.operations import messages
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, check_kube_proxy, is_proxy_gone
+from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import check_holds
+from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import NOT_READY, wait_for_agents, wait_if_unreadable
+from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import check_missing_machines
+from gitops_ctl.clusters.operations.model import Action, MachinePhase, Receipt, RequestResult, WorkerRequest
+from gitops_ctl.clusters.operations.observed import ClusterObservation
+from gitops_ctl.clusters.operations.plan.step import (
+    VERIFY_S,
+    StepFunction,
+    StepInputs,
+    StepOutcome,
+    StepVerdict,
+    Timeout,
+    new_request,
+    pass_step,
+    pause_step,
+    wait_step,
+    worker_timeout,
+)
+
+_VERIFY = "verify"
+
+
+def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Evaluate the step that has the worker delete the kube-proxy objects. It passes once they are gone.
+
+    It goes one step back if a machine is not migrated. It waits while a Cilium agent may run the old mode or a control
+    plane may render kube-proxy. A control plane on hold pauses it, even if the objects are already gone, because one
+    that still renders them recreates them at its next sync.
+    """
+    request = inputs.state.request(Action.REMOVE)
+    if (unreadable := wait_if_unreadable(observed)) is not None:
+        return unreadable if request is None else replace(unreadable, requests=(request,))
+    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
+        return outcome
+    if _has_unmigrated(inputs) or check_missing_machines(inputs) is not None:
+        return StepOutcome(StepVerdict.BACK)
+    if is_proxy_gone(observed.proxy):
+        held = check_holds([machine for machine in inputs.machines if machine.name not in _migrated_machines(inputs)])
+        return pause_step(held.reason, held.message) if held is not None else pass_step()
+    receipt = inputs.operation.receipts.get(request.id) if request is not None else None
+    if receipt is not None and (stop := check_receipt(inputs, receipt, reason="KubeProxyNotRemoved")) is not None:
+        return stop
+    blocked = _check_removal(inputs, observed)
+    return blocked if blocked is not None else request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
+
+
+def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Wait until kube-proxy is ready, restoring missing objects once a control plane renders them."""
+    missing = check_kube_proxy(observed.proxy)
+    if not missing:
+        return pass_step()
+    timeout = _ready_timeout(observed, missing)
+    request = inputs.state.request(Action.RESTORE)
+    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
+        # The worker waits for the manifests for as long as this step's timer runs.
+        return replace(outcome, timeouts=(timeout,), status=replace(outcome.status, message="; ".join(missing)))
+    if not _is_absent(observed):
+        return wait_step("; ".join(missing), timeout)
+    receipt = inputs.operation.receipts.get(request.id) if request is not None else None
+    if receipt is not None and (stop := check_receipt(inputs, receipt, reason="KubeProxyNotRestored")) is not None:
+        return stop
+    return replace(request_action(inputs, Action.RESTORE, "; ".join(missing)), timeouts=(timeout,))
+
+
+def require_kube_proxy(step: StepFunction) -> StepFunction:
+    """Wrap a step so that the operation goes back to the step before it if a kube-proxy object is missing.
+
+    The wrapped step turns Cilium's replacement off and may take a day, during which kube-proxy must stay complete.
+    """
+    return lambda inputs, observed: StepOutcome(StepVerdict.BACK) if _is_absent(observed) else step(inputs, observed)
+
+
+def verify_both_dataplanes(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Pass once every Cilium agent has turned its kube-proxy replacement off and kube-proxy is ready; else wait."""
+    missing = check_kube_proxy(observed.proxy)
+    return wait_for_agents(inputs, observed) or (
+        wait_step("; ".join(missing), _ready_timeout(observed, missing)) if missing else pass_step()
+    )
+
+
+def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Wait until Cilium is ready and the worker reaches the Service `kubernetes`.
+
+    If probing is not possible, the step passes and says so.
+    """
+    request, service = inputs.state.request(Action.PROBE), observed.service
+    if missing := check_cilium(observed, inputs.target, inputs.state.baseline):
+        # The old kube-proxy rules may answer in place of a broken Cilium, so withdraw the probe and repeat it later.
+        not_ready = Timeout(
+            _VERIFY, VERIFY_S, NOT_READY, messages.describe_no_dataplane(inputs.operation, observed, missing)
+        )
+        return replace(wait_step("; ".join(missing), not_ready, reason=NOT_READY), observe=request is not None)
+    timeout = Timeout(
+        _VERIFY,
+        VERIFY_S,
+        "ServiceNotReachable",
+        messages.describe_service_failure(inputs.operation, service.message if service is not None else ""),
+    )
+    message = f"waiting for the cluster worker to reach the Service kubernetes; {messages.RULES_REMAIN}"
+    if request is None:
+        return replace(wait_step(message, timeout), requests=(new_request(inputs, Action.PROBE),))
+    if service is None or service.request != request.id:
+        return replace(wait_step(message, timeout), requests=(request,))
+    if service.result == "Answered":
+        return pass_step("the cluster worker reached the Service kubernetes, which verifies only the worker's own node")
+    if service.result == "NotPossible":
+        return pass_step(f"ProbeNotPossible: {service.message or service.reason}", reason="ProbeNotPossible")
+    return replace(wait_step(message, timeout), requests=(request,))
+
+
+def _is_absent(observed: ClusterObservation) -> bool:
+    """Return True if a kube-proxy object is known to be missing."""
+    return observed.proxy is not None and (not observed.proxy.present or bool(observed.proxy.missing))
+
+
+def _ready_timeout(observed: ClusterObservation, missing: tuple[str, ...]) -> Timeout:
+    return Timeout(_VERIFY, VERIFY_S, "KubeProxyNotReady", messages.describe_both_dataplanes(observed, missing))
+
+
+def wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome | None:
+    """Return a waiting outcome until a request has a result and a newer observation was requested; then None.
+
+    A step runs only on the answer to its latest observe request, so that observation then shows the effect.
+    """
+    if request.id not in inputs.operation.receipts:
+        message = f"waiting for the cluster worker to run {request.action}"
+        timeout = worker_timeout(f"{request.id} is not claimed")
+        if inputs.is_claimed(request):
+            timeout = worker_timeout(f"{request.id} is claimed and has no receipt", name="receipt")
+        return replace(wait_step(message, timeout), requests=(request,))
+    observe = inputs.state.request(Action.OBSERVE)
+    if observe is None or observe.number < request.number:
+        return StepOutcome(StepVerdict.WAIT, requests=(request,), observe=True)
+    return None
+
+
+def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepOutcome | None:
+    """Decide what follows a request that did not have the wanted effect: None to retry, or a pause with `reason`.
+
+    A failed request is retried once, and again once after each resume. A reported success pauses at once.
+    """
+    if receipt.result is RequestResult.DONE:
+        return pause_step(
+            reason, f"the worker reported success, but the kube-proxy objects are unchanged: {receipt.message}"
+        )
+    prefix = receipt.id.rpartition("#")[0]
+    failed = sum(
+        receipt.result is not RequestResult.DONE
+        for receipt in inputs.operation.receipts.values()
+        if receipt.id.startswith(f"{prefix}#")
+    )
+    return None if failed % 2 else pause_step(reason, receipt.message or "the worker could not complete the request")
+
+
+def _check_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait or a pause while kube-proxy must not be removed, or None if it may be.
+
+    A control plane on hold pauses. The step waits while Cilium is not ready in the new mode, or while a control plane
+    may recreate kube-proxy.
+    """
+    if (held := check_holds(inputs.machines)) is not None:
+        return pause_step(held.reason, held.message)
+    return wait_for_agents(inputs, observed) or _wait_for_control_planes(inputs, observed)
+
+
+def _has_unmigrated(inputs: StepInputs) -> bool:
+    """Return True if a machine that is not on hold has not been migrated, such as one that was added later."""
+    return any(not machine.held and machine.name not in _migrated_machines(inputs) for machine in inputs.machines)
+
+
+def _migrated_machines(inputs: StepInputs) -> frozenset[str]:
+    return frozenset(entry.name for entry in inputs.state.progress if entry.state is MachinePhase.DONE)
+
+
+def _wait_for_control_planes(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait if a control plane may still render kube-proxy and would therefore recreate it."""
+    for machine in inputs.machines:
+        actual = observed.machines.get(machine.name)
+        if machine.is_control_plane and (
+            actual is None or not actual.reachable or actual.proxy != inputs.target.proxy_state
+        ):
+            message = f"{machine.name} is not known to have kube-proxy disabled"
+            return wait_step(message, Timeout("control-plane", 120.0, "ControlPlaneStillRenders", message))
+    return None
+
+
+def request_action(inputs: StepInputs, action: Action, message: str) -> StepOutcome:
+    """Return a waiting outcome with a new request that the worker run `action` for the cluster as a whole."""
+    request = new_request(inputs, action)
+    timeout = worker_timeout(f"{request.id} is not claimed")
+    return replace(wait_step(message, timeout), requests=(request,))

@@ -1,0 +1,140 @@
+"""Decide which further Helm values the kube-proxy replacement needs, from the repository and the live cluster."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from gitops_ctl.clusters.operations.kube_proxy.api_address import is_loopback, is_service_name
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import (
+    CONFLICTS,
+    HOST_DNS,
+    FoundConflict,
+    Signs,
+    find_conflicts,
+    find_effective_name,
+    is_in_group,
+    list_possible_in_values,
+)
+from gitops_ctl.clusters.operations.kube_proxy.values.edits import HOST, KEY, PORT, DesiredValues, LayerStack
+from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles, YamlDocument
+from gitops_ctl.core.json_value import JsonScalar, JsonValue
+from gitops_ctl.documents.edit.editor import is_equivalent
+from gitops_ctl.documents.edit.values import to_token
+
+_ARTIFACT_KEYS: Final = frozenset({"chart", "chartName", "url", "repoURL", "image", "resources"})
+_CHART_REFERENCES: Final = frozenset({"dependencies", "helmCharts", "chartRef"})
+_CHART: Final = re.compile(r"\bchart *[:=] *[\"']?([\w./:@-]+)")
+_FORWARDS_DNS: Final = re.compile(r"forwardKubeDNSToHost\"?\s*(?:[:=]|value:) *(true|false)")
+_DEFAULT_SERVICE_ADDRESS: Final = "10.96.0.1"
+_OPERATOR_NETWORK: Final = "operator.hostNetwork"
+
+
+@dataclass(slots=True)
+class ReplacementNeeds:
+    """The further `values` to set, `notes` that say why, and the conflicts that no edit resolves."""
+
+    values: dict[str, JsonScalar] = field(default_factory=dict)
+    notes: list[str] = field(default_factory=list)
+    blocking: list[FoundConflict] = field(default_factory=list)
+
+
+def find_needs(repository: RepositoryFiles, layers: LayerStack, desired: DesiredValues) -> ReplacementNeeds:
+    """Return what the values in `layers` need besides the mode and the address, so that nothing breaks."""
+    needs = ReplacementNeeds()
+    if desired.target != "replaced":
+        return needs
+
+    # Offline, values that have the replacement usually belong to a cluster that has migrated. They only get notes.
+    is_migrated = desired.live_signs is None and is_equivalent(layers.lookup(KEY), True)
+    for found in _find_conflicts(repository, layers, desired):
+        fix = found.conflict.fix
+        if is_migrated:
+            needs.notes.append(f"if kube-proxy still runs, check {found.describe()}")
+        elif fix is None:
+            needs.blocking.append(found)
+        else:
+            name, value = fix
+            effective = find_effective_name(name, layers.lookup)
+            # The entries of extraConfig go into a ConfigMap, which takes only strings.
+            needs.values[effective] = value if effective == name else to_token(value)
+            needs.notes.append(found.describe())
+
+    _check_address(needs, layers, desired)
+    return needs
+
+
+def _find_conflicts(
+    repository: RepositoryFiles, layers: LayerStack, desired: DesiredValues
+) -> tuple[FoundConflict, ...]:
+    possible = {*list_possible_in_values(layers.lookup), *desired.live_conflicts}
+    evidence = dict(desired.live_signs or {})
+    for conflict in CONFLICTS:
+        if conflict.name not in possible or conflict.signs is None or not conflict.signs.artifact:
+            continue
+        if file := _find_file(repository, conflict.name, conflict.signs):
+            evidence.setdefault(conflict.name, f"found in {file}")
+
+    if desired.live_signs is None and (sign := _find_dns_forwarding(repository)):
+        evidence |= dict.fromkeys(HOST_DNS, sign)
+    return find_conflicts(possible, evidence, ignored=desired.ignored_features)
+
+
+def _find_file(repository: RepositoryFiles, word: str, signs: Signs) -> str:
+    """Return the first file with `word` that shows one of the `signs`; empty if there is none."""
+    for document in repository.containing(word):
+        if _shows(document, signs):
+            return document.file
+
+    # Templates and Terraform cannot be parsed, but they name a chart in the same way.
+    for file in repository.list_sources(word):
+        if any(re.search(signs.artifact, chart) for chart in _CHART.findall(repository.read_uncommented(file))):
+            return file
+    return ""
+
+
+def _shows(document: YamlDocument, signs: Signs) -> bool:
+    if is_in_group(document.group, signs):
+        return True
+    return any(re.search(signs.artifact, name) for name in _list_artifacts(document.obj))
+
+
+def _list_artifacts(value: JsonValue, key: str = "", parent: str = "") -> Iterator[str]:
+    """Yield the charts, images and manifests that a document names."""
+    if isinstance(value, Mapping):
+        for name, child in value.items():
+            yield from _list_artifacts(child, name, key)
+    elif isinstance(value, (list, tuple)):
+        for item in value:
+            yield from _list_artifacts(item, key, parent)
+    elif isinstance(value, str) and (key in _ARTIFACT_KEYS or (key == "name" and parent in _CHART_REFERENCES)):
+        yield value
+
+
+def _find_dns_forwarding(repository: RepositoryFiles) -> str:
+    """Say why the machines probably forward the cluster's DNS to the host; empty if the repository turns that off."""
+    is_turned_off = False
+    for file in repository.list_sources("forwardKubeDNSToHost"):
+        values = _FORWARDS_DNS.findall(repository.read_uncommented(file))
+        if "true" in values:
+            return f"{file} has forwardKubeDNSToHost"
+        is_turned_off = is_turned_off or bool(values)
+    return "" if is_turned_off else "forwardKubeDNSToHost is Talos's default since 1.8"
+
+
+def _check_address(needs: ReplacementNeeds, layers: LayerStack, desired: DesiredValues) -> None:
+    """Add to `needs` what the values already show about the address of the API server."""
+    host = str(layers.lookup(HOST) or desired.live_host or "")
+    port = str(layers.lookup(PORT))
+    if is_service_name(host) or host == _DEFAULT_SERVICE_ADDRESS:
+        needs.values |= {HOST: "localhost", PORT: desired.kube_prism_port}
+        needs.notes.append(f"{HOST} {host} is a Service, which nothing serves before Cilium has started; use KubePrism")
+    elif host == "auto":
+        needs.notes.append(f"{HOST}: auto needs a ConfigMap cluster-info, and a tool that lets Helm look it up")
+    elif is_loopback(host) and port.isdecimal() and int(port) != desired.kube_prism_port:
+        needs.notes.append(f"{PORT} is {port}, but KubePrism is expected on {desired.kube_prism_port}; they must match")
+
+    uses_prism = is_loopback(host) or HOST in needs.values or (desired.sets_host and not layers.has_host)
+    if uses_prism and is_equivalent(layers.lookup(_OPERATOR_NETWORK), False):
+        needs.values[_OPERATOR_NETWORK] = True
+        needs.notes.append(f"the operator reaches KubePrism only in the host network; set {_OPERATOR_NETWORK}: true")

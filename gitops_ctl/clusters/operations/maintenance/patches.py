@@ -1,0 +1,290 @@
+"""Parse and apply Talos's strategic merge patches, so that applying them again changes nothing.
+
+The rules are those of pkg/machinery/config/merge in Talos. Talos patches a configuration once, but a rollout patches
+the active one each time. So an item that a list already has is not appended again, and deleting what is absent is no
+error. A deletion selects a list item by all of its fields, because the first one alone would take another item in each
+rollout. Where Talos would pick one of several items, or ignore a value, the patch is refused.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from copy import deepcopy
+from typing import Final
+
+from gitops_ctl.clusters.operations.maintenance.config_tree import (
+    ConfigMapping,
+    ConfigTree,
+    PatchRefused,
+    QuotedText,
+    is_null,
+    parse_trees,
+)
+from gitops_ctl.clusters.talos.limited_effects import LimitedEffect, find_limited_effect
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.documents.parsing.scalars import is_string_scalar
+
+_DIRECTIVE: Final = "$patch"
+_IDENTITY: Final = ("apiVersion", "kind", "name")
+_MAX_PASSES: Final = 4
+_ZEROS: Final = ("0", "0s")
+
+_REPLACED: Final = re.compile(
+    r"cluster\.network\.(podSubnets|serviceSubnets)|cluster\.apiServer\.auditPolicy|.*\.extraArgs\..*"
+    r"|KubeNetworkConfig\.(podSubnets|serviceSubnets)|Kube(AuditPolicy|CredentialProvider|Authentication)Config\.configuration"
+    r"|KubeStaticPodConfig\.pod|CRIBaseRuntimeSpecConfig\.overrides|BGPInstanceConfig\.(advertise|importRoutes|neighbors)"
+    r"|NetworkRuleConfig\.(ingress|portSelector\.ports)|ImageVerificationConfig\.rules\[\]"
+)
+"""The paths whose value a patch replaces as a whole. `[]` stands for an item of a list."""
+
+_TEXT_MAPS: Final = re.compile(
+    r"machine\.(sysctls|sysfs|env|node(Labels|Annotations|Taints))|.*\.extraArgs|cluster\.\w+\.env"
+    r"|.*\.resources\.(requests|limits)|EnvironmentConfig\.variables|Sys(ctl|fs)Config\.params"
+    r"|KubeNodeConfig\.(labels|annotations|taints)|Kube\w+Config\.(env|headers)|.*\.(extraManifestHeaders|extraTags)"
+)
+"""The mappings whose values are text: 0 is a value like any other, and a key without a value has the empty one."""
+
+_ITEM_KEYS: Final = {
+    "machine.network.interfaces": ("interface", "deviceSelector"),
+    "machine.network.interfaces[].vlans": ("vlanId",),
+    "cluster.apiServer.admissionControl": ("name",),
+    "ExtensionServiceConfig.configFiles": ("mountPath",),
+    "ImageVerificationConfig.rules": ("image",),
+}
+"""The lists whose items are matched by the first of these fields that the patch's item has."""
+
+_NAMING_FIELDS: Final = frozenset({"name", "path", "destination", "mountPath", "interface", "device", "ip", "address"})
+"""The fields whose value tells an item from the others, so that a selector that starts with one means that item."""
+
+_MODE_PATHS: Final = ("cluster.proxy.disabled", "KubeProxyConfig.enabled")
+_MODE_HINT: Final = "which only a migration may change; use spec.cni.kubeProxy"
+
+
+def parse_patch(text: str) -> list[ConfigMapping]:
+    """Parse and validate the YAML documents of a Talos machine configuration patch.
+
+    Raises:
+        PatchRefused: it is empty or no strategic merge patch, or changes the machine's role or whether kube-proxy runs.
+    """
+    documents = []
+    for tree in parse_trees(text.encode()):
+        if isinstance(tree, list):
+            raise PatchRefused("it is a JSON patch; write it as a strategic merge patch")
+        if not isinstance(tree, dict) or not _has_identity(tree):
+            raise PatchRefused("each document needs apiVersion and kind, or only machine, cluster, debug and version")
+        _require_allowed(tree)
+        documents.append(tree)
+    if not documents:
+        raise PatchRefused("it is empty")
+    return documents
+
+
+def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]) -> list[ConfigMapping]:
+    """Return a machine configuration's documents with the patches applied repeatedly, until that changes nothing.
+
+    Raises:
+        PatchRefused: a value or a selector does not fit the configuration, or the result keeps changing.
+    """
+    result = list(documents)
+    for _ in range(_MAX_PASSES):  # deleting and adding an item moves it, which takes a second pass to settle
+        patched = deepcopy(result)
+        for index, patch in enumerate(deepcopy(patches)):
+            _merge_document(patched, patch, remaining=patches[index:])
+        if is_same_tree(list(patched), list(result)):
+            return result
+        result = patched
+    raise PatchRefused("the patches change the configuration each time they are applied")
+
+
+def get_identity(document: ConfigMapping) -> tuple[str, ...]:
+    """Return the fields, such as kind and name, that identify a document within a machine configuration."""
+    return tuple(str(document.get(name, "")) for name in _IDENTITY)
+
+
+def list_limited_effects(patch: Sequence[ConfigMapping]) -> list[LimitedEffect]:
+    """Return the sections of a patch that a running cluster does not fully apply."""
+    paths = (path for document in patch for path, _ in _list_paths(str(document.get("kind", "")), document))
+    return list(dict.fromkeys(filter(None, map(find_limited_effect, paths))))
+
+
+def is_same_tree(left: ConfigTree, right: ConfigTree) -> bool:
+    """Return True if two values are equal. Quotes count only where they change a scalar's type."""
+    if isinstance(left, dict) and isinstance(right, dict):
+        return left.keys() == right.keys() and all(is_same_tree(value, right[key]) for key, value in left.items())
+    if isinstance(left, list) and isinstance(right, list):
+        return len(left) == len(right) and all(map(is_same_tree, left, right))
+    if not isinstance(left, str) or left != right:
+        return False
+    return isinstance(left, QuotedText) == isinstance(right, QuotedText) or is_string_scalar(left)
+
+
+def _has_identity(document: ConfigMapping) -> bool:
+    if "kind" in document:
+        return all(isinstance(document.get(name), str) for name in ("apiVersion", "kind"))
+    return document.keys() <= {"version", "machine", "cluster", "debug", "persist"}
+
+
+def _require_allowed(document: ConfigMapping) -> None:
+    for path, is_deleted in _list_paths(str(document.get("kind", "")), document):
+        if path in _MODE_PATHS or (is_deleted and any(mode.startswith(f"{path}.") for mode in _MODE_PATHS)):
+            raise PatchRefused(f"{path} decides whether kube-proxy runs, {_MODE_HINT}")
+        if path == "machine.type" or (is_deleted and path == "machine"):
+            raise PatchRefused(f"{path} decides the role of the machine, which needs a new installation")
+        if is_deleted and "[]" in path.removesuffix("[]"):
+            raise PatchRefused(f"{path} is inside an item of a list; delete the whole item and add it again")
+
+
+def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
+    """Yield the dotted path of `value` and of everything below it in a patch, each with whether it is deleted.
+
+    Raises PatchRefused for an invalid `$patch` directive.
+    """
+    if isinstance(value, dict) and _DIRECTIVE in value:
+        if value[_DIRECTIVE] != "delete" or (path.endswith("[]") and len(value) == 1):
+            raise PatchRefused(f"{path}: $patch must be delete, and in a list it needs a field that selects the item")
+        yield path, True
+        return
+    yield path, False
+    if isinstance(value, dict):
+        for key, child in value.items():
+            yield from _list_paths(_join(path, key), child)
+    for item in value if isinstance(value, list) else ():
+        yield from _list_paths(f"{path}[]", item)
+
+
+def _merge_document(
+    documents: list[ConfigMapping], patch: ConfigMapping, *, remaining: Sequence[ConfigMapping]
+) -> None:
+    """Apply one document of a patch to `documents` in place, its deletions first.
+
+    `remaining` is this patch document and those after it.
+    """
+    index = next((i for i, document in enumerate(documents) if get_identity(document) == get_identity(patch)), None)
+    if _is_deletion(patch):
+        if index is not None:
+            del documents[index]
+        return
+    path, base = str(patch.get("kind", "")), documents[index] if index is not None else {}
+    _delete(path, base, patch, remaining=[other for other in remaining if get_identity(other) == get_identity(patch)])
+    _merge_mapping(path, base, patch)
+    if index is None and (base.keys() - _IDENTITY or not _has_deletion(patch)):
+        documents.append(base)
+
+
+def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequence[ConfigTree]) -> None:
+    """Remove from `base` what the patch deletes at or below `path`.
+
+    `remaining` is what this patch and the later ones have at that path.
+    """
+    if isinstance(base, dict) and isinstance(patch, dict):
+        for key in [key for key in patch if key in base]:
+            if _is_deletion(patch[key]):
+                del base[key]
+            else:
+                below = [other[key] for other in remaining if isinstance(other, dict) and key in other]
+                _delete(_join(path, key), base[key], patch[key], remaining=below)
+    elif isinstance(base, list) and isinstance(patch, list):
+        # What an earlier rollout of these patches added is added again, so it makes no selector ambiguous.
+        added = [item for other in remaining if isinstance(other, list) for item in other]
+        for selector in (item for item in patch if isinstance(item, dict) and _is_deletion(item)):
+            fields = {key: value for key, value in selector.items() if key != _DIRECTIVE}
+            _require_one_item(path, [item for item in base if item not in added], fields)
+            base[:] = [item for item in base if not _has_fields(item, fields)]
+
+
+def _require_one_item(path: str, items: Sequence[ConfigTree], fields: ConfigMapping) -> None:
+    """Raise PatchRefused if the `fields` by which a patch deletes a list item are ambiguous.
+
+    They are if several `items` match, or if the first field is an identifier such as `name` and an item has its value
+    but differs in the other fields. No match is fine.
+    """
+    if (count := sum(_has_fields(item, fields) for item in items)) > 1:
+        raise PatchRefused(
+            f"{path} has {count} items with this {format_list(list(fields))}; start the selector with a field whose "
+            "value only one of them has"
+        )
+    first = next(iter(fields))
+    named = [item for item in items if first in _NAMING_FIELDS and _has_fields(item, {first: fields[first]})]
+    if any(not _has_fields(item, fields) for item in named):
+        raise PatchRefused(
+            f"{path} has an item with this {first} that differs in the selector's other fields; select by one field "
+            "whose value only the item has"
+        )
+
+
+def _has_fields(item: ConfigTree, fields: ConfigMapping) -> bool:
+    return isinstance(item, dict) and all(item.get(key) == value for key, value in fields.items())
+
+
+def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping) -> None:
+    has_text = _TEXT_MAPS.fullmatch(path) is not None
+    for key, written in patch.items():
+        value = QuotedText() if has_text and is_null(written) else written
+        if _is_deletion(value) or is_null(value):
+            continue
+        if key in base and not is_null(base[key]):
+            is_zero = value == "" or (not has_text and type(value) is str and value in _ZEROS)
+            if is_zero and value != base[key]:
+                raise PatchRefused(
+                    f"{_join(path, key)} has a value, which Talos does not replace with an empty one or 0; delete it "
+                    "with $patch: delete, and set it in a later patch if it must exist"
+                )
+            base[key] = _merge(_join(path, key), base[key], value)
+        elif (added := _merge(_join(path, key), type(value)(), value)) or not _has_deletion(value):
+            base[key] = added
+
+
+def _merge(path: str, base: ConfigTree, patch: ConfigTree) -> ConfigTree:
+    if isinstance(base, str) and isinstance(patch, str):
+        return patch
+    if _REPLACED.fullmatch(path):
+        kept = _drop_deletions(patch)
+        return kept if kept or not _has_deletion(patch) else base
+    if isinstance(base, dict) and isinstance(patch, dict):
+        _merge_mapping(path, base, patch)
+        return base
+    if isinstance(base, list) and isinstance(patch, list):
+        return _merge_list(path, base, patch)
+    raise PatchRefused(f"{path} is {_describe_shape(base)} in the configuration, not {_describe_shape(patch)}")
+
+
+def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree]) -> list[ConfigTree]:
+    known = list(base)  # the patch itself may repeat an item, as in the arguments of a command
+    for item in (item for item in patch if not _is_deletion(item)):
+        if (index := _find_item(path, base, item)) is not None:
+            base[index] = _merge(f"{path}[]", base[index], item)
+        elif not any(is_same_tree(item, other) for other in known):
+            base.append(item)
+    return base
+
+
+def _find_item(path: str, items: list[ConfigTree], item: ConfigTree) -> int | None:
+    key = next((name for name in _ITEM_KEYS.get(path, ()) if isinstance(item, dict) and item.get(name)), None)
+    if key is None or not isinstance(item, dict):
+        return None
+    return next((i for i, other in enumerate(items) if isinstance(other, dict) and other.get(key) == item[key]), None)
+
+
+def _drop_deletions(value: ConfigTree) -> ConfigTree:
+    """Return a part of a patch without its deletions, and without the mappings and lists that held nothing else."""
+    if isinstance(value, list):
+        return [item for item in value if not _is_deletion(item)]
+    if not isinstance(value, dict):
+        return value
+    kept = {key: _drop_deletions(child) for key, child in value.items() if not _is_deletion(child)}
+    return {key: child for key, child in kept.items() if child or not _has_deletion(value[key])}
+
+
+def _is_deletion(value: ConfigTree) -> bool:
+    return isinstance(value, dict) and _DIRECTIVE in value
+
+
+def _has_deletion(value: ConfigTree) -> bool:
+    return any(is_deleted for _, is_deleted in _list_paths("", value))
+
+
+def _describe_shape(value: ConfigTree) -> str:
+    return "a mapping" if isinstance(value, dict) else "a list" if isinstance(value, list) else "a single value"
+
+
+def _join(path: str, key: str) -> str:
+    return f"{path}.{key}" if path else key

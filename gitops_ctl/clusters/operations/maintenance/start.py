@@ -1,0 +1,141 @@
+"""Decide when a signed request for maintenance starts an operation, and when a later commit ends it.
+
+A request counts only as the accepted revision declares it, and each commit that introduces one starts one operation.
+Unlike a migration's consent, a request that predates its TalosCluster counts too: it leaves machines that match alone.
+Removing a TalosConfigPatch introduces nothing and needs no verb `install`, so it starts no rollout of the others.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from msgspec import structs
+
+from gitops_ctl.clusters.operations.maintenance.spec import (
+    ConfigPatch,
+    ConfigRollout,
+    MaintenanceRecord,
+    MaintenanceRequest,
+)
+from gitops_ctl.clusters.operations.model import (
+    Cluster,
+    ClusterAuthorization,
+    ClusterOperation,
+    ClusterRecord,
+    ConsentCommit,
+    Phase,
+)
+from gitops_ctl.clusters.operations.observed import ClusterProblem
+from gitops_ctl.clusters.operations.plan.start import NOT_FROM_GIT
+from gitops_ctl.core.conditions import format_list
+
+
+def find_new_request(
+    cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
+) -> tuple[MaintenanceRequest, ConsentCommit] | None:
+    """Return a signed maintenance request that needs a new operation, and the commit and person that introduced it.
+
+    The live cluster must have the same request as Git, and the commit must not have started an operation yet. Returns
+    None if there is no such request.
+    """
+    for kind, signed in authorization.maintenance.items():
+        if cluster.maintenance.get(kind) != signed.request or authorization.held:
+            continue
+        of_kind = [operation for operation in operations if operation.kind == kind]
+        unused = [origin for origin in signed.introduced if not _is_recorded(cluster.record, kind, origin.commit)]
+        commits = {origin.commit for origin in unused}
+        if any(operation.consent in commits and operation.maintenance == signed.request for operation in of_kind):
+            continue
+        for origin in unused:
+            if all(operation.consent != origin.commit for operation in of_kind):
+                return signed.request, origin
+    return None
+
+
+def is_still_requested(operation: ClusterOperation, authorization: ClusterAuthorization) -> bool:
+    """Return True if the accepted revision has the request that the operation was created from."""
+    signed = authorization.maintenance.get(operation.kind)
+    return signed is not None and signed.request == operation.maintenance and operation.consent in signed.commits
+
+
+def check_request_unused(record: ClusterRecord, operation: ClusterOperation) -> ClusterProblem | None:
+    """Return a problem if the commit that requests this operation has already started one; otherwise None.
+
+    Call it only for an operation that does not hold the lock.
+    """
+    if _is_recorded(record, operation.kind, operation.consent):
+        return ClusterProblem(NOT_FROM_GIT, "the request for this operation was already used by another one")
+    return None
+
+
+def record_start(
+    record: ClusterRecord, operation: ClusterOperation, authorization: ClusterAuthorization
+) -> ClusterRecord:
+    """Return the cluster's status record with `operation` as the last of its kind, and its commits marked as used."""
+    request = operation.maintenance
+    assert request is not None
+    is_current = is_still_requested(operation, authorization)
+    commits = authorization.maintenance[request.kind].commits - {operation.consent} if is_current else ()
+    others = (entry for entry in record.maintenance if entry.kind != request.kind)
+    started = MaintenanceRecord(
+        request.kind, operation.consent, request.digest, operation.uid, other_commits=tuple(sorted(commits))
+    )
+    return replace(record, maintenance=(*others, started))
+
+
+def record_results(record: ClusterRecord, operations: Sequence[ClusterOperation]) -> ClusterRecord:
+    """Return the cluster's status record with each maintenance entry marked if its operation succeeded.
+
+    The result is then known even after the operation is deleted.
+    """
+    succeeded = {operation.uid for operation in operations if operation.state.phase is Phase.SUCCEEDED}
+    entries = (
+        structs.replace(entry, succeeded=entry.succeeded or entry.uid in succeeded) for entry in record.maintenance
+    )
+    return replace(record, maintenance=tuple(entries))
+
+
+def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> ClusterProblem | None:
+    """Return why a maintenance request of a cluster has not been carried out, or None if all have.
+
+    Call it only while no operation runs.
+    """
+    for kind, request in cluster.maintenance.items():
+        entry = next((entry for entry in cluster.record.maintenance if entry.kind == kind), None)
+        signed, name = authorization.maintenance.get(kind), f"spec.{request.field}"
+        is_signed = signed is not None and signed.request == request
+        is_used = signed is not None and all(_is_recorded(cluster.record, kind, commit) for commit in signed.commits)
+        is_current = entry is not None and (entry.digest == request.digest or (is_signed and is_used))
+        if entry is not None and is_current and entry.succeeded:
+            continue
+        if is_current:
+            message = f"the operation for {name} ended before it finished; to run it again, increase {name}.rerun"
+            return ClusterProblem("MaintenanceIncomplete", message)
+        if is_signed:
+            return ClusterProblem(
+                "MaintenanceIncomplete", f"the operation for {name} has not run; `gitops-ctl status` shows why"
+            )
+        return ClusterProblem(
+            "MaintenanceNotAuthorized", f"{name} starts nothing: {_describe_cause(request, authorization)}"
+        )
+    return None
+
+
+def _describe_cause(live: MaintenanceRequest, authorization: ClusterAuthorization) -> str:
+    if not authorization.revision:
+        return authorization.unavailable_reason or "no revision is accepted yet"
+    if void := authorization.maintenance_void_reasons.get(live.kind):
+        return void
+    cause = f"it differs from the accepted revision {authorization.revision[:12]}"
+    signed = authorization.maintenance.get(live.kind)
+    if differing := _get_patches(live) ^ _get_patches(signed.request if signed is not None else None):
+        names = format_list(sorted({patch.name for patch in differing}))
+        return f"{cause} in the patches {names}; a TalosConfigPatch counts only if the cluster's own Sync applies it"
+    return cause
+
+
+def _get_patches(request: MaintenanceRequest | None) -> frozenset[ConfigPatch]:
+    return frozenset(request.patches if isinstance(request, ConfigRollout) else ())
+
+
+def _is_recorded(record: ClusterRecord, kind: str, commit: str) -> bool:
+    return any(entry.kind == kind and commit in (entry.commit, *entry.other_commits) for entry in record.maintenance)

@@ -1,0 +1,1 @@
+"""Pure planners that all operations on a Talos cluster share."""

@@ -1,0 +1,102 @@
+"""What a user's commits do to an operation: keep it waiting, cancel it or break its lock."""
+
+from dataclasses import replace
+
+from gitops_ctl.clusters.operations import messages
+from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import IN_FLIGHT
+from gitops_ctl.clusters.operations.maintenance.start import is_still_requested
+from gitops_ctl.clusters.operations.model import (
+    ClusterRecord,
+    OperationControls,
+    OperationState,
+    Phase,
+    StatusMessage,
+)
+from gitops_ctl.clusters.operations.plan.sequence import steps_since_mode
+from gitops_ctl.clusters.operations.plan.step import StepInputs
+
+
+def find_queue_reason(
+    record: ClusterRecord, controls: OperationControls, *, live: OperationControls
+) -> StatusMessage | None:
+    """Return why a new operation may not take the cluster lock yet, or None if it may.
+
+    It waits while the lock is held, and while `cancel` or `breakLock` is still set, either in the authorized `controls`
+    or in the `live` object.
+    """
+    left = (("cancel", controls.cancel or live.cancel), ("breakLock", controls.break_lock or live.break_lock))
+    for name, value in left:
+        if value:
+            return StatusMessage("SteeringLeft", messages.describe_leftover_control(name))
+    return StatusMessage("Locked", messages.describe_lock_wait(record.lock)) if record.lock is not None else None
+
+
+def check_cancellation(inputs: StepInputs) -> OperationState | None:
+    """Return the operation's Cancelled state if a user's commit ends it now; otherwise None.
+
+    `breakLock` ends a paused operation. `cancel` or a changed target ends a migration that has not set the cluster's
+    mode yet, and maintenance between two machines.
+    """
+    controls, operation, state = inputs.authorization.controls, inputs.operation, inputs.state
+    if controls.break_lock and state.phase is Phase.PAUSED:
+        claims = sorted(operation.claims - frozenset(operation.receipts))
+        status = StatusMessage("LockBroken", messages.describe_lock_broken(operation, state.progress, claims))
+        return finish(replace(state, controls=controls), Phase.CANCELLED, status)
+    if not _may_cancel(inputs):
+        return None
+    if controls.cancel:
+        status = StatusMessage("Cancelled", f"cancelled by a signed commit; {messages.describe_changes(operation)}")
+        return finish(replace(state, controls=controls), Phase.CANCELLED, status)
+    return check_target_changed(inputs)
+
+
+def check_target_changed(inputs: StepInputs) -> OperationState | None:
+    """Return the operation's Cancelled state if its target is no longer requested; otherwise None.
+
+    Maintenance ends when the accepted revision no longer has its request. A migration ends when the cluster or the
+    accepted revision has another mode. The revision alone is enough, because a Sync does not apply a change back
+    without a new consent.
+    """
+    operation = inputs.operation
+    if operation.maintenance is not None:
+        is_current = is_still_requested(operation, inputs.authorization)
+        causes = [] if is_current else [f"the accepted revision no longer has this spec.{operation.maintenance.field}"]
+    else:
+        modes = ((inputs.cluster.mode, ""), (inputs.authorization.mode, " in the accepted revision"))
+        causes = [f"spec.cni.kubeProxy is now {mode}{end}" for mode, end in modes if mode not in (None, inputs.target)]
+    if not causes:
+        return None
+    status = StatusMessage("TargetChanged", f"{causes[0]}; {messages.describe_changes(operation)}")
+    return finish(operation.state, Phase.CANCELLED, status)
+
+
+def describe_ignored_controls(inputs: StepInputs) -> str:
+    """Say why a `cancel` or `breakLock` that did not end the operation has no effect now. Empty if neither is set."""
+    controls = inputs.authorization.controls
+    if controls.cancel and inputs.operation.maintenance is not None:
+        return "spec.cni.operation.cancel takes effect when the current machine is done"
+    if controls.cancel:
+        return messages.describe_cancel_ignored(inputs.target)
+    return messages.describe_break_ignored() if controls.break_lock else ""
+
+
+def finish(state: OperationState, phase: Phase, status: StatusMessage) -> OperationState:
+    """Return `state` with the final `phase` and `status`, and without timers, requests and note."""
+    return replace(state, phase=phase, timers=(), requests=(), status=status, note="")
+
+
+def _may_cancel(inputs: StepInputs) -> bool:
+    """Return True if the operation can be cancelled now.
+
+    A migration can until it sets the cluster's mode or touches a machine. A Helm Job before that point is like a merged
+    pull request: Cilium and kube-proxy then run side by side. Maintenance can while it is paused or between two
+    machines, if every request that the worker has started has a result.
+    """
+    operation, state = inputs.operation, inputs.state
+    if operation.maintenance is not None:
+        is_busy = state.phase is not Phase.PAUSED and any(entry.state in IN_FLIGHT for entry in state.progress)
+        return not is_busy and operation.claims <= operation.receipts.keys()
+    if state.progress or operation.claims - operation.helm_claims:
+        return False
+    since = steps_since_mode(operation)
+    return since < 0 or (since == 0 and inputs.cluster.record.mode is not operation.target)

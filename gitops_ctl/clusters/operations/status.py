@@ -1,0 +1,261 @@
+"""Encode the reconciler's part of each status, and build new TalosOperations.
+
+The results contain only fields that the reconciler owns. They are written with server-side apply, so an omitted field
+is removed.
+"""
+
+import hashlib
+from datetime import datetime
+
+from msgspec import to_builtins
+
+from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, ICHOR_API_VERSION
+from gitops_ctl.api.talos.kinds import WORKER_FIELDS
+from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
+from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRecord, MaintenanceRequest
+from gitops_ctl.clusters.operations.maintenance.start import check_completed
+from gitops_ctl.clusters.operations.model import (
+    KIND,
+    KINDS,
+    Cluster,
+    ClusterAuthorization,
+    ClusterOperation,
+    ClusterRecord,
+    ConsentCommit,
+    MachineProgress,
+    OperationState,
+    Phase,
+    WorkerRequest,
+)
+from gitops_ctl.clusters.operations.observed import ClusterProblem
+from gitops_ctl.clusters.operations.plan.start import check_helm_authorized
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, Status, merge_conditions, truncate
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object
+from gitops_ctl.core.timestamps import to_rfc3339
+
+
+def build_operation_status(state: OperationState, *, obj: JsonObject, now: datetime) -> JsonObject:
+    """Return the reconciler's fields of an operation's status. `obj` is the stored operation."""
+    status: dict[str, JsonValue] = {"phase": state.phase.value}
+    if state.step:
+        status["step"] = state.step
+    if state.controls is not None:
+        status["operation"] = to_builtins(state.controls)
+    status["clocks"] = [
+        {"name": timer.name, "startedAt": to_rfc3339(timer.started), "deadline": to_rfc3339(timer.deadline)}
+        for timer in state.timers
+    ]
+    status["requests"] = [_encode_request(request) for request in state.requests]
+    status["machines"] = [_encode_progress(entry) for entry in state.progress]
+    if state.baseline is not None:
+        baseline = {"checksum": state.baseline.checksum} if state.baseline.checksum else {}
+        status["baseline"] = {
+            **baseline,
+            "generation": state.baseline.generation,
+            "at": to_rfc3339(state.baseline.at),
+        }
+    if state.pull_request:
+        status["pullRequest"] = state.pull_request
+    generation = get_int(obj, "metadata", "generation")
+    status["observedGeneration"] = generation
+    status["conditions"] = merge_conditions(
+        get_object(obj, "status"), desired=build_conditions(state), generation=generation, now=now
+    )
+    return status
+
+
+def build_conditions(state: OperationState) -> list[Condition]:
+    """Return the conditions AwaitingCNIChange, VerifyingNewSide, Paused and Succeeded of a TalosOperation."""
+    phase, current = state.phase, state.status
+    parts = [current.message, "" if state.note in current.message else state.note]
+    text = "; ".join(part for part in parts if part)
+
+    def displayed(kind: Phase) -> Condition:
+        is_current = phase is kind
+        return Condition(
+            kind.value,
+            _status(is_current),
+            current.reason or kind.value if is_current else ("Passed" if phase is Phase.SUCCEEDED else "NotNow"),
+            text if is_current else "",
+        )
+
+    reason = current.reason if phase.is_finished else phase.value
+    done = Condition(
+        "Succeeded",
+        _status(phase is Phase.SUCCEEDED),
+        reason or phase.value,
+        state.note if phase is Phase.PAUSED else text,
+    )
+    paused = Condition(
+        "Paused",
+        _status(phase is Phase.PAUSED),
+        current.reason if phase is Phase.PAUSED else "NotNow",
+        current.message if phase is Phase.PAUSED else "",
+    )
+    return [displayed(Phase.AWAITING), displayed(Phase.VERIFYING), paused, done]
+
+
+def strip_worker_fields(status: JsonObject) -> JsonObject:
+    """Return an operation's status without the worker's fields."""
+    return {name: value for name, value in status.items() if name not in WORKER_FIELDS}
+
+
+def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
+    """Return the reconciler's fields of a TalosCluster's status, without conditions.
+
+    A lock is left out if its holder is of a kind that this controller does not run.
+    """
+    cni: dict[str, JsonValue] = {}
+    if record.mode is not None:
+        cni["kubeProxy"] = record.mode.value
+    if record.consumed is not None:
+        used = record.consumed
+        cni["consumedConsent"] = {"commit": used.commit, "target": used.target.value, "operationUID": used.uid}
+    if record.inherited is not None:
+        cni["inheritedConsent"] = record.inherited
+    if record.authorized_helm:
+        cni["authorizedHelmHash"] = record.authorized_helm
+    if record.drift is not None:
+        drift = record.drift
+        message = truncate(drift.message, limit=MESSAGE_LIMIT)
+        cni["drift"] = {"reason": drift.reason, "message": message, "since": drift.since}
+    status: dict[str, JsonValue] = {"cni": cni} if cni else {}
+    if record.maintenance:
+        status["maintenance"] = [_encode_maintenance(entry) for entry in record.maintenance]
+    lock = record.lock
+    if lock is not None and lock.kind in KINDS:
+        status["lock"] = to_builtins(lock)
+    return status
+
+
+def build_ready_condition(
+    cluster: Cluster,
+    *,
+    problem: ClusterProblem | None,
+    running: ClusterOperation | None,
+    authorization: ClusterAuthorization,
+) -> Condition:
+    """Return a TalosCluster's Ready condition.
+
+    It reports the first that applies: `problem`, drift, the `running` operation, an unfinished maintenance request, or
+    a Helm release that is not up to date. With none of these, it is True.
+    """
+    drift = cluster.record.drift
+    if problem is not None:
+        return Condition("Ready", "False", problem.reason, problem.message)
+    if drift is not None:
+        return Condition("Ready", "False", drift.reason, drift.message)
+    if running is not None:
+        request, is_paused = running.maintenance, running.state.phase is Phase.PAUSED
+        activity = f"migrating to {running.target}" if request is None else f"applying spec.{request.field}"
+        message = f"TalosOperation {running.key.name} is {activity}"
+        if is_paused:
+            message += f"; it is paused ({running.state.status.reason}) and holds the lock until resume or breakLock"
+        if request is not None:
+            return Condition("Ready", "False" if is_paused else "Unknown", "MaintenanceRunning", message)
+        return Condition("Ready", "True", "SwitchRunning", message)
+    if (open_request := check_completed(cluster, authorization)) is not None:
+        return Condition("Ready", "False", open_request.reason, open_request.message)
+    return _build_helm_condition(cluster, authorization) or Condition("Ready", "True", "Observed")
+
+
+def _build_helm_condition(cluster: Cluster, authorization: ClusterAuthorization) -> Condition | None:
+    """Return the Ready condition of a cluster whose Helm release is not up to date, or None."""
+    if (unauthorized := check_helm_authorized(cluster, authorization)) is not None:
+        return Condition("Ready", "False", unauthorized.reason, unauthorized.message)
+    report = cluster.helm_report
+    if cluster.helm is not None and report is None:
+        return Condition("Ready", "Unknown", "HelmJobPending", "waiting for the cluster worker to deploy spec.cni.helm")
+    if report is not None and report.reason != APPLIED:
+        return Condition("Ready", _status(report.reason in IN_PROGRESS), report.reason, report.message)
+    return None
+
+
+def operation_name(cluster: Cluster, introduced: ConsentCommit, maintenance: MaintenanceRequest | None = None) -> str:
+    """Return the name of a new TalosOperation, from the cluster, the authorizing commit and the mode or kind.
+
+    The name is deterministic, so a repeated create finds the existing operation.
+    """
+    purpose = cluster.mode.value if maintenance is None else maintenance.kind
+    seed = f"{cluster.uid}\0{introduced.commit}\0{purpose}"
+    return f"{cluster.key.name[:200]}-{purpose}-{hashlib.sha256(seed.encode()).hexdigest()[:10]}"
+
+
+def build_operation(
+    cluster: Cluster, *, introduced: ConsentCommit, commit: str, maintenance: MaintenanceRequest | None = None
+) -> JsonObject:
+    """Return the manifest of a new TalosOperation: for `maintenance`, or if that is None, for a migration.
+
+    `introduced` is the commit and person that authorized it, and `commit` is the accepted revision.
+    """
+    verb = "consent" if maintenance is None else "install"
+    return {
+        "apiVersion": ICHOR_API_VERSION,
+        "kind": "TalosOperation",
+        "metadata": {
+            "name": operation_name(cluster, introduced, maintenance),
+            "namespace": cluster.key.namespace,
+            "annotations": {
+                ANNOTATION_INTRODUCED_BY: f"{verb}={introduced.person}",
+                ANNOTATION_INTRODUCED_COMMIT: f"{verb}={introduced.commit}",
+            },
+            "ownerReferences": [cluster_reference(cluster)],
+        },
+        "spec": {
+            "clusterRef": {"name": cluster.key.name},
+            "kind": KIND if maintenance is None else maintenance.kind,
+            "target": cluster.mode.value,
+            "sourceCommit": commit,
+            **({maintenance.field: maintenance.to_json()} if maintenance is not None else {}),
+        },
+    }
+
+
+def cluster_reference(cluster: Cluster) -> JsonObject:
+    """Return an owner reference to a cluster."""
+    return {"apiVersion": ICHOR_API_VERSION, "kind": "TalosCluster", "name": cluster.key.name, "uid": cluster.uid}
+
+
+def operation_reference(operation: ClusterOperation) -> JsonObject:
+    """Return an owner reference to an operation."""
+    return {
+        "apiVersion": ICHOR_API_VERSION,
+        "kind": "TalosOperation",
+        "name": operation.key.name,
+        "uid": operation.uid,
+    }
+
+
+def _encode_maintenance(entry: MaintenanceRecord) -> JsonObject:
+    encoded: dict[str, JsonValue] = {**to_builtins(entry), "otherCommits": list(entry.other_commits)}
+    return {name: value for name, value in encoded.items() if value != []}
+
+
+def _encode_request(request: WorkerRequest) -> JsonObject:
+    fields = {
+        "id": request.id,
+        "action": request.action.value,
+        "machine": request.machine,
+        "mode": request.mode.value,
+        "hashBefore": request.hash_before,
+        "hashWanted": request.hash_desired,
+    }
+    return {name: value for name, value in fields.items() if value}
+
+
+def _encode_progress(entry: MachineProgress) -> JsonObject:
+    fields = {
+        "name": entry.name,
+        "role": entry.role,
+        "state": entry.state.value,
+        "hashBefore": entry.hash_before,
+        "hashWanted": entry.hash_desired,
+        "hashApplied": entry.hash_applied,
+        "appliedAt": entry.applied_at,
+        "message": truncate(entry.message, limit=MESSAGE_LIMIT),
+    }
+    return {name: value for name, value in fields.items() if value}
+
+
+def _status(is_true: bool) -> Status:
+    return "True" if is_true else "False"

@@ -1,0 +1,100 @@
+"""Reject machine configuration patches that the cluster worker would refuse, and warn about those without effect."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from gitops_ctl.api.names import ICHOR_GROUP
+from gitops_ctl.clusters.operations.maintenance.config_patches import (
+    add_config_patches,
+    describe_patch_problem,
+    get_target_cluster,
+    parse_config_patch,
+)
+from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
+from gitops_ctl.clusters.operations.maintenance.patches import list_limited_effects, parse_patch
+from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout, parse_requests
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+CONFIG_PATCH: Final = GroupKind(ICHOR_GROUP, "TalosConfigPatch")
+
+
+def check_patches(document: Document) -> Iterator[ObjectDiagnostic]:
+    """Yield an error for each patch in a TalosCluster's `spec.machineConfig` that the worker would refuse.
+
+    It also warns about each section that a running cluster does not fully apply.
+    """
+    for index, entry in enumerate(get_objects(document.tree, "spec", "machineConfig", "patches")):
+        pointer = f"/spec/machineConfig/patches/{index}/patch"
+        yield from _check_text(get_str(entry, "patch"), name=get_str(entry, "name"), pointer=pointer)
+
+
+def check_config_patch(document: Document) -> Iterator[ObjectDiagnostic]:
+    """Yield the errors and warnings of a TalosConfigPatch's text if `spec.rollOut` is true.
+
+    Without that field, warn that the patch is not applied. If it is false, yield nothing.
+    """
+    spec = get_object(document.tree, "spec")
+    if get_bool(spec, "rollOut"):
+        yield from _check_text(get_str(spec, "patch"), name=document.id.name, pointer="/spec/patch")
+    elif "rollOut" not in spec:
+        message = f"the patch {document.id.name} is not applied to any machine, because it has no spec.rollOut"
+        hint = "set spec.rollOut to true in a commit with the verb install, or to false if another tool applies it"
+        yield ObjectDiagnostic(ErrorCode.WITHOUT_EFFECT, message, "/spec", hint=hint, severity="warning")
+
+
+def find_clusters(documents: Sequence[Document]) -> frozenset[ObjectId]:
+    """Return the IDs of the TalosClusters that the TalosConfigPatches with `rollOut` among `documents` target.
+
+    Each is listed in the patch's namespace and without one, because a manifest may leave its namespace to the Sync.
+    """
+    return frozenset(
+        ObjectId(ICHOR_GROUP, "TalosCluster", namespace, name)
+        for document in documents
+        if document.id.group_kind == CONFIG_PATCH and (name := get_target_cluster(document.tree))
+        for namespace in (document.id.namespace, "")
+    )
+
+
+def check_rollouts(documents: Sequence[Document], namespace: str) -> Iterator[Diagnostic]:
+    """Yield an error for each TalosConfigPatch with `rollOut` whose TalosCluster is not among `documents`.
+
+    A patch whose name is invalid or taken, or that exceeds a limit of the rollout, is an error too. `namespace` is the
+    default for documents without one.
+    """
+    clusters, patches = {}, dict[tuple[str, str], list[Document]]()
+    for document in (document for document in documents if document.id.group == ICHOR_GROUP):
+        if document.id.kind == "TalosCluster":
+            clusters[document.id.namespace or namespace, document.id.name] = document
+        elif document.id.group_kind == CONFIG_PATCH and (name := get_target_cluster(document.tree)):
+            patches.setdefault((document.id.namespace or namespace, name), []).append(document)
+    for (own_namespace, name), members in patches.items():
+        # A namespace that a document leaves to its Sync is not known here, and may be any.
+        candidates = (found for key, found in clusters.items() if key[1] == name and "" in (key[0], own_namespace))
+        cluster = clusters.get((own_namespace, name)) or next(candidates, None)
+        requests = parse_requests(cluster.tree) if cluster is not None else {}
+        by_name = {member.id.name: member.tree for member in members}  # several Syncs may declare the same objects
+        rollout = add_config_patches(requests, by_name.values())[ConfigRollout.kind]
+        for member in members:
+            if cluster is None:
+                message = f"the patch {member.id.name} is not rolled out: there is no TalosCluster {name} beside it"
+                hint = "correct the name, or move the patch into the namespace and the Sync of its TalosCluster"
+                pointer = "/spec/targets/clusterRef/name"
+                yield member.to_diagnostic(ObjectDiagnostic(ErrorCode.REFERENCE, message, pointer, hint=hint))
+            elif misfit := describe_patch_problem(parse_config_patch(member.tree), rollout):
+                yield member.to_diagnostic(ObjectDiagnostic(ErrorCode.RULE, f"the patch {member.id.name} {misfit}"))
+
+
+def _check_text(text: str, *, name: str, pointer: str) -> Iterator[ObjectDiagnostic]:
+    try:
+        documents = parse_patch(text) if text else []  # the schema reports a missing one
+    except PatchRefused as error:
+        yield ObjectDiagnostic(error.code, f"the patch {name} is refused: {error.message}", pointer)
+        return
+    for limit in list_limited_effects(documents):
+        message = f"the patch {name} changes {limit.path}, but {limit.cause}"
+        yield ObjectDiagnostic(ErrorCode.WITHOUT_EFFECT, message, pointer, hint=limit.fix, severity="warning")

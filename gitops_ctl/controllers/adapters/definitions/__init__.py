@@ -1,5 +1,0 @@
-"""Build requests and decode replies from the resource definitions of a Terraform provider.
-
-`tools/controllers` extracts the definitions, whose types are in `model.py`. `attributes.py` checks values against them,
-and `codec.py` converts between values and JSON bodies.
-"""

@@ -1,1 +1,0 @@
-"""Classic templates and policies. `tools/controllers/sdwan.py` generates `rules.json` and `resources.json`."""

@@ -1,0 +1,118 @@
+"""The durable state of a config in apply mode: what it owns, and what it has sent and not yet seen take effect.
+
+It is stored as one packed string in `status.journal`, and holds hashes and entry names but no values.
+"""
+
+import base64
+import hashlib
+
+import msgspec
+
+from gitops_ctl.api.cisco.network_controller_config_status import ChangeType, TaskPhase
+from gitops_ctl.kube.packed_field import pack_record, unpack_record
+from gitops_ctl.network_controllers.adapters.model import Key
+
+
+class OwnedEntry(msgspec.Struct, array_like=True, frozen=True, gc=False):
+    """An entry that the config has created, or to which it has sent write-only values.
+
+    Attributes:
+        instance: a hash of the controller's id. Another object under the same name is not this one.
+        is_created: the config created the object, so it may delete it.
+        fingerprint: of the write-only values that were last sent.
+    """
+
+    instance: str
+    is_created: bool
+    fingerprint: str = ""
+
+
+class OperationAttempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
+    """The journal's record of one operation.
+
+    It exists from just before the operation is sent until its effect has been read back, or while it is failing.
+
+    Attributes:
+        revision: of the intent that it was planned from. A failure holds back only that revision.
+        submitted_s: the Unix time at which it was sent.
+        ended_s: the Unix time at which it succeeded or failed.
+        is_visible: its effect can be read back. False if it changes only write-only values.
+        failures: the failures in a row for this entry and revision.
+        is_timed_out: it failed because no outcome was known within the task timeout.
+        is_final: it failed in a way that makes another try unsafe.
+        is_skipped: it failed before the controller started the work, so another try is safe for any kind.
+        part: if not empty, the only pointer that it changes.
+    """
+
+    kind: str
+    name: str
+    change: ChangeType
+    revision: str
+    submitted_s: float
+    ended_s: float = 0.0
+    phase: TaskPhase = "Unknown"
+    task_id: str = ""
+    fingerprint: str = ""
+    is_visible: bool = True
+    failures: int = 0
+    is_timed_out: bool = False
+    is_final: bool = False
+    message: str = ""
+    is_skipped: bool = False
+    part: str = ""
+
+    @property
+    def key(self) -> Key:
+        return Key(self.kind, self.name)
+
+    @property
+    def is_running(self) -> bool:
+        return self.phase in ("Accepted", "Running")
+
+    def fail(self, message: str, now_s: float) -> "OperationAttempt":
+        return msgspec.structs.replace(self, phase="Failed", message=message, ended_s=now_s, failures=self.failures + 1)
+
+
+class Journal(msgspec.Struct):
+    """The entries that a config owns and the operations that it has sent, both keyed by `build_entry_id`.
+
+    Attributes:
+        held_revision: the revision whose updates wait after an upgrade; empty if none do, None if that is undecided.
+        held_kinds_revision: the same for every write of a kind that an earlier release did not apply.
+        outdated: the entries to write again, because something that they follow was updated.
+        request: the hash of the last request for a reconcile that has released holds and failed pushes.
+        first_pushes: the ended attempts that took a change to its first device, while other devices still lack it.
+    """
+
+    owned: dict[str, OwnedEntry] = {}
+    attempts: dict[str, OperationAttempt] = {}
+    held_revision: str | None = None
+    held_kinds_revision: str | None = None
+    outdated: frozenset[str] = frozenset()
+    request: str = ""
+    first_pushes: tuple[OperationAttempt, ...] = ()
+
+
+def build_entry_id(key: Key) -> str:
+    """Return an entry's key in the journal, `kind:hash`. Hashing the name keeps the journal small."""
+    return f"{key.kind}:{hash_text(key.name, 9)}"
+
+
+def get_entry_kind(entry_id: str) -> str:
+    """Return the kind in an entry id."""
+    return entry_id.rpartition(":")[0]
+
+
+def hash_text(text: str, size: int = 3) -> str:
+    """Return the base64 text of a BLAKE2b hash of `size` bytes."""
+    return base64.b64encode(hashlib.blake2b(text.encode(), digest_size=size).digest()).decode()
+
+
+def encode_journal(journal: Journal) -> str:
+    """Return the journal as the packed string for `status.journal`; an empty journal gives an empty string."""
+    return pack_record(journal) if journal != Journal() else ""
+
+
+def decode_journal(text: str) -> Journal | None:
+    """Decode `status.journal`. Empty text is an empty journal. Return None if it is damaged or from a newer version."""
+    return unpack_record(text, Journal) if text else Journal()

@@ -1,0 +1,312 @@
+"""Finds the differences between a document and a controller, and those that can be applied now."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import reduce
+from operator import getitem
+from typing import Any, Final
+
+from msgspec import structs
+
+from gitops_ctl.core.backoff import compute_backoff_s
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.documents.pointer import format_pointer, parse_pointer
+from gitops_ctl.network_controllers.adapters.model import Entry, Key, Observed, ObserveScope
+from gitops_ctl.network_controllers.worker.plan.diff import find_write_only, list_changed_leaves
+from gitops_ctl.network_controllers.worker.plan.first_push import hold_for_first_pushes
+from gitops_ctl.network_controllers.worker.plan.journal import (
+    Journal,
+    OperationAttempt,
+    build_entry_id,
+    get_entry_kind,
+    hash_text,
+)
+from gitops_ctl.network_controllers.worker.plan.model import (
+    ControllerPlan,
+    DesiredState,
+    Difference,
+    PlanPolicy,
+    ReconcileProgress,
+)
+from gitops_ctl.network_controllers.worker.plan.serial import find_serial_obstacles
+from gitops_ctl.network_controllers.worker.plan.settle import is_unreadable_push, settle_attempts
+from gitops_ctl.network_controllers.worker.plan.upgrade_hold import apply_upgrade_hold, end_upgrade_hold, is_kind_held
+
+RETRY_S: Final = (60.0, 3600.0)
+"""The first and the longest pause before a failed operation is sent again."""
+
+
+def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> ObserveScope:
+    """Return which kinds and entries must be read from the controller before `compute_plan`.
+
+    If the config has written something that it no longer declares and must prune or confirm, all deletable kinds are
+    read completely.
+    """
+    undeclared = {item.kind for item in journal.attempts.values() if item.key not in desired.entries}
+    if policy.prunes and journal.owned:
+        undeclared.update(map(get_entry_kind, journal.owned.keys() - desired.entry_ids))
+    kinds = {*desired.counts, *desired.needed_kinds, *undeclared}
+    if undeclared:
+        kinds.update(name for name, kind in policy.kinds.items() if "Delete" in kind.changes)
+    written = {*journal.owned, *journal.attempts} if undeclared else set()
+    return ObserveScope(
+        frozenset(kinds & policy.kinds.keys()),
+        desired.entries,
+        is_complete=bool(undeclared),
+        owned_kinds=frozenset(map(get_entry_kind, written)),
+        is_owned=lambda key: build_entry_id(key) in written,
+    )
+
+
+def compute_plan(
+    desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy, now_s: float
+) -> ControllerPlan:
+    """Compare the desired state with an observation. Return the differences, the ready ones and the new journal."""
+    desired = _fingerprint_hidden_values(desired, observed)
+    planner = _Planner(desired, observed, settle_attempts(journal, desired, observed, policy, now_s), policy)
+    writes = {difference.key: difference for difference in planner.find_writes()}
+    deletes = planner.find_deletes()
+    planner.drop_stale_failures({**writes, **deletes})
+    planner.find_write_obstacles(writes)
+    planner.find_delete_obstacles(deletes)
+    settled = apply_upgrade_hold(planner.journal, writes.values(), policy, desired.revision)
+    journal = hold_for_first_pushes(journal, settled, writes, desired)
+    differences = [item for item in (*writes.values(), *deletes.values()) if item.section in policy.owned]
+    for difference, obstacle in find_serial_obstacles(differences, journal, policy):
+        difference.obstacle = difference.obstacle or obstacle
+    attempts = {attempt.key: attempt for attempt in journal.attempts.values()}
+    ready = []
+    for difference in differences:
+        attempt = attempts.get(difference.key)
+        if not difference.obstacle and (attempt is None or compute_retry_time_s(attempt, policy) <= now_s):
+            ready.append(difference)
+    ready.sort(key=lambda difference: difference.key in attempts)
+    ready = _limit_device_updates(differences, ready, observed, attempts, policy)
+    # Deletes go first, so that a name or an address range can move from one entry to another.
+    ready = [difference for difference in ready if difference.change == "Delete"] or ready
+    return ControllerPlan(observed, differences, ready, journal, desired.fingerprints)
+
+
+def _limit_device_updates(
+    differences: Sequence[Difference],
+    ready: Sequence[Difference],
+    observed: Mapping[Key, Observed],
+    attempts: Mapping[Key, OperationAttempt],
+    policy: PlanPolicy,
+) -> list[Difference]:
+    """Return `ready` with at most one of its updates that are pushed to devices.
+
+    None of them is kept while an earlier one is unfinished, which also sets their `obstacle`, or while objects that
+    they may name are still to be added.
+    """
+    updates = {item.key: item for item in differences if item.change == "Update" and observed[item.key].is_on_devices}
+    others = [item for item in ready if item.key not in updates]
+    unfinished = [key for key, attempt in attempts.items() if key in observed and observed[key].is_on_devices]
+    if unfinished := [key for key in unfinished if not attempts[key].is_skipped and attempts[key].change == "Update"]:
+        for key, item in updates.items():
+            item.obstacle = item.obstacle or ("" if key in unfinished else f"waits for {unfinished[0]}")
+        return others
+    if any(item.change == "Add" and item.key not in attempts for item in others):
+        return others
+    order = list(policy.kinds)
+    return others + sorted((item for item in ready if item.key in updates), key=lambda d: order.index(d.key.kind))[:1]
+
+
+def _fingerprint_hidden_values(desired: DesiredState, observed: Mapping[Key, Observed]) -> DesiredState:
+    """Return `desired` with the values that the controller hides included in its fingerprints.
+
+    Such a value is then sent again when the document changes it.
+    """
+    extended = {}
+    for key, current in observed.items():
+        if current.hidden:
+            values: Any = desired.hashed_values.get(key, desired.entries[key].values)
+            hidden = {
+                desired.entries[key].locate(format_pointer(path)): reduce(getitem, path, values)
+                for path in current.hidden
+            }
+            extended[key] = hash_text(digest([desired.fingerprints.get(key, ""), hidden]), 6)
+    return replace(desired, fingerprints={**desired.fingerprints, **extended}) if extended else desired
+
+
+def _locate(entry: Entry, pointers: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(map(entry.locate, pointers))) if entry.origins else pointers
+
+
+def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
+    """Return the journal without the failed attempts of kinds that are never retried by themselves, such as pushes.
+
+    They can then be sent again. Final failures, such as a rejection by a device, are kept. A person must ask for this.
+    """
+    pushes = {name for name, kind in policy.kinds.items() if not kind.is_retried}
+    attempts = {
+        entry_id: attempt
+        for entry_id, attempt in journal.attempts.items()
+        if attempt.kind not in pushes or attempt.phase != "Failed" or attempt.is_final
+    }
+    return structs.replace(journal, attempts=attempts)
+
+
+def handle_reconcile_request(journal: Journal, request: str, policy: PlanPolicy) -> Journal:
+    """Return the journal after a person's request to reconcile, which ends upgrade holds and retries failed pushes.
+
+    Each request counts only once, because status still shows it as unanswered after a crash.
+    """
+    if journal.request == (used := hash_text(request, 6)):
+        return journal
+    return structs.replace(forget_failed_pushes(end_upgrade_hold(journal), policy), request=used)
+
+
+def compute_retry_time_s(attempt: OperationAttempt, policy: PlanPolicy) -> float:
+    """Return the Unix time from which a failed operation may be sent again, with exponential backoff.
+
+    Return infinity if the attempt has not failed, or must not be retried automatically.
+    """
+    if (
+        attempt.phase != "Failed"
+        or attempt.is_final
+        or not (attempt.is_skipped or policy.kinds[attempt.kind].is_retried)
+    ):
+        return float("inf")
+    first_s, longest_s = RETRY_S
+    return attempt.ended_s + compute_backoff_s(attempt.failures, first_s=first_s, cap_s=longest_s)
+
+
+def compute_next_check_s(progress: ReconcileProgress, now_s: float) -> float:
+    """Return the seconds until an unfinished apply should continue; infinite if there is none."""
+    if progress.plan is None or not progress.policy.applies:
+        return float("inf")
+    first_s = RETRY_S[0]
+    delays = [first_s if progress.plan.ready else float("inf")]
+    for attempt in progress.journal.attempts.values():
+        if attempt.phase == "Failed":
+            delays.append(max(first_s, compute_retry_time_s(attempt, progress.policy) - now_s))
+        else:
+            delays.append(min(first_s, max(1.0, (now_s - attempt.submitted_s) / 2)))
+    return min(delays)
+
+
+class _Planner:
+    """The steps of `compute_plan`. They modify `journal`, which is a copy."""
+
+    def __init__(
+        self, desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy
+    ) -> None:
+        self.journal = journal
+        self._desired = desired
+        self._observed = observed
+        self._policy = policy
+        self._leftovers: set[Key] = set()
+
+    def find_writes(self) -> Iterator[Difference]:
+        kinds, fingerprints = self._policy.kinds, self._desired.fingerprints
+        for key, entry in self._desired.entries.items():
+            kind, current = kinds[key.kind], self._observed.get(key)
+            if current is None:
+                yield Difference(key, kind.section, "Add")
+                continue
+            paths = _locate(entry, list_changed_leaves(kind, entry.values, current.values))
+            write_only: tuple[str, ...] = ()
+            if key in fingerprints and "Update" in kind.changes:
+                hidden = map(format_pointer, current.hidden)
+                write_only = _locate(entry, (*dict(find_write_only(kind, entry.values)), *hidden))
+            if paths or (write_only and self._has_unsent_values(key, current)):
+                yield Difference(key, kind.section, "Update", paths or write_only, bool(paths), write_only=write_only)
+            elif kind.follows_needs and build_entry_id(key) in self.journal.outdated:
+                yield Difference(key, kind.section, "Update", is_visible=False, write_only=write_only)
+
+    def _has_unsent_values(self, key: Key, current: Observed) -> bool:
+        owned, kind = self.journal.owned.get(build_entry_id(key)), self._policy.kinds[key.kind]
+        if owned is None or owned.instance != hash_text(current.id):
+            # The journal does not know the write-only values. A report cannot call that drift, but an apply sends them.
+            is_applied = self._policy.applies and not is_kind_held(self.journal, kind, self._desired.revision)
+            # A push changes a device whatever it had before, so a report must announce it.
+            return kind.is_staged or (is_applied and kind.section in self._policy.writable)
+        if owned.fingerprint and self._desired.entries[key].is_sent_once:
+            return False
+        return owned.fingerprint != self._desired.fingerprints[key]
+
+    def find_deletes(self) -> dict[Key, Difference]:
+        """Return a Delete for each object that the config created and no longer declares, if it prunes.
+
+        Other undeclared entries are dropped from the journal's owned entries.
+        """
+        undeclared = self.journal.owned.keys() - self._desired.entry_ids if self.journal.owned else set()
+        deletes: dict[Key, Difference] = {}
+        for key, current in self._observed.items() if undeclared and self._policy.prunes else ():
+            entry_id, kind = build_entry_id(key), self._policy.kinds.get(key.kind)
+            if entry_id not in undeclared or kind is None or kind.section not in self._policy.managed:
+                continue
+            owned = self.journal.owned[entry_id]
+            if owned.is_created and owned.instance == hash_text(current.id):
+                if "Delete" in kind.changes:
+                    deletes[key] = Difference(key, kind.section, "Delete")
+                else:
+                    self._leftovers.add(key)
+        kept = map(build_entry_id, (*deletes, *self._leftovers) if deletes else ())
+        for entry_id in undeclared.difference(kept):
+            del self.journal.owned[entry_id]
+        return deletes
+
+    def drop_stale_failures(self, differences: Mapping[Key, Difference]) -> None:
+        for entry_id, attempt in list(self.journal.attempts.items()):
+            difference = differences.get(attempt.key)
+            # The controller may keep its record of a push that failed on the device. That must not clear the failure.
+            kind = self._policy.kinds[attempt.kind]
+            has_run = kind.is_staged and not (attempt.is_skipped or attempt.is_timed_out)
+            has_run |= (
+                kind.keeps_failure and not attempt.is_skipped and (attempt.is_final or attempt.change == "Update")
+            )
+            is_resolved = not has_run and (difference is None or difference.change != attempt.change)
+            is_in_doubt = attempt.is_timed_out and is_unreadable_push(attempt, self._desired, self._policy)
+            is_outdated = attempt.revision != self._desired.revision and not is_in_doubt
+            if attempt.phase == "Failed" and (is_resolved or is_outdated):
+                del self.journal.attempts[entry_id]
+
+    def find_write_obstacles(self, writes: Mapping[Key, Difference]) -> None:
+        """Set `obstacle` on each write that cannot be sent yet.
+
+        An entry waits for everything that it needs, also through entries that are in sync.
+        """
+        causes = {attempt.key: f"waits for {attempt.key}" for attempt in self.journal.attempts.values()}
+        for key, entry in self._desired.entries.items() if writes else ():
+            cause = ""
+            for need in entry.needs:
+                if need in causes or need not in self._observed:
+                    cause = causes.get(need) or f"needs {need}, which is not declared and does not exist"
+                    break
+            difference = writes.get(key)
+            if difference is not None:
+                difference.obstacle = self._find_own_obstacle(entry, difference) or cause
+            if cause or entry.hold or difference is not None:
+                causes[key] = cause or f"waits for {key}"
+
+    def _find_own_obstacle(self, entry: Entry, difference: Difference) -> str:
+        kind = self._policy.kinds[entry.key.kind]
+        if difference.change not in kind.changes or kind.section not in self._policy.writable:
+            return "the adapter reports this difference but cannot apply it"
+        if fixed := kind.immutable.intersection(parse_pointer(path)[0] for path in difference.paths):
+            return f"the controller cannot change {', '.join(sorted(fixed))} of an existing {kind.name}"
+        return entry.hold
+
+    def find_delete_obstacles(self, deletes: Mapping[Key, Difference]) -> None:
+        """Set `obstacle` on each delete that cannot be sent yet.
+
+        A controller may delete what is inside an object, so nothing may still need it.
+        """
+        if not deletes:
+            return
+        users = {need: key for key, entry in self._desired.entries.items() for need in entry.needs}
+        for key, current in self._observed.items():
+            if key not in self._leftovers:
+                users.update(dict.fromkeys(current.needs, key))
+        for key, difference in deletes.items():
+            if difference.section not in self._policy.writable:
+                difference.obstacle = "the adapter reports this difference but cannot apply it"
+            elif difference.section in self._desired.unsupported:
+                # A misspelled list looks like an empty one.
+                difference.obstacle = "nothing is deleted while the section has unsupported keys"
+            elif (other := self._policy.kinds[key.kind].placed_by) in self._desired.unsupported:
+                difference.obstacle = f"it is not deleted while the section {other} has unsupported keys"
+            elif key in users:
+                difference.obstacle = f"is still used by {users[key]}"

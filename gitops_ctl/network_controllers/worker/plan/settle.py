@@ -1,0 +1,134 @@
+"""Decides from an observation of the controller what became of the operations in the journal.
+
+An operation that got no reply is never presumed lost. It stays in the journal, and so is not sent again, until its
+effect is seen or the task timeout has passed.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Final
+
+from msgspec.structs import replace
+
+from gitops_ctl.network_controllers.adapters.model import Key, Observed
+from gitops_ctl.network_controllers.worker.plan.diff import list_changed_leaves
+from gitops_ctl.network_controllers.worker.plan.journal import (
+    Journal,
+    OperationAttempt,
+    OwnedEntry,
+    build_entry_id,
+    hash_text,
+)
+from gitops_ctl.network_controllers.worker.plan.model import DesiredState, PlanPolicy
+
+READ_BACK_S: Final = 60.0
+"""How long a controller may take to show an update that it has confirmed."""
+
+
+def settle_attempts(
+    journal: Journal, desired: DesiredState, observed: Mapping[Key, Observed], policy: PlanPolicy, now_s: float
+) -> Journal:
+    """Return a new journal without the attempts that have taken effect, and with the overdue ones marked as failed.
+
+    What the finished ones created is recorded as owned, and the entries that follow an updated one as outdated.
+    """
+    settled = replace(journal, owned=dict(journal.owned), attempts={})
+    for entry_id, attempt in journal.attempts.items():
+        if attempt.kind not in policy.kinds:
+            continue
+        current = observed.get(attempt.key)
+        entry = desired.entries.get(attempt.key)
+        kind = policy.kinds[attempt.kind]
+        changed = list_changed_leaves(kind, entry.values, current.values) if entry and current else ()
+        is_equal = current is not None and not (attempt.part in changed if attempt.part else changed)
+        # A controller may show an edit that it has not pushed, so only a receipt tells that devices have it.
+        is_equal &= not (current and current.is_on_devices and attempt.phase == "Unknown")
+        if (owned := settled.owned.get(entry_id)) and owned.fingerprint:
+            # Until the write is confirmed, the controller may have the old or the new values.
+            settled.owned[entry_id] = replace(owned, fingerprint="")
+        if not _has_taken_effect(attempt, exists=current is not None, is_equal=is_equal):
+            if remaining := _check_deadline(attempt, desired, policy, now_s):
+                settled.attempts[entry_id] = remaining
+        elif attempt.phase == "Succeeded" or (is_equal and attempt.revision == desired.revision):
+            # Without a receipt, only the very values that were sent show that the change is ours.
+            # Which of them the controller hides may be known only now.
+            is_current = attempt.revision == desired.revision
+            sent = desired.fingerprints.get(attempt.key, attempt.fingerprint) if is_current else attempt.fingerprint
+            _record_effect(settled, entry_id, replace(attempt, fingerprint=sent), current)
+    _mark_deployments_owned(settled, policy)
+    if outdated := settled.outdated.union(_find_outdated(journal.attempts.values(), desired, policy)):
+        settled.outdated = outdated & desired.entry_ids
+    return settled
+
+
+def is_unreadable_push(attempt: OperationAttempt, desired: DesiredState, policy: PlanPolicy) -> bool:
+    """Return True if an attempt is not retried automatically, cannot be read back, and still has the declared values.
+
+    If its outcome is lost, the device may have it. A change of other entries is no request to send it again.
+    """
+    is_unchanged = attempt.fingerprint == desired.fingerprints.get(attempt.key)
+    return is_unchanged and not attempt.is_visible and not policy.kinds[attempt.kind].is_retried
+
+
+def _find_outdated(attempts: Iterable[OperationAttempt], desired: DesiredState, policy: PlanPolicy) -> Iterator[str]:
+    """Yield the id of each entry that must be written again because something that it needs may have been updated."""
+    followers = {name for name, kind in policy.kinds.items() if kind.follows_needs}
+    changed = {item.key for item in attempts if item.change == "Update" and not item.is_skipped}
+    changed = {key for key in changed if key.kind not in followers}
+    for key, entry in desired.entries.items() if changed and followers else ():
+        if changed.isdisjoint(entry.needs):
+            continue
+        if key.kind in followers:
+            yield build_entry_id(key)
+        else:
+            changed.add(key)
+
+
+def _mark_deployments_owned(journal: Journal, policy: PlanPolicy) -> None:
+    """Mark the deployment of each owned entry as owned too, so that a removal reaches the devices.
+
+    It does not matter who deployed the entry.
+    """
+    kinds = {kind.name: kind.deployed_by for kind in policy.kinds.values() if kind.deployed_by}
+    for entry_id, owned in list(journal.owned.items()) if kinds else ():
+        kind, _, name_hash = entry_id.rpartition(":")
+        if kind in kinds:
+            journal.owned[f"{kinds[kind]}:{name_hash}"] = owned
+
+
+def _has_taken_effect(attempt: OperationAttempt, *, exists: bool, is_equal: bool) -> bool:
+    if attempt.phase not in ("Succeeded", "Unknown"):
+        return False
+    if attempt.change == "Update":
+        return is_equal and (attempt.is_visible or attempt.phase == "Succeeded")
+    return exists == (attempt.change == "Add")
+
+
+def _record_effect(journal: Journal, entry_id: str, attempt: OperationAttempt, current: Observed | None) -> None:
+    before = journal.owned.pop(entry_id, None)
+    journal.outdated -= {entry_id}
+    if current is not None:
+        instance = hash_text(current.id)
+        is_created = attempt.change == "Add" or bool(before and before.is_created and before.instance == instance)
+        if is_created or attempt.fingerprint:
+            journal.owned[entry_id] = OwnedEntry(instance, is_created, attempt.fingerprint)
+
+
+def _check_deadline(
+    attempt: OperationAttempt, desired: DesiredState, policy: PlanPolicy, now_s: float
+) -> OperationAttempt | None:
+    age_s = now_s - (attempt.ended_s or attempt.submitted_s)
+    is_overdue = age_s >= policy.task_timeout_s
+    if attempt.is_running:
+        # The controller says that it is still working, so only a change of the intent gives up on the task.
+        if not is_overdue or attempt.revision == desired.revision:
+            return attempt
+        if not is_unreadable_push(attempt, desired, policy):
+            return None
+    if is_overdue and (attempt.phase == "Unknown" or attempt.is_running):
+        failed = attempt.fail("neither a result nor an effect was seen within spec.taskTimeout", now_s)
+        return replace(failed, is_timed_out=True)
+    if attempt.phase == "Succeeded" and (is_overdue or (attempt.change == "Update" and age_s >= READ_BACK_S)):
+        # The controller may have stored the object under another name, and each further Add would create one more.
+        failed = attempt.fail("the controller accepted the change, but does not show it", now_s)
+        return replace(failed, is_final=attempt.change == "Add")
+    return attempt

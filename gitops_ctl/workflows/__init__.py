@@ -1,0 +1,8 @@
+"""The work of the commands that span several domains. Options, prompts and printing stay in `cli` (ADR 79).
+
+- `backup`, `bootstrap`, `cni_import`, `doctor`, `follow`, `forge`, `onboarding`, `pause` and `upgrade` do the work of
+  the commands with those names.
+- `status` summarizes the objects of all domains, also for the web view.
+- `changes` builds the commits of `commit` and `device`, and `logins` changes the password of a device.
+- `checkout` reads and checks a user's checkout, and `projects` resolves Network as Code for all domains.
+"""

@@ -1,0 +1,65 @@
+"""Say which write each consent of a change permits, and how to give a needed consent together with the change."""
+
+import shlex
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.next_plan import predict_plan
+from gitops_ctl.workflows.changes.waits import CONSENT_ANNOTATIONS
+
+_RISKS: Final = {
+    CONSENT_ANNOTATIONS["ManagementChange"]: "changes a login, or management access without a rollback",
+    CONSENT_ANNOTATIONS["MassRemoval"]: "removes much of the configuration",
+    ANNOTATION_ALLOW_HALTED_CHANGE: "was halted, or held after a restore",
+}
+
+
+def apply_consents(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> tuple[PlannedWrite, list[WriteObstacle]]:
+    """Return the write with a note for each consent that the change gives, and the obstacles that remain."""
+    before = write.old.settings if write.old else {}
+    given = {name: value for name, value in write.new.settings.items() if name in _RISKS and value != before.get(name)}
+    if not given or not write.config:
+        return write, list(obstacles)
+
+    diff = write.diff
+    predicted = predict_plan(write.config, write.new)
+    for annotation, digest in given.items():
+        consent = f"the consent {_get_command(annotation)}"
+        if predicted and digest == predicted.digest:
+            note = f"{consent} is for exactly the write listed here, which {_RISKS[annotation]}"
+            obstacles = [item for item in obstacles if CONSENT_ANNOTATIONS.get(item.reason) != annotation]
+            if not diff.changes:  # they are in an earlier commit of the branch
+                diff = replace(diff, pending=predicted.diff)
+        elif digest in _list_waiting_digests(write):
+            note = f"{consent} is for the write that is waiting, which {_RISKS[annotation]}"
+        else:
+            note = f"{consent} matches neither a write that is waiting nor the one that this change is expected to make"
+        diff = replace(diff, notes=(*diff.notes, note))
+    return replace(write, diff=diff), list(obstacles)
+
+
+def list_consent_commands(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> Iterator[str]:
+    """Yield the command for each consent among the obstacles, if the plan is known beforehand."""
+    needed = [CONSENT_ANNOTATIONS[item.reason] for item in obstacles if item.reason in CONSENT_ANNOTATIONS]
+    if needed and (predicted := predict_plan(write.config, write.new)):
+        for annotation in needed:
+            arguments = (_get_command(annotation), predicted.digest, write.new.file, "--name", write.new.name)
+            yield f"gitops-ctl consent {shlex.join(arguments)}"
+
+
+def _get_command(annotation: str) -> str:
+    return annotation.rpartition("/allow-")[2]
+
+
+def _list_waiting_digests(write: PlannedWrite) -> list[str]:
+    """Return the digests of the device's plan and halt. Other data ends both."""
+    if read_device_spec(write.config).content_digest != write.new.content_digest:
+        return []
+    live = LiveConfig(write.config)
+    halt = live.last_grant.halt
+    return [live.plan.digest, halt.digest] if halt else [live.plan.digest]

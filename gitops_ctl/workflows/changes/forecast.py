@@ -1,0 +1,379 @@
+"""Forecast what a commit will do: its change on each device, what each write will wait for, and the waves of writes.
+
+The forecast combines the unsigned commit (the draft) with a `ClusterView`. If the cluster could not be read, it has
+only what Git shows.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass, fields, replace
+from typing import Final
+
+from gitops_ctl.api.cisco.config_kinds import parse_config
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
+from gitops_ctl.api.view import view_as
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_str_map
+from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.devices.access.operational.compare import LINK_SETTLE_S
+from gitops_ctl.devices.config.driver import load_driver
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
+from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
+from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
+from gitops_ctl.devices.config.explain.partial_entries import judge_partial_entries
+from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
+from gitops_ctl.devices.config.model import GrantReason, read_hostname
+from gitops_ctl.devices.config.plan.pace import read_devices_at_once
+from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.changes.consents import apply_consents, list_consent_commands
+from gitops_ctl.workflows.changes.groups import list_group_members, list_group_obstacles
+from gitops_ctl.workflows.changes.waits import (
+    CONSENT_ANNOTATIONS,
+    find_closed_windows,
+    find_drafted,
+    ignores_window,
+    list_status_waits,
+    load_changed_syncs,
+)
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+
+_OPT_IN_NOTE: Final = (
+    "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "
+    "has to be undone at its console"
+)
+_WRITE_S: Final = 5
+"""The seconds that one write takes, with its second login and its save."""
+
+
+@dataclass(frozen=True, slots=True)
+class WaveForecast:
+    """Which devices a commit will write, in which waves, and about how many seconds all of them take.
+
+    Attributes:
+        changes: of the devices that will be written.
+        blocked: by device, the reason why it will probably not be written.
+        closed: by device, when the closed window opens. These devices are in `changes` only if no other is.
+        fleet: None if there are no waves to show.
+    """
+
+    changes: Sequence[PendingChange]
+    blocked: Mapping[NamespacedName, str]
+    closed: Mapping[NamespacedName, str]
+    fleet: PacedFleet | None = None
+    waves: Sequence[Sequence[NamespacedName]] = ()
+    total_s: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class _BlockedDiff(DeviceDiff):
+    """The diff of a write that has obstacles. It keeps them, because finding one renders the configuration."""
+
+    _: KW_ONLY
+    write: PlannedWrite
+    obstacles: Sequence[WriteObstacle]
+
+    @property
+    def reason(self) -> str:
+        reason = self.obstacles[0].reason
+        return GrantReason.CONSENT_REQUIRED if reason in CONSENT_ANNOTATIONS else reason
+
+
+def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeclaredSpec]:
+    """Return the changed device configurations with `driftPolicy: revert`, which are written to their devices.
+
+    `namespace` is used in the key of those that name none.
+    """
+    return {
+        NamespacedName(spec.namespace or namespace, spec.name): spec
+        for spec in changed.after
+        if spec.settings["driftPolicy"] == "revert"
+    }
+
+
+def list_replaced(changed: ChangedSpecs, namespace: str) -> set[NamespacedName]:
+    """Return the keys of existing configurations whose `replacement` setting changes, as when hardware is swapped.
+
+    `namespace` is used in the key of those that name none.
+    """
+    before = {spec.id: spec.settings.get("replacement") for spec in changed.before}
+    return {
+        NamespacedName(spec.namespace or namespace, spec.name)
+        for spec in changed.after
+        if spec.id in before and spec.settings.get("replacement") != before[spec.id]
+    }
+
+
+def build_diffs(
+    store: ObjectStore, changed: ChangedSpecs, view: ClusterView, namespace: str, updates: Sequence[DirectoryUpdate]
+) -> list[DeviceDiff]:
+    """Return the diff of each device configuration that a commit changes.
+
+    That of an enforced device also has the drift that the write will repair, and notes on what will keep it from being
+    written. `namespace` is for documents that name none. The files in `updates` count as already validated.
+    """
+    validated = {path for update in updates for path in update.plan.changed}
+    enforced, before = list_enforced(changed, namespace), {spec.id: spec for spec in changed.before}
+    devices, replaced = _load_changed_devices(store, changed, namespace), list_replaced(changed, namespace)
+    diffs = []
+    for diff in compare_fleets(changed.before, changed.after, valid_files=validated, with_trees=False):
+        key = NamespacedName(diff.namespace or namespace, diff.name)
+        if (spec := enforced.get(key)) is None:
+            diffs.append(diff)
+            continue
+        is_unknown = view.error or key in replaced
+        shown = diff if is_unknown else add_comparison(diff, view.configs.get(key), now=SystemClock().wall())
+        device = devices.get(NamespacedName(key.namespace, spec.device)) or view.devices.get(key, EMPTY)
+        write = PlannedWrite(before.get(spec.id), spec, shown, view.configs.get(key, EMPTY), device)
+        # A replacement brings its consent along.
+        obstacles = [
+            item for item in forecast_obstacles(write) if key not in replaced or item.reason != "ManagementChange"
+        ]
+        obstacles += _list_outside_obstacles(key, write, view)
+        obstacles += list_group_obstacles(store, changed, spec)
+        write, incomplete = judge_partial_entries(write)
+        write, obstacles = apply_consents(write, obstacles)
+        diffs.append(_add_obstacles(write, (*obstacles, *incomplete)))
+    return diffs
+
+
+def _add_obstacles(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> DeviceDiff:
+    """Return the diff of a write with a note for each obstacle."""
+    notes = (*write.diff.notes, *(obstacle.message for obstacle in obstacles))
+    diff = replace(write.diff, notes=tuple(_complete_notes(write, notes)))
+    if not obstacles:
+        return diff
+
+    values = {item.name: getattr(diff, item.name) for item in fields(diff)}
+    return _BlockedDiff(**values, write=write, obstacles=obstacles)
+
+
+def list_early_consents(diffs: Sequence[DeviceDiff]) -> Iterator[str]:
+    """Yield the command for each needed consent that can be given before the controller has the change."""
+    for diff in diffs:
+        if isinstance(diff, _BlockedDiff):
+            yield from list_consent_commands(diff.write, diff.obstacles)
+
+
+def list_secret_keys(namespace: str, spec: DeclaredSpec) -> list[tuple[NamespacedName, str]]:
+    """Return (Secret, key) for each secret value that a device configuration in `namespace` reads."""
+    pairs = (reference.partition("/") for reference in sorted(set(spec.secrets.values())))
+    return [(NamespacedName(namespace, name), key) for name, _, key in pairs]
+
+
+def _list_outside_obstacles(key: NamespacedName, write: PlannedWrite, view: ClusterView) -> Iterator[WriteObstacle]:
+    """Yield each cause outside the data that blocks a write: a hold, a missing secret value, or a missing device."""
+    if hold := view.holds.get(NamespacedName(key.namespace, write.new.device)):
+        yield WriteObstacle(hold.reason, f"nothing will be written ({hold.reason}): {hold.message}")
+
+    for secret, name in list_secret_keys(key.namespace, write.new):
+        if secret in view.secret_keys and name not in view.secret_keys[secret]:
+            command = f"gitops-ctl secret {name} --secret {secret.name} -n {secret.namespace}"
+            message = f"nothing will be written until {name} has a value; after this commit, run `{command}`"
+            yield WriteObstacle(ConfigReason.SECRET_MISSING, message)
+
+    if not view.error and not write.device:
+        message = "nothing will be written (DeviceNotFound): add the device with `gitops-ctl onboard`"
+        yield WriteObstacle(ConfigReason.DEVICE_NOT_FOUND, message)
+
+
+def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
+    """Yield the notes of a planned write, plus one if it will be saved to the startup configuration.
+
+    A note that `allowUnconfirmedWrites` is missing gets the option that sets it. That note comes from the last status,
+    so it is dropped if the device now has the setting.
+    """
+    for note in notes:
+        if REASON_OPT_IN_MISSING not in note:
+            yield note
+        elif not _is_opted_in(write.device):
+            yield f"{note}; the option `--allow-unconfirmed {write.new.device}` sets that"
+    old_cli = write.old.cli if write.old else {}
+    is_written = write.diff.changes or any(old_cli.get(name) != text for name, text in write.new.cli.items())
+    is_saved = write.new.profile.dialect.has_startup and write.new.settings.get("writeStartup") != "false"
+    if is_written and is_saved and SAVE_NOTE not in notes:
+        yield SAVE_NOTE
+
+
+def _load_changed_devices(
+    store: ObjectStore, changed: ChangedSpecs, namespace: str, *, old: bool = False
+) -> dict[NamespacedName, JsonObject]:
+    return {
+        NamespacedName(document.id.namespace or namespace, document.id.name): document.tree
+        for file in changed.files
+        for document in load_devices(store, file.path, file.old if old else file.new)
+    }
+
+
+def list_opt_ins(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> list[NamespacedName]:
+    """Return the existing CiscoDevices in which the commit turns on `allowUnconfirmedWrites`."""
+    before, after = (_load_changed_devices(store, changed, namespace, old=old) for old in (True, False))
+    return [key for key in sorted(before) if _is_opted_in(after.get(key)) and not _is_opted_in(before[key])]
+
+
+def _is_opted_in(device: JsonObject | None) -> bool:
+    """Return True if a CiscoDevice allows writes that it cannot roll back."""
+    return bool(view_as(CiscoDevice, device).spec.allow_unconfirmed_writes)
+
+
+def add_released_writes(
+    diffs: Sequence[DeviceDiff], changed: ChangedSpecs, opt_ins: Sequence[NamespacedName], view: ClusterView
+) -> list[DeviceDiff]:
+    """Return the diffs together with the earlier writes that are still waiting, and that this commit may trigger.
+
+    Such a write is sent along with a new change of its device, or was waiting for a consent of this commit or for
+    `allowUnconfirmedWrites`. `opt_ins` are the devices in which the commit turns that on; each gets a warning note.
+    """
+    by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
+    consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
+    enforced = list_enforced(changed, "")
+    drifts = {key: view_as(IOSXEConfig, view.configs.get(key)).status.drift for key in enforced}
+    behind = [key for key, drift in drifts.items() if drift and drift.total]
+    for key in dict.fromkeys((*opt_ins, *(key for key in (*consents, *behind) if key in by_key))):
+        diff, live = by_key.get(key, DeviceDiff(*key, key.name)), view.configs.get(key, EMPTY)
+        notes = [_OPT_IN_NOTE] if key in opt_ins else []
+        is_enforced = view_as(IOSXEConfig, live).spec.drift_policy == "revert"
+        waiting = read_observation(parse_config(live)) if is_enforced else None
+        if waiting and waiting.changes:
+            notes.append("the write that is waiting on this device is listed here")
+            notes += [SAVE_NOTE] if SAVE_NOTE in waiting.notes and SAVE_NOTE not in diff.notes else []
+            diff = replace(diff, pending=waiting)
+        elif not live or (waiting and not waiting.is_empty):
+            notes.append("a write may be waiting for this; see `gitops-ctl nac diff --observed`")
+        by_key[key] = replace(diff, notes=(*diff.notes, *notes))
+    return [by_key[key] for key in sorted(by_key)]
+
+
+def forecast_waves(
+    store: ObjectStore,
+    changed: ChangedSpecs,
+    enforced: Mapping[NamespacedName, DeclaredSpec],
+    diffs: Sequence[DeviceDiff],
+    view: ClusterView,
+) -> WaveForecast | None:
+    """Forecast which of a commit's enforced devices will be written, in which waves, and the total time.
+
+    Returns None if the cluster could not be read, or no device has anything to be written.
+    """
+    if view.error:
+        return None
+    devices = _load_changed_devices(store, changed, "")
+    syncs = load_changed_syncs(store, changed)
+    windows = find_closed_windows(view, syncs, SystemClock().wall())
+
+    changes = []
+    seconds = {}
+    blocked = {}
+    closed = {}
+    for key, write in _list_writes(changed, enforced, diffs, view, devices):
+        if (change := _build_change(key.namespace, write)) is None:
+            continue
+        changes.append(change)
+        seconds[change.device] = _estimate_write_s(change, write.new, write.config)
+        if reason := _find_wait(key, write, view, keeps_spec=key not in enforced or write.new.id in changed.kept):
+            blocked[change.device] = reason
+        if key in windows and not ignores_window(store, changed, write.new, write.config):
+            closed[change.device] = windows[key]
+    if not changes:
+        return None
+
+    forecast = _select_written(changes, blocked, closed)
+    if view.fleet is None or len(forecast.changes) <= 1:
+        return forecast
+    fleet = _apply_draft(view.fleet, syncs, devices)
+    waves = fleet.forecast(forecast.changes)
+    total_s = sum(max(seconds[device] for device in wave) for wave in waves)
+    return replace(forecast, fleet=fleet, waves=waves, total_s=total_s)
+
+
+def _list_writes(
+    changed: ChangedSpecs,
+    enforced: Mapping[NamespacedName, DeclaredSpec],
+    diffs: Sequence[DeviceDiff],
+    view: ClusterView,
+    devices: Mapping[NamespacedName, JsonObject],
+) -> Iterator[tuple[NamespacedName, PlannedWrite]]:
+    """Yield the write of each enforced configuration that the commit changes, or whose device it opts in."""
+    before = {spec.id: spec for spec in changed.before}
+    edited = {(spec.namespace, spec.name) for spec in (*changed.before, *changed.after)}
+    keys = {(spec.namespace, spec.name): key for key, spec in enforced.items()}
+    for diff in diffs:
+        name = NamespacedName(diff.namespace, diff.name)
+        key = keys.get(name, name)
+        live = view.configs.get(key, EMPTY)
+        if name in keys:
+            spec = enforced[key]
+            old = before.get(spec.id)
+        elif diff.pending and name not in edited:
+            spec = read_device_spec(live)
+            old = spec
+        else:
+            continue
+        device = find_drafted(devices, NamespacedName(key.namespace, spec.device)) or view.devices.get(key, EMPTY)
+        yield key, PlannedWrite(old, spec, diff, live, device)
+
+
+def _find_wait(key: NamespacedName, write: PlannedWrite, view: ClusterView, *, keeps_spec: bool) -> str:
+    """Return the first reason why a write will probably wait, apart from a window; empty if there is none."""
+    if isinstance(write.diff, _BlockedDiff):
+        return write.diff.reason
+    if obstacle := next(_list_outside_obstacles(key, write, view), None):
+        return obstacle.reason
+    return next(list_status_waits(write, keeps_spec=keeps_spec), "")
+
+
+def _select_written(
+    changes: Sequence[PendingChange], blocked: Mapping[NamespacedName, str], closed: Mapping[NamespacedName, str]
+) -> WaveForecast:
+    """Return a forecast with the changes that are written now or, if there are none, when the window opens."""
+    # The members of a group are written together, or not at all.
+    held_groups = {change.group for change in changes if change.group and change.device in blocked}
+    held = {change.device: GrantReason.GROUP_PENDING for change in changes if change.group in held_groups}
+    blocked = {**held, **blocked}
+
+    free = sorted((change for change in changes if change.device not in blocked), key=lambda change: change.device)
+    due = [change for change in free if change.device not in closed]
+    return WaveForecast(due or free, blocked, closed)
+
+
+def _build_change(namespace: str, write: PlannedWrite) -> PendingChange | None:
+    spec = write.new
+    has_cli = spec.cli != (write.old.cli if write.old else {})
+    changes = (*write.diff.changes, *(write.diff.pending.changes if write.diff.pending else ()))
+    if not changes and not has_cli:
+        return None
+    is_harmless = not has_cli and load_driver(spec.driver).assess_impact(changes).is_harmless
+    group = list_group_members(spec)
+    return PendingChange(NamespacedName(namespace, spec.device), is_harmless, read_hostname(spec.configuration), group)
+
+
+def _estimate_write_s(change: PendingChange, spec: DeclaredSpec, live: JsonObject) -> int:
+    """Return about how many seconds a write to a device takes, with the network check after it if there is one.
+
+    The check waits for the timers of the device's protocols. That time comes from `spec`, or else from the last check
+    in the status of `live`, or else is a default.
+    """
+    if change.is_harmless or spec.settings.get("checks.mode") not in ("undo", "undo-fleet"):
+        return _WRITE_S
+    declared = int(spec.settings.get("checks.settleSeconds", 0))
+    last_check = view_as(IOSXEConfig, live).status.network_check
+    return _WRITE_S + (declared or (last_check.settle_seconds if last_check else 0) or LINK_SETTLE_S)
+
+
+def _apply_draft(
+    fleet: PacedFleet, syncs: Mapping[NamespacedName, JsonObject], devices: Mapping[NamespacedName, JsonObject]
+) -> PacedFleet:
+    """Return the fleet with the `devicesAtOnce` and the labels of the Syncs and devices that the commit changes."""
+    if sync := find_drafted(syncs, fleet.sync):
+        fleet = replace(fleet, setting=read_devices_at_once(sync))
+
+    states = dict(fleet.devices)
+    for key, state in fleet.devices.items():
+        if device := find_drafted(devices, key):
+            states[key] = replace(state, labels=get_str_map(device, "metadata", "labels"))
+    return replace(fleet, devices=states)

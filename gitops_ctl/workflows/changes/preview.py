@@ -1,0 +1,97 @@
+"""Build the preview of a change. `commit` prints it for the author, and the pull request shows it to the reviewer."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import islice
+from typing import Final
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.changes.forecast import (
+    add_released_writes,
+    build_diffs,
+    forecast_waves,
+    list_early_consents,
+    list_enforced,
+    list_opt_ins,
+    list_replaced,
+)
+from gitops_ctl.workflows.changes.wave_text import describe_waves
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+
+_SHOWN_CONSENTS: Final = 20
+
+
+@dataclass(frozen=True, slots=True)
+class ChangePreview:
+    """What a change will do on the devices.
+
+    Attributes:
+        caveats: lines that say what is not written, or not known.
+        schedule: lines with the devices that wait, the waves of the others, and the commands for consents.
+    """
+
+    diffs: list[DeviceDiff]
+    caveats: list[str]
+    schedule: list[str]
+
+
+def list_wanted(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, str]:
+    """Return the configurations whose live state the preview needs, each with the name of its CiscoDevice."""
+    # A resolved IOSXEConfig has the name of its CiscoDevice.
+    opt_ins = {key: key.name for key in list_opt_ins(store, changed, namespace)}
+    return opt_ins | {key: spec.device for key, spec in list_enforced(changed, namespace).items()}
+
+
+def build_preview(
+    store: ObjectStore,
+    changed: ChangedSpecs,
+    view: ClusterView,
+    namespace: str,
+    updates: Sequence[DirectoryUpdate] = (),
+) -> ChangePreview:
+    """Return the preview. `namespace` is for documents that name none. The files in `updates` count as validated."""
+    replaced = list_replaced(changed, namespace)  # their live configuration is that of the old chassis
+    view = replace(view, configs={key: config for key, config in view.configs.items() if key not in replaced})
+
+    diffs = build_diffs(store, changed, view, namespace, updates)
+    diffs = add_released_writes(diffs, changed, list_opt_ins(store, changed, namespace), view)
+
+    waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view)
+    schedule = list(describe_waves(waves)) if waves else []
+    return ChangePreview(diffs, list(_list_caveats(changed, diffs, view)), [*schedule, *_describe_consents(diffs)])
+
+
+def list_unsafe_edits(changed: ChangedSpecs) -> Iterator[Diagnostic]:
+    """Yield an error for each edit that a driver knows to do harm, such as one that suspends a port channel's member."""
+    before = {spec.id: spec.configuration for spec in changed.before}
+    for spec in (spec for spec in changed.after if spec.id in before):
+        for error in spec.profile.dialect.check_edit(before[spec.id], spec.configuration):
+            yield Diagnostic(error.code, f"on {spec.device}, {error.message}", spec.file, hint=error.hint)
+
+
+def _list_caveats(changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> Iterator[str]:
+    policies = {(spec.namespace, spec.name): spec.settings["driftPolicy"] for spec in changed.after}
+    edited = [(diff.name, policies.get((diff.namespace, diff.name))) for diff in diffs if diff.changes]
+    if unwritten := [name for name, policy in edited if policy in ("report", "pause")]:
+        yield f"Not enforced, so nothing is written to {format_list(unwritten)}. To write it, add --enforce."
+    if view.error and "revert" in policies.values():
+        yield (
+            "Not known: whether the devices can roll back, need a consent or an opt-in, "
+            f"or have entries that the data lacks ({view.error})."
+        )
+
+
+def _describe_consents(diffs: Sequence[DeviceDiff]) -> Iterator[str]:
+    commands = list(islice(list_early_consents(diffs), _SHOWN_CONSENTS + 1))
+    if not commands:
+        return
+    yield "To consent beforehand, run this on the branch once it has the change, and commit again:"
+    yield from (f"  {command}" for command in commands[:_SHOWN_CONSENTS])
+    if len(commands) > _SHOWN_CONSENTS:
+        yield "  and more; the pull request lists the next ones once it has these"

@@ -1,0 +1,353 @@
+"""Poll the objects that a commit passes through, until it has reached its devices or stopped.
+
+The follower first asks each GitSource to fetch, and polls until it has accepted the commit. It then finds the Syncs and
+the configurations that the commit changes, asks those Syncs to apply, and polls them and the configurations.
+
+A status can be older than the commit, so a failure does not count at once. That of a GitSource or Sync counts when the
+object has handled our request ("fresh"), or when it is known to be about this commit. A device is not asked, because a
+request would repeat a failed write. Its blocked stage ("doubtful") counts once it has lasted a few seconds.
+"""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from functools import cache
+from statistics import median
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
+from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
+from gitops_ctl.devices.config.explain.progress import CommitStage, assess_secret_progress
+from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_change
+from gitops_ctl.devices.config.reasons import HARM_REASONS
+from gitops_ctl.documents.rules.windows import evaluate_windows
+from gitops_ctl.kube.reconcile_requests import make_request_token
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC, Resource
+from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.checkout.sources import list_checkout_sources
+from gitops_ctl.workflows.follow.scope import CommitScope, add_device_configs, assess_configs, build_scope, find_base
+from gitops_ctl.workflows.follow.steps import (
+    FollowedCommit,
+    FollowReason,
+    FollowStep,
+    assess_source,
+    assess_sync,
+    describe_device,
+    get_settle_s,
+    is_finished,
+    mark_window_waits,
+)
+from gitops_ctl.workflows.status.objects import list_visible_objects
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_POLL_S: Final = 0.5
+_QUIET_WAIT_S: Final = 15.0
+_PROGRESS_INTERVAL_S: Final = 10.0
+_MAX_SINGLE_READS: Final = 20
+_LONGEST_WAIT_S: Final = 1e9
+"""Stands in for a timeout that no date can express."""
+
+
+@dataclass(frozen=True, slots=True)
+class FollowRequest:
+    """What to follow: the changes from `base` to `commit`. An empty `base` stands for the commit's first parent."""
+
+    checkout: Checkout
+    commit: str
+    base: str = ""
+    namespace: str = ""
+    timeout_s: float = 600.0
+    follows_devices: bool = True
+
+
+class CommitFollower:
+    """Tracks one commit through its GitSources and Syncs to the devices, by polling the cluster.
+
+    `report` is called for each new stage of an object, and for a wait that lasts. `report_progress` gets a line for the
+    whole commit now and then. `warn` is told what the estimate of the time left cannot read.
+    """
+
+    def __init__(
+        self,
+        client: "KubeClient",
+        request: FollowRequest,
+        report: Callable[[FollowStep], None],
+        report_progress: Callable[[str], None],
+        warn: Callable[[str], None],
+    ) -> None:
+        self._warn = warn
+        self._report_progress, self._estimator = report_progress, ProgressEstimator(client.clock.boot_s())
+        self._configs: dict[NamespacedName, JsonObject] = {}
+        self._fleet: PacedFleet | None = None
+        self._is_fleet_read = False
+        self._client, self._request, self._report = client, request, report
+        self._store = request.checkout.store
+        self._commit = FollowedCommit(request.commit, self._is_ancestor)
+        self._compare_commits = cache(lambda old, new: is_ancestor(self._store, old, new))
+        self._list_later = cache(lambda tip: frozenset(list_commits_between(self._store, request.commit, tip)))
+        self._token = REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
+        self._deadline_s = client.clock.boot_s() + request.timeout_s
+        self._shown: dict[tuple[str, str, str], tuple[CommitStage, str]] = {}
+        self._seen: dict[tuple[str, str, str], tuple[tuple[CommitStage, str], float]] = {}
+        self._fetched: set[str] = set()
+        self._tokens: dict[str, str] = {}
+
+    async def follow(self) -> list[FollowStep]:
+        """Ask the GitSources and Syncs to reconcile, poll them and the devices, and return each object's last step.
+
+        It returns when nothing more can happen without a person, or at the timeout. Unless every source accepts the
+        commit, only the sources' steps are returned.
+
+        Raises:
+            NotFound: no GitSource reads this repository, or the checkout lacks history.
+        """
+        found = await list_checkout_sources(self._client, self._request.checkout, namespace=self._request.namespace)
+        if not found:
+            hint = "name the cluster with --kubeconfig or --context; a shallow clone needs `git fetch --unshallow`"
+            raise NotFound("no GitSource in the cluster reads this repository", hint=hint)
+        keys = [NamespacedName.from_object(source) for source in found]
+        for key in keys:
+            await self._request_reconcile(GIT_SOURCE, key)
+        sources = await self._poll(lambda: self._read_sources(keys), lambda _steps: False)
+        if any(step.stage is not CommitStage.APPLIED for step in sources):
+            return sources
+        scopes = [await self._find_scope(NamespacedName(step.namespace, step.name)) for step in sources]
+        for key in (key for scope in scopes for key in scope.syncs):
+            await self._request_reconcile(SYNC, key)
+        if not self._request.follows_devices:
+            scopes = [replace(scope, configs={}, unread=()) for scope in scopes]
+        keeps_spec = any(any(scope.configs.values()) for scope in scopes)
+        rotated = await self._find_unsent_secrets(scopes) if self._request.follows_devices else []
+
+        def is_doubtful(step: FollowStep) -> bool:
+            return step.is_doubtful(keeps_spec=keeps_spec)
+
+        def may_clear(steps: Sequence[FollowStep]) -> bool:
+            is_applied = any(step.is_device and step.stage is CommitStage.APPLIED for step in steps)
+            may_undo = is_applied and any(step.reason in HARM_REASONS for step in steps)
+            return may_undo or any(is_doubtful(step) or not step.stage.is_final for step in steps)
+
+        async def read() -> list[FollowStep]:
+            steps = [step for scope in scopes for step in await self._read_scope(scope)]
+            configs = await self._read_configs(rotated)
+            found = (configs[key] for key in rotated if key in configs)
+            steps += (describe_device(assess_secret_progress(config), config) for config in found)
+            await self._show_progress(steps)
+            return steps
+
+        return [*sources, *await self._poll(read, may_clear, is_doubtful)]
+
+    async def _poll(
+        self,
+        read: Callable[[], Awaitable[list[FollowStep]]],
+        may_clear: Callable[[Sequence[FollowStep]], bool],
+        is_doubtful: Callable[[FollowStep], bool] = lambda _step: False,
+    ) -> list[FollowStep]:
+        clock, steps = self._client.clock, await read()
+        changed_s = clock.boot_s()
+        while True:
+            if self._show(steps, is_doubtful):
+                changed_s = clock.boot_s()
+            is_settled = not may_clear(steps) or clock.boot_s() - changed_s >= get_settle_s(*steps)
+            if (is_finished(steps) and is_settled) or clock.boot_s() >= self._deadline_s:
+                self._show(steps, is_doubtful, is_last=True)
+                return steps
+            await clock.sleep(_POLL_S * max(1, len(steps) / 100))
+            with suppress(TransientError):  # the devices go on without us, so one failed read is no result
+                steps = await read()
+
+    def _show(
+        self, steps: Sequence[FollowStep], is_doubtful: Callable[[FollowStep], bool], *, is_last: bool = False
+    ) -> bool:
+        """Report each step whose stage or reason is new. Return True if any step changed since the previous call.
+
+        A waiting step, or one that `is_doubtful` finds possibly outdated, is reported only once it lasts, or if
+        `is_last`.
+        """
+        now_s, has_moved = self._client.clock.boot_s(), False
+        for step in steps:
+            # A write passes through many reasons in a few seconds.
+            key, state = (step.kind, step.namespace, step.name), (step.stage, step.reason)
+            state = (step.stage, "") if step.stage is CommitStage.WRITING else state
+            if key not in self._seen or self._seen[key][0] != state:
+                self._seen[key], has_moved = (state, now_s), True
+            quiet_s = (
+                _QUIET_WAIT_S if step.stage is CommitStage.WAITING else get_settle_s(step) if is_doubtful(step) else 0.0
+            )
+            is_due = is_last or now_s - self._seen[key][1] >= quiet_s
+            if is_due and self._shown.get(key) != state:
+                self._shown[key] = state
+                self._report(step)
+        return has_moved
+
+    async def _show_progress(self, steps: Sequence[FollowStep]) -> None:
+        if self._estimator.observe(steps, self._client.clock.boot_s()):
+            if not self._is_fleet_read:
+                self._fleet = await fetch_paced_fleet(self._client, [*self._configs.values()], warn=self._warn)
+                self._is_fleet_read = True
+            self._report_progress(self._estimator.describe(steps, self._configs, self._fleet))
+
+    async def _request_reconcile(self, kind: Resource, key: NamespacedName) -> None:
+        """Ask a GitSource or a Sync to reconcile now, and note which request it had handled before."""
+        body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self._token}}}
+        with suppress(Forbidden):  # someone who may only read waits for the poll
+            obj = await self._client.patch_merge(kind.path(*key), body, manager=CLI_MANAGER)
+            status = (view_as(Sync, obj) if kind == SYNC else view_as(GitSource, obj)).status
+            self._tokens[kind.path(*key)] = status.last_handled_reconcile_at or ""
+
+    def _is_fresh(self, kind: Resource, obj: GitSource | Sync) -> bool:
+        """Return True once the object has handled our reconcile request, or a later one that replaced it."""
+        before = self._tokens.get(kind.path(obj.metadata.namespace, obj.metadata.name))
+        handled = obj.status.last_handled_reconcile_at or ""
+        requested = obj.metadata.annotations.get(ANNOTATION_REQUESTED_AT, "")
+        return before is not None and (handled == self._token or handled == requested != before)
+
+    def _is_ancestor(self, old: str, new: str) -> bool:
+        return all(commit and self._store.contains(commit) for commit in (old, new)) and self._compare_commits(old, new)
+
+    async def _read_source(self, key: NamespacedName) -> GitSource:
+        """Read a GitSource, and try `git fetch` once if the checkout lacks the commit that it has observed."""
+        source = view_as(GitSource, await self._client.get(GIT_SOURCE.path(*key)))
+        tip = source.status.observed.revision if source.status.observed else ""
+        if tip and tip not in self._fetched and not self._store.contains(tip):
+            self._fetched.add(tip)
+            with suppress(Refused):
+                await asyncio.to_thread(run_git, "fetch", "--quiet", directory=self._request.checkout.path)
+        return source
+
+    async def _read_sources(self, keys: Sequence[NamespacedName]) -> list[FollowStep]:
+        steps = []
+        for key in keys:
+            source = await self._read_source(key)
+            step = assess_source(source, self._commit, is_fresh=self._is_fresh(GIT_SOURCE, source))
+            tip = source.status.observed.revision if source.status.observed else ""
+            if step.reason == FollowReason.NOT_PUSHED and not self._store.contains(tip):
+                message = f"the cluster is at {tip[:12]}, which this checkout does not have and could not fetch"
+                reason = ErrorCode.HISTORY_UNAVAILABLE.reason
+                step = replace(step, reason=reason, message=message, next_step="fetch it and follow again")
+            steps.append(step)
+        # Other sources may follow other branches of the repository.
+        return [step for step in steps if step.reason != FollowReason.NOT_PUSHED] or steps
+
+    async def _find_scope(self, key: NamespacedName) -> CommitScope:
+        commit = self._request.commit
+        base = self._request.base or find_base(self._store, await self._read_source(key), commit)
+        changed = load_changed_specs(self._store, base, commit)
+        syncs = [view_as(Sync, obj) for obj in (await self._client.list_all(SYNC.path(key.namespace))).items]
+        scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit)
+
+        live = [
+            config
+            for namespace in sorted({device.namespace for device in scope.devices})
+            for kind in DEVICE_CONFIGS.values()
+            for config in await list_visible_objects(self._client, kind.path(validate_namespace(namespace)))
+        ]
+        return add_device_configs(scope, live)
+
+    async def _read_scope(self, scope: CommitScope) -> list[FollowStep]:
+        # Syncs come first: what one has applied is then in the objects that are read after it.
+        syncs = [view_as(Sync, await self._client.get(SYNC.path(*key))) for key in scope.syncs]
+        configs = await self._read_configs(list(scope.configs))
+        accepted = (await self._read_source(scope.source)).status.accepted
+        tip = accepted.revision if accepted else ""
+        later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
+        steps = [assess_sync(sync, self._commit, scope.files, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
+        steps += assess_configs(scope, configs, steps, later=later).values()
+        return [*(mark_window_waits(steps) if self._opens_too_late(syncs) else steps), *scope.unread]
+
+    def _opens_too_late(self, syncs: Sequence[Sync]) -> bool:
+        """Return True if some Syncs are outside their maintenance windows, and none of those opens by the timeout."""
+        now = self._client.clock.wall()
+        end = now + timedelta(seconds=min(self._deadline_s - self._client.clock.boot_s(), _LONGEST_WAIT_S))
+        states = (evaluate_windows(list(map(get_json, sync.spec.windows)), now=now) for sync in syncs)
+        closed = [state for state in states if state.closed]
+        return bool(closed) and all(state.opens_at is None or state.opens_at > end for state in closed)
+
+    async def _find_unsent_secrets(self, scopes: Sequence[CommitScope]) -> list[ObjectId]:
+        """Return the configurations that the commit does not change, but whose changed secret is not yet written."""
+        keys: set[ObjectId] = set()
+        for namespace in {self._request.namespace or scope.source.namespace for scope in scopes}:
+            for resource in DEVICE_CONFIGS.values():
+                with suppress(Forbidden, NotFound):  # as in `list_visible_objects`
+                    listed = await self._client.collect(resource.path(namespace), keep=_trim, metadata_only=True)
+                    asked = filter(has_secret_request, listed.items)
+                    keys |= {ObjectId(*resource.gvk.group_kind, *NamespacedName.from_object(obj)) for obj in asked}
+        keys -= {key for scope in scopes for key in scope.configs}
+        configs = await self._read_configs(sorted(keys))
+        return [key for key in sorted(keys) if key in configs and LiveConfig(configs[key]).has_unsent_secret]
+
+    async def _read_configs(self, keys: Sequence[ObjectId]) -> dict[ObjectId, JsonObject]:
+        found: list[JsonObject | None] = []
+        if len(keys) <= _MAX_SINGLE_READS:
+            found += [await self._client.find(DEVICE_CONFIGS[key.kind].path(key.namespace, key.name)) for key in keys]
+        else:
+            for path in sorted({DEVICE_CONFIGS[key.kind].path(key.namespace) for key in keys}):
+                with suppress(NotFound):
+                    found += (await self._client.collect(path, keep=_trim, page_size=100)).items
+        configs = {ObjectId.from_object(obj): obj for obj in found if obj is not None}
+        self._configs |= {NamespacedName(key.namespace, key.name): configs[key] for key in keys if key in configs}
+        return configs
+
+
+class ProgressEstimator:
+    """Builds the progress line of `follow`. The time left is the median write so far, times the remaining waves."""
+
+    def __init__(self, started_s: float) -> None:
+        self._writing_since_s: dict[NamespacedName, float] = {}
+        self._durations_s: list[float] = []
+        self._observed_s = self._shown_s = started_s
+        self._done: set[NamespacedName] | None = None
+        self._shown_done = 0
+
+    def observe(self, steps: Sequence[FollowStep], now_s: float) -> bool:
+        """Record how long each finished write took. Return True if a new progress line should be printed."""
+        stages = {NamespacedName(step.namespace, step.name): step.stage for step in steps if step.is_device}
+        done = {key for key, stage in stages.items() if stage.is_final}
+        for key in done - (done if self._done is None else self._done):
+            if stages[key] is CommitStage.APPLIED:
+                # A quick write can begin and end between two reads.
+                self._durations_s.append(now_s - self._writing_since_s.get(key, self._observed_s))
+        for key in (key for key, stage in stages.items() if stage is CommitStage.WRITING):
+            self._writing_since_s.setdefault(key, self._observed_s)
+        self._done, self._observed_s = done, now_s
+        if len(done) in (self._shown_done, len(stages)) or now_s - self._shown_s < _PROGRESS_INTERVAL_S:
+            return False
+        self._shown_done, self._shown_s = len(done), now_s
+        return True
+
+    def describe(
+        self, steps: Sequence[FollowStep], configs: Mapping[NamespacedName, JsonObject], fleet: PacedFleet | None
+    ) -> str:
+        """Return the progress line. It has no estimate before the first write has ended, or after a failure."""
+        devices = [step for step in steps if step.is_device]
+        left = [NamespacedName(step.namespace, step.name) for step in devices if not step.stage.is_final]
+        writing = sum(step.stage is CommitStage.WRITING for step in devices)
+        stopped = sum(step.stage.is_failure for step in devices)
+        done = len(devices) - len(left) - stopped
+        line = f"Progress: {done} of {len(devices)} devices done, {writing} being written"
+        if stopped:
+            return f"{line}, {stopped} stopped."
+        if fleet is None or not self._durations_s or not writing:
+            return f"{line}."
+        changes = [read_device_change(key, configs.get(key, EMPTY)) for key in left]
+        waves = fleet.forecast(changes, successes=sum(step.stage is CommitStage.APPLIED for step in devices))
+        return f"{line}; about {format_estimate(len(waves) * median(self._durations_s))} left."
+
+
+def _trim(config: JsonObject) -> JsonObject:
+    return {**config, "spec": {key: value for key, value in get_object(config, "spec").items() if key != "source"}}

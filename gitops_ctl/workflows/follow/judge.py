@@ -1,0 +1,207 @@
+"""Judge, from the manager's caches, whether the devices have the accepted commits of one GitSource.
+
+The steps are those of `follow`. One thing is added, because nobody is there to follow the next commit: if a later
+commit overtook a change and still has it, the result of the later commit counts.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Final
+
+import msgspec
+
+from gitops_ctl.api.fields import find_condition
+from gitops_ctl.api.gitops.kinds import GitSource, Sync
+from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object
+from gitops_ctl.core.repository.history import list_commits_between
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
+from gitops_ctl.devices.config.explain.live_config import is_present
+from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress
+from gitops_ctl.devices.model.names import ROLLOUT_KIND
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
+from gitops_ctl.workflows.follow.overtaken import list_replaced
+from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, list_removed_rollouts, list_requested_rollouts
+from gitops_ctl.workflows.follow.scope import (
+    CommitScope,
+    add_device_configs,
+    assess_configs,
+    build_scope,
+    find_base,
+    list_live_ids,
+)
+from gitops_ctl.workflows.follow.steps import FollowedCommit, FollowStep, assess_sync, describe_device
+
+MAX_COMMITS: Final = 100
+
+
+@dataclass(frozen=True)
+class WatchedConfig:
+    """A live device configuration without its data. It is kept encoded, which takes far less memory."""
+
+    id: ObjectId
+    owner: SyncOwner | None
+    generation: int
+    encoded: bytes
+
+    def decode(self) -> JsonObject:
+        obj: JsonObject = msgspec.json.decode(self.encoded)
+        return obj
+
+    @cached_property
+    def step(self) -> FollowStep:
+        """How far the current spec got, whichever commit brought it."""
+        obj = self.decode()
+        return describe_device(assess_progress(obj, commits=(), keeps_spec=True), obj)
+
+
+def trim_config(obj: JsonObject) -> WatchedConfig:
+    """Reduce a live configuration to its cache entry. A routine check of the device leaves the entry equal."""
+    omitted = {
+        "metadata": ("managedFields", "resourceVersion"),
+        "spec": ("source",),
+        "status": ("ownership", "lastDeviceCheck"),
+    }
+    parts = {
+        part: {name: value for name, value in get_object(obj, part).items() if name not in names}
+        for part, names in omitted.items()
+    }
+    encoded = msgspec.json.encode({**obj, **parts})
+    return WatchedConfig(ObjectId.from_object(obj), parse_owner(obj), get_int(obj, "metadata", "generation"), encoded)
+
+
+@dataclass(frozen=True, slots=True)
+class SourceView:
+    """A GitSource with its accepted commit `tip`, its Syncs, and the configurations and rollouts that those applied."""
+
+    source: GitSource
+    tip: str
+    syncs: Sequence[Sync]
+    configs: Mapping[ObjectId, WatchedConfig]
+    rollouts: Mapping[NamespacedName, WatchedRollout]
+
+
+@dataclass(frozen=True, slots=True)
+class CommitHistory:
+    """What Git says about a commit: its scope, the commits after it, and where those `replaced` its change.
+
+    It adds or edits the `rollouts`, and later commits take the `removed_rollouts` out of Git.
+    """
+
+    commit: str
+    scope: CommitScope
+    later: frozenset[str]
+    replaced: frozenset[ObjectId]
+    rollouts: frozenset[NamespacedName]
+    removed_rollouts: frozenset[NamespacedName]
+
+
+def list_recent_commits(store: ObjectStore, source: GitSource, tip: str) -> list[str]:
+    """Return the latest accepted commits of the branch, oldest first. Those that a recovery skipped are left out."""
+    root = source.spec.trust.root.commit if source.spec.trust else ""
+    commits = [tip]
+    while (
+        len(commits) < MAX_COMMITS and commits[-1] != root and (base := _find_stored_base(store, source, commits[-1]))
+    ):
+        commits.append(base)
+    return commits[::-1]
+
+
+def load_history(store: ObjectStore, view: SourceView, commit: str, *, cache: DocumentCache) -> CommitHistory:
+    """Read what a commit changes, and what the later commits have made of that."""
+
+    def load_changes(old: str, new: str) -> ChangedSpecs:
+        return load_changed_specs(store, old, new, cache=cache, preloads=False)
+
+    base = _find_stored_base(store, view.source, commit)
+    changed = load_changes(base, commit)
+    key = NamespacedName(view.source.metadata.namespace, view.source.metadata.name)
+    scope = build_scope(store, key, view.syncs, changed, base=base, commit=commit)
+
+    specs = list_replaced(changed, load_changes(commit, view.tip)) if scope.configs else ()
+    replaced = frozenset(key for spec in specs for key in list_live_ids(spec, view.syncs))
+    later = frozenset(list_commits_between(store, commit, view.tip))
+
+    rollouts = list_requested_rollouts(store, changed.files, view.syncs)
+    later_files = load_changes(commit, view.tip).files if rollouts else ()
+    removed_rollouts = list_removed_rollouts(store, later_files, view.syncs)
+    return CommitHistory(commit, scope, later, replaced, rollouts, removed_rollouts)
+
+
+def assess_tip(view: SourceView) -> list[FollowStep]:
+    """Return the steps of all Syncs and devices of a source, whichever commit changed them."""
+    steps = []
+    for sync in view.syncs:
+        held = frozenset(entry.file for entry in sync.status.held)
+        if not sync.spec.dry_run:
+            steps.append(_assess_sync(sync, view.tip, later=frozenset(), files=held))
+
+    # Until then, the results of the devices may be those of an earlier commit.
+    if all(step.stage.is_final for step in steps):
+        steps += (config.step for config in view.configs.values())
+        steps += (step for rollout in view.rollouts.values() if not rollout.has_ended for step in rollout.steps)
+    return [*steps, *_assess_resolved_files(view.source, is_tip=True)]
+
+
+def assess_commit(view: SourceView, history: CommitHistory) -> list[FollowStep]:
+    """Return the steps of the Syncs and devices that one commit changes."""
+    scope = add_device_configs(history.scope, (config.decode() for config in view.configs.values()))
+    names = {key.name for key in scope.syncs}
+    syncs = [sync for sync in view.syncs if sync.metadata.name in names]
+    steps = [_assess_sync(sync, history.commit, later=history.later, files=scope.files) for sync in syncs]
+    is_applied = all(step.stage is CommitStage.APPLIED for step in steps)
+
+    # Git does not show which rendered configurations a commit changes, so all of them count.
+    rendering = {sync.metadata.name for sync in syncs if is_present(sync.spec.render)}
+    rendered = {key: True for key, config in view.configs.items() if config.owner and config.owner.sync in rendering}
+    scope = replace(scope, configs=rendered | scope.configs)
+
+    live = {key: view.configs[key].decode() for key in scope.configs if key in view.configs}
+    for key, step in assess_configs(scope, live, steps, later=history.later).items():
+        is_superseded = step.stage is CommitStage.SUPERSEDED
+        if key in history.replaced and (is_superseded or (is_applied and not step.is_reached)):
+            message = "a later commit replaced this change, and no write of it is recorded"
+            advice = f"run `gitops-ctl status -n {key.namespace}`"
+            steps.append(replace(step, stage=CommitStage.SUPERSEDED, message=message, next_step=advice))
+        else:
+            steps.append(view.configs[key].step if is_superseded else step)
+
+    if is_applied:
+        steps += _assess_rollouts(view, history)
+    return [*steps, *scope.unread, *_assess_resolved_files(view.source, is_tip=not history.later)]
+
+
+def _assess_rollouts(view: SourceView, history: CommitHistory) -> Iterator[FollowStep]:
+    for key in sorted(history.rollouts):
+        if key in view.rollouts:
+            yield from view.rollouts[key].steps
+        elif key in history.removed_rollouts:
+            yield FollowStep(ROLLOUT_KIND, *key, CommitStage.SUPERSEDED, message="a later commit removed it")
+        else:
+            yield FollowStep(ROLLOUT_KIND, *key, CommitStage.WAITING, message="the commit has not reached it yet")
+
+
+def _assess_sync(sync: Sync, commit: str, *, later: frozenset[str], files: frozenset[str]) -> FollowStep:
+    followed = FollowedCommit(commit, lambda _commit, revision: revision == commit or revision in later)
+    return assess_sync(sync, followed, files, is_fresh=followed.is_in(sync.status.last_attempted_revision or ""))
+
+
+def _assess_resolved_files(source: GitSource, *, is_tip: bool) -> Iterator[FollowStep]:
+    """Yield a step unless the resolved files match the data. Only the tip is compared, so older commits wait."""
+    stale = find_condition(source.status.conditions, RESOLVED_FILES_STALE)
+    if stale is None or stale.status == "False":
+        return
+    step = FollowStep("GitSource", source.metadata.namespace, source.metadata.name, CommitStage.WAITING, stale.reason)
+    if stale.reason != CHECKING_RESOLVED_FILES:
+        step = replace(step, message=stale.message)
+    yield replace(step, stage=CommitStage.BLOCKED) if is_tip and stale.status == "True" else step
+
+
+def _find_stored_base(store: ObjectStore, source: GitSource, commit: str) -> str:
+    """Return the commit's base, or "" if the clone ends before it."""
+    base = find_base(store, source, commit)
+    return base if base and store.contains(base) else ""

@@ -1,0 +1,154 @@
+"""Turn the steps of a commit into its status, its pull request comment and the condition Delivered. No I/O."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from gitops_ctl.core.conditions import Condition, format_list, pluralize
+from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.model.names import ROLLOUT_KIND
+from gitops_ctl.git.forge.messages import format_code, format_plain
+from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.delivery import DELIVERED, Delivery, DeliveryReason, build_waiting_condition
+from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result
+
+_WORST_FIRST: Final = tuple(CommitStage)
+_MAX_GROUPS: Final = 12
+_MAX_DETAILED: Final = 3
+_MAX_UNFOLDED: Final = 10
+_MAX_TEXT: Final = 500
+_MAX_COMMENT: Final = 60_000
+"""GitHub accepts 65,536 characters."""
+
+_PLAIN_ADVICE: Final = re.compile("([A-Za-z ,]{1,100}:?) `([^`]+)`")
+_STATES: Final[dict[DeliveryReason, StatusState]] = {
+    DeliveryReason.DELIVERED: "success",
+    DeliveryReason.DELIVERING: "pending",
+    DeliveryReason.NOT_WRITTEN: "pending",
+    DeliveryReason.STOPPED: "failure",
+}
+_TITLES: Final = {
+    DeliveryReason.DELIVERED: "the devices have this change",
+    DeliveryReason.DELIVERING: "this change is in progress",
+    DeliveryReason.NOT_WRITTEN: "this change is not written to every device",
+    DeliveryReason.STOPPED: "this change has stopped",
+}
+
+
+def build_delivery(commit: str, steps: Sequence[FollowStep]) -> Delivery:
+    """Return what the forge shows about a commit."""
+    reason, text = _summarize(steps)
+    # A rollout lists its devices only once it is planned.
+    has_devices = any(step.is_device or step.kind == ROLLOUT_KIND for step in steps)
+    has_news = has_devices or any(step.kind == "GitSource" and step.stage.is_failure for step in steps)
+    return Delivery(_STATES[reason], text, _format_comment(commit, steps, reason) if has_news else "", has_devices)
+
+
+def build_condition(commit: str, steps: Sequence[FollowStep]) -> Condition:
+    """Return the condition Delivered for the steps of all of a source's Syncs and devices."""
+    reason, text = _summarize(steps)
+    if reason is DeliveryReason.DELIVERING:
+        return build_waiting_condition(commit)
+    if reason is DeliveryReason.DELIVERED:
+        return Condition(DELIVERED, "True", reason, f"{commit[:12]}: {text}")
+    return Condition(DELIVERED, "False", reason, f"{commit[:12]}: {text}; see `gitops-ctl status`")
+
+
+def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
+    lacking = [step for step in steps if not _has_commit(step)]
+    result = decide_result(lacking, is_stale=False)
+    if result is FollowResult.LANDED:
+        count = len({(step.namespace, step.name) for step in steps if step.is_device})
+        return (
+            DeliveryReason.DELIVERED,
+            f"delivered to {pluralize(count, 'device')}" if count else "accepted and applied",
+        )
+
+    # A superseded device never gets the commit.
+    stopped = [step for step in lacking if step.stage.is_failure or step.stage is CommitStage.SUPERSEDED]
+    worst = min(stopped or lacking, key=_get_order)
+    cause = format_plain(f"{_get_name(worst)}: {_format_result(worst)}")
+    if stopped:
+        return DeliveryReason.STOPPED, cause
+    if result is FollowResult.NOT_WRITTEN:
+        return DeliveryReason.NOT_WRITTEN, f"not written to {cause}"
+    if any(step.is_device for step in steps):
+        return DeliveryReason.DELIVERING, "accepted; waiting for the devices"
+    return DeliveryReason.DELIVERING, f"accepted; {cause}"
+
+
+def _has_commit(step: FollowStep) -> bool:
+    is_equal = step.stage is CommitStage.COMPARED and step.reason == ConfigReason.IN_SYNC
+    return is_equal or step.stage in (CommitStage.APPLIED, CommitStage.UNCHANGED)
+
+
+def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryReason) -> str:
+    """Group the devices by result, worst first. Long lists are folded, and cut if the comment would be too long."""
+    shown = sorted((step for step in steps if step.is_device or not _has_commit(step)), key=_get_order)
+    groups: dict[str, list[FollowStep]] = {}
+    for step in shown:
+        groups.setdefault(_format_result(step), []).append(step)
+
+    counts = Counter(step.stage.value for step in shown if step.is_device)
+    totals = ", ".join(f"{count} {stage}" for stage, count in counts.items()) or "no device was changed"
+    blocks = [
+        f"### gitops-ctl: {_TITLES[reason]}",
+        f"Commit `{commit[:12]}`: {totals}.",
+    ]
+    listed = 0
+    for result, members in list(groups.items())[:_MAX_GROUPS]:
+        room = _MAX_COMMENT - sum(map(len, blocks))
+        block = "\n".join(_format_group(result, members, room=room * 3 // 4))
+        if len(block) > room:
+            break
+        blocks.append(block)
+        listed += len(members)
+    if listed < len(shown):
+        blocks.append(f"Not listed here: {len(shown) - listed} more.")
+    blocks.append(f"To list every device, run `git fetch` and `gitops-ctl follow {commit[:12]}`.")
+    return "\n\n".join(blocks)
+
+
+def _format_group(result: str, steps: Sequence[FollowStep], *, room: int) -> Iterator[str]:
+    yield f"**{format_code(result)}**: {len(steps)}\n"
+
+    first = steps[0]
+    detailed = [] if _has_commit(first) or first.stage is CommitStage.WRITING else steps[:_MAX_DETAILED]
+    for step in detailed:
+        message = f": {format_code(step.message, limit=_MAX_TEXT)}" if step.message else ""
+        yield f"- {format_code(_get_name(step))}{message}"
+        for number, advice in enumerate(filter(None, (step.next_step, *step.other_steps))):
+            yield f"  - {'Or' if number else 'Next'}: {_format_advice(advice)}"
+
+    names = [format_code(_get_name(step)) for step in steps[len(detailed) :]]
+    if len(names) > _MAX_UNFOLDED:
+        fitting = room // (max(map(len, names)) + len(", "))
+        summary = f"{len(names)} {'more' if detailed else 'devices'}"
+        yield f"\n<details><summary>{summary}</summary>\n\n{format_list(names, limit=fitting)}\n\n</details>"
+    elif names:
+        yield f"- {', '.join(names)}"
+
+
+def _format_advice(advice: str) -> str:
+    """Set only the command as code, if the words before it can be no markup, mention or link."""
+    if plain := _PLAIN_ADVICE.fullmatch(advice):
+        return f"{plain[1]} {format_code(plain[2], limit=_MAX_TEXT)}"
+    return format_code(advice, limit=_MAX_TEXT)
+
+
+def _format_result(step: FollowStep) -> str:
+    # A write passes through many reasons in a few seconds.
+    has_reason = step.reason and step.stage is not CommitStage.WRITING
+    return f"{step.stage.value} ({step.reason})" if has_reason else step.stage.value
+
+
+def _get_name(step: FollowStep) -> str:
+    if step.kind == ROLLOUT_KIND:
+        return f"upgrade {step.name}"
+    return step.name if step.is_device else f"{step.kind} {step.name}"
+
+
+def _get_order(step: FollowStep) -> tuple[int, bool, str, str]:
+    return _WORST_FIRST.index(step.stage), step.kind != ROLLOUT_KIND, step.namespace, step.name

@@ -1,0 +1,152 @@
+"""Poll software rollouts until each has ended or needs a person, and report each step of their devices."""
+
+from collections.abc import Callable, Collection, Iterable
+from datetime import datetime
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.core.errors import TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_time
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.upgrades.explain.progress import describe_device, rollout_summary
+from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing, describe_next_step
+from gitops_ctl.documents.edit.location import list_documents
+from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
+from gitops_ctl.workflows.follow.steps import FollowResult
+from gitops_ctl.workflows.status.objects import list_visible_objects
+from gitops_ctl.workflows.status.rollouts import add_pull_requests
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_POLL_S: Final = 1.0
+_PATIENCE_S: Final = 120.0
+"""How long a rollout may stand still. A failed preflight is repeated after a minute."""
+_RESUME_S: Final = 5.0
+_QUIET_S: Final = 15.0
+_WINDOW_WAIT_S: Final = 600.0
+_RESULTS: Final = {
+    RolloutStanding.SUCCEEDED: FollowResult.LANDED,
+    RolloutStanding.CANCELLED: FollowResult.NOT_WRITTEN,
+    RolloutStanding.CANARIES_PASSED: FollowResult.NOT_WRITTEN,
+    RolloutStanding.AWAITING_APPROVAL: FollowResult.NOT_APPROVED,
+    RolloutStanding.RUNNING: FollowResult.TIMED_OUT,
+    RolloutStanding.SCHEDULED: FollowResult.TIMED_OUT,
+}
+_WORST_FIRST: Final = ("Stopped", "Stale", "NotApproved", "TimedOut", "NotWritten", "Landed")
+
+
+def select_changed(store: ObjectStore, base: str, commit: str, live: Iterable[JsonObject]) -> list[JsonObject]:
+    """Return the live rollouts whose file changed from `base`, by default the first parent, to `commit`."""
+    base = base or next(iter(store.links(commit).parents), "")
+    declared = set()
+    for change in diff_trees(store, store.links(base).tree if base else EMPTY_TREE, store.links(commit).tree):
+        is_manifest = change.path.endswith((".yaml", ".yml", ".json"))
+        if change.new and is_manifest and b"IOSXESoftware" in (data := store.blob(change.new.id)):
+            ids = (document.id for document in list_documents(Path(change.path), data))
+            declared |= {(item.namespace, item.name) for item in ids if item.kind in (ROLLOUT_KIND, UPGRADE_KIND)}
+    keyed = ((NamespacedName.from_object(obj), obj) for obj in live)
+    return [obj for key, obj in keyed if key in declared or ("", key.name) in declared]
+
+
+def combine_results(result: FollowResult, summaries: Iterable[JsonObject], *others: FollowResult) -> FollowResult:
+    """Return the worst of a commit's own result, those of its rollouts, and `others`."""
+    results = [_RESULTS.get(decide_standing(summary), FollowResult.STOPPED) for summary in summaries]
+    return min([result, *results, *others], key=_WORST_FIRST.index)
+
+
+async def fetch_summary(client: "KubeClient", rollout: JsonObject) -> JsonObject:
+    """Return a rollout's entry of `status`, with its standing and the next step."""
+    path = UPGRADE.path(get_str(rollout, "metadata", "namespace"))
+    page = await client.list_all(path, label_selector=f"{CAMPAIGN_UID}={get_str(rollout, 'metadata', 'uid')}")
+    summary = rollout_summary(rollout, {get_str(item, "metadata", "name"): item for item in page.items})
+    (summary,) = await add_pull_requests(client, [summary])
+    return {**summary, "standing": decide_standing(summary).value, "nextStep": describe_next_step(summary)}
+
+
+async def list_rollouts(client: "KubeClient", namespace: str) -> list[JsonObject]:
+    """Return the rollouts that the user may read, oldest first."""
+    found = await list_visible_objects(client, ROLLOUT.path(namespace))
+    return sorted(found, key=lambda obj: get_str(obj, "metadata", "creationTimestamp"))
+
+
+class RolloutFollower:
+    """Follows rollouts for at most `timeout_s`, or without a limit if that is None."""
+
+    def __init__(self, client: "KubeClient", report: Callable[[str], None], *, timeout_s: float | None) -> None:
+        self._client = client
+        self._report = report
+        self._timeout_s = timeout_s
+        self._shown: dict[tuple[str, str], object] = {}
+        self._moved_s = client.clock.boot_s()
+
+    async def follow(self, keys: Collection[NamespacedName]) -> list[JsonObject]:
+        """Return the last summary of each rollout."""
+        clock = self._client.clock
+        started_s = read_s = clock.boot_s()
+        while True:
+            is_over = self._timeout_s is not None and clock.boot_s() - started_s >= self._timeout_s
+            try:
+                rollouts = [await self._client.get(ROLLOUT.path(*key)) for key in keys]
+                summaries = [await fetch_summary(self._client, obj) for obj in rollouts]
+            except TransientError:  # an upgrade outlasts a restart of the server
+                if is_over or clock.boot_s() - read_s > _PATIENCE_S:
+                    raise
+            else:
+                read_s = clock.boot_s()
+                for summary in summaries:
+                    self._show(summary)
+                    self._show_wait(summary)
+                if is_over or not any(map(self._goes_on, rollouts, summaries)):
+                    return summaries
+            await clock.sleep(_POLL_S)
+
+    def _show(self, summary: JsonObject) -> None:
+        """Report each device that has reached another step, or another tenth of its transfer."""
+        for device in get_objects(summary, "devices"):
+            name = get_str(device, "device")
+            size = get_int(device, "totalBytes")
+            tenths = 10 * get_int(device, "bytesTransferred") // size if size else 0
+            state = (tenths, describe_device({**device, "bytesTransferred": 0}))
+            if get_str(device, "step") == "Succeeded" and get_str(device, "phase") == "Running":
+                continue  # the manager is about to report what follows
+            if state[1] and self._shown.get((get_str(summary, "name"), name)) != state:
+                self._shown[get_str(summary, "name"), name] = state
+                self._report(f"{name}: {describe_device(device)}")
+
+    def _show_wait(self, summary: JsonObject) -> None:
+        """Report once why the whole rollout stands still, unless that passes quickly."""
+        key = (get_str(summary, "name"), "")
+        standing = decide_standing(summary)
+        lasts = standing is RolloutStanding.SCHEDULED or self._client.clock.boot_s() - self._moved_s >= _QUIET_S
+        if lasts and get_str(summary, "cause") and self._shown.get(key) is not standing:
+            self._shown[key] = standing
+            self._report(f"{key[0]}: {get_str(summary, 'cause')}")
+
+    def _goes_on(self, rollout: JsonObject, summary: JsonObject) -> bool:
+        clock = self._client.clock
+        standing = decide_standing(summary)
+        if standing is RolloutStanding.RUNNING or (
+            standing is RolloutStanding.SCHEDULED and self._opens_soon(rollout, clock.wall())
+        ):
+            self._moved_s = clock.boot_s()
+            return True
+
+        is_behind = get_int(rollout, "status", "observedGeneration") < get_int(rollout, "metadata", "generation")
+        is_unjudged = get_object(rollout, "spec", "approval") and not get_bool(rollout, "status", "approval", "valid")
+        may_clear = is_behind or is_unjudged or standing in (RolloutStanding.PLANNING, RolloutStanding.BLOCKED)
+        still_s = clock.boot_s() - self._moved_s
+        if may_clear:
+            return still_s < _PATIENCE_S
+        # After `resume`, the manager needs a moment to see that the pause has ended.
+        return standing is RolloutStanding.HELD and still_s < _RESUME_S
+
+    def _opens_soon(self, rollout: JsonObject, now: datetime) -> bool:
+        spec = get_object(rollout, "spec")
+        window = get_object(spec, "plan", "activationWindow") or get_object(spec, "activationApproval")
+        start = get_time(window, "notBefore")
+        return start is not None and (start - now).total_seconds() < (self._timeout_s or _WINDOW_WAIT_S)

@@ -1,0 +1,128 @@
+"""Find the Syncs and device configurations that a commit affects, and judge them. `follow` and the manager share this."""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.history import list_commits_between, list_reachable
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
+from gitops_ctl.devices.config.explain.live_config import is_present
+from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress
+from gitops_ctl.devices.config.objects import view_config
+from gitops_ctl.workflows.follow.steps import FollowReason, FollowStep, describe_device, reads_file
+from gitops_ctl.workflows.upgrade.labels import drop_upgrade_labels
+
+
+@dataclass(frozen=True, slots=True)
+class CommitScope:
+    """The files, Syncs and device configurations of one GitSource that a commit affects.
+
+    Attributes:
+        commits: the commit with those that it merges.
+        configs: for each configuration, whether it keeps the spec of an earlier commit.
+        devices: the CiscoDevices in modified files.
+        unread: blocked steps for the changed configurations, if no Sync reads any of them.
+    """
+
+    source: NamespacedName
+    commits: frozenset[str]
+    files: frozenset[str]
+    syncs: tuple[NamespacedName, ...]
+    configs: dict[ObjectId, bool]
+    devices: frozenset[NamespacedName]
+    unread: tuple[FollowStep, ...]
+
+
+def find_base(store: ObjectStore, source: GitSource, commit: str) -> str:
+    """Return the commit that was accepted before `commit`: the base of a recovery, the first parent, or ""."""
+    records = source.status.accepted.recoveries if source.status.accepted else ()
+    bases = [record.base for record in records if record.commit == commit]
+    return next(iter((*bases, *store.links(commit).parents)), "")
+
+
+def build_scope(
+    store: ObjectStore, source: NamespacedName, syncs: Iterable[Sync], changed: ChangedSpecs, *, base: str, commit: str
+) -> CommitScope:
+    """Return the scope of `changed`, the changes from `base` to `commit`. Complete it with `add_device_configs`."""
+    files = frozenset(file.path for file in changed.files)
+    readers = [
+        sync
+        for sync in syncs
+        if sync.spec.source_ref.name == source.name
+        and (is_present(sync.spec.render) or any(reads_file(sync, file) for file in files))
+    ]
+
+    configs = {key: spec.id in changed.kept for spec in changed.after for key in list_live_ids(spec, readers)}
+    unread = () if configs else tuple(map(_describe_unread, changed.after))
+    devices = frozenset(
+        NamespacedName(document.id.namespace or get_target_namespace(sync), document.id.name)
+        for file in changed.files
+        if file.old is not None and not _is_only_labelled(store, file)
+        for document in load_devices(store, file.path, file.new)
+        for sync in readers
+        if reads_file(sync, file.path)
+    )
+
+    commits = list_commits_between(store, base, commit) if base else list_reachable(store, [commit])
+    keys = tuple(NamespacedName(sync.metadata.namespace, sync.metadata.name) for sync in readers)
+    return CommitScope(source, frozenset(commits), files, keys, configs, devices, unread)
+
+
+def _is_only_labelled(store: ObjectStore, file: PathChange) -> bool:
+    """Return True if the devices of a file only got the labels of an upgrade, for which no write waits."""
+    old, new = ([item.tree for item in load_devices(store, file.path, entry)] for entry in (file.old, file.new))
+    return old != new and list(map(drop_upgrade_labels, old)) == list(map(drop_upgrade_labels, new))
+
+
+def list_live_ids(spec: DeclaredSpec, syncs: Iterable[Sync]) -> Iterator[ObjectId]:
+    """Yield the objects that these Syncs make of a configuration in Git."""
+    for sync in syncs:
+        if reads_file(sync, spec.file):
+            namespace = validate_namespace(spec.namespace or get_target_namespace(sync))
+            yield spec.id._replace(namespace=namespace, name=validate_name(spec.name))
+
+
+def add_device_configs(scope: CommitScope, live: Iterable[JsonObject]) -> CommitScope:
+    """Add the enforced configurations of the scope's CiscoDevices, whose write may have waited for this commit."""
+    added = {}
+    for config in live if scope.devices else ():
+        key = ObjectId.from_object(config)
+        spec = view_config(config).spec
+        if (key.namespace, spec.device_ref.name) in scope.devices and spec.drift_policy == "revert":
+            added[key] = True
+    return replace(scope, configs=added | scope.configs, unread=() if added else scope.unread)
+
+
+def assess_configs(
+    scope: CommitScope, live: Mapping[ObjectId, JsonObject], syncs: Sequence[FollowStep], *, later: Collection[str]
+) -> dict[ObjectId, FollowStep]:
+    """Return the step of each configuration in the scope. `later` are the accepted commits after the followed one."""
+    is_applied = all(step.stage is CommitStage.APPLIED for step in syncs)
+    steps = {}
+    for key, keeps_spec in sorted(scope.configs.items(), key=lambda item: item[0][2:]):
+        if key not in live and is_applied:
+            message = "the system does not have this configuration; a later commit may have removed it"
+            steps[key] = FollowStep(*key[1:], CommitStage.BLOCKED, FollowReason.NOT_FOUND.value, message)
+        elif key not in live or (keeps_spec and not is_applied):
+            message = "the commit has not reached it yet"
+            steps[key] = FollowStep(*key[1:], CommitStage.WAITING, message=message, is_reached=False)
+        else:
+            progress = assess_progress(live[key], commits=scope.commits, later=later, keeps_spec=keeps_spec)
+            steps[key] = describe_device(progress, live[key])
+    return steps
+
+
+def _describe_unread(spec: DeclaredSpec) -> FollowStep:
+    return FollowStep(*spec.id[1:], CommitStage.BLOCKED, FollowReason.NOT_SYNCED.value, f"no Sync reads {spec.file}")
+
+
+def get_target_namespace(sync: Sync) -> str:
+    """Return the namespace that a Sync gives a document without one."""
+    return sync.spec.target_namespace or sync.metadata.namespace

@@ -1,0 +1,182 @@
+"""Point a GitSource at a forge: its Secrets, the manager's permission to read them, and its spec."""
+
+from base64 import b64decode, b64encode
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from hashlib import sha256
+from typing import Final
+from urllib.parse import urlsplit
+
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+
+from gitops_ctl.api.fields import find_condition
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, MANAGER_ACCOUNT
+from gitops_ctl.api.view import view_as
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
+from gitops_ctl.git.forge.credentials import TOKEN_USER
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.kube.resources import GIT_SOURCE, SECRET
+from gitops_ctl.workflows.bootstrap.grant import plan_grant
+from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
+from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
+from gitops_ctl.workflows.forge.access import ForgeAccess
+
+PROPOSER: Final = "gitops-ctl"
+_FORGE_INTERVAL: Final = "30s"
+_POLL_S: Final = 0.25
+
+
+@dataclass(frozen=True, slots=True)
+class ProposerKey:
+    """The SSH key with which the manager signs its own pull requests, and the name of its Secret."""
+
+    secret: str
+    private: bytes = field(repr=False)
+    public: str
+    is_stored: bool
+
+
+async def prepare_proposer_key(client: KubeClient, source: GitSource) -> ProposerKey | None:
+    """Return the key of an earlier run, or else a new one. None means that a proposer was set up by hand."""
+    name = f"{source.metadata.name}-forge-proposer"
+    if source.spec.proposer and source.spec.proposer.signing_key_secret_ref.name != name:
+        return None
+
+    secret = await client.find(SECRET.path(source.metadata.namespace, name)) or EMPTY
+    stored = b64decode(get_str(secret, "data", "identity"))
+    private = stored or Ed25519PrivateKey.generate().private_bytes(
+        serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
+    )
+    key = serialization.load_ssh_private_key(private, password=None).public_key()
+    public = key.public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+    return ProposerKey(name, private, public.decode(), is_stored=bool(stored))
+
+
+@dataclass(frozen=True, slots=True)
+class SourceUpdate:
+    """The changes in the cluster that connect one GitSource. Its trust root and its status are never among them.
+
+    Attributes:
+        url: where the source fetches from afterwards.
+        has_new_ca: the user gave the CA bundle of `access`.
+    """
+
+    source: GitSource
+    access: ForgeAccess
+    url: str
+    proposer: ProposerKey | None
+    has_new_ca: bool
+    system_namespace: str
+
+    @property
+    def _name(self) -> str:
+        """The name of the token's Secret. It differs by forge, so that a move never sends a token to the former one."""
+        return f"{self.source.metadata.name}-forge-{sha256(self.access.address.api_url.encode()).hexdigest()[:6]}"
+
+    def describe(self) -> Iterator[str]:
+        """Yield a phrase for each change, to show the user."""
+        if not self.access.is_stored:
+            yield f"store the token in the controller's Secret {self._name}, not in Git"
+        if self.has_new_ca:
+            yield "have the controller check the forge's certificate with the given CA"
+        if self.proposer and not self.proposer.is_stored:
+            yield "create a key with which the controller signs its own pull requests, such as a revert"
+        if self.url != self.source.spec.url:
+            yield f"have the controller follow {self.url} in place of {self.source.spec.url}, with the same trust root"
+
+    async def store_credentials(self, client: KubeClient) -> None:
+        """Store the Secrets and the CA bundle, and let the manager read exactly those."""
+        objects = list(self._build_credentials())
+        if not objects:
+            return
+
+        namespace = self.source.metadata.namespace
+        manager = ServiceAccountRef(self.system_namespace, MANAGER_ACCOUNT)
+        role = f"gitops-ctl-{self.source.metadata.name}:forge"
+        rbac = build_grant(role, map(_build_read_rule, objects), to=manager, namespace=namespace)
+        grant = await plan_grant(client, rbac, declared=(), created=namespace)
+        mapper = RestMapper(client)
+        for obj in (*objects, *grant.objects):
+            await force_apply(client, mapper, obj=obj, manager=TENANT_MANAGER)
+
+    async def apply(self, client: KubeClient, *, commit: str, timeout_s: float) -> None:
+        """Change the GitSource, and wait until it has fetched from the forge and accepts its branch.
+
+        Raises:
+            BlockedError: it has not done so in time.
+        """
+        metadata = self.source.metadata
+        path = GIT_SOURCE.path(metadata.namespace, metadata.name)
+        request = client.clock.wall().isoformat()
+        patch: JsonObject = {
+            "metadata": {"annotations": {ANNOTATION_REQUESTED_AT: request}},
+            "spec": self.build_spec(),
+        }
+        await client.patch_merge(path, patch, manager=TENANT_MANAGER)
+
+        deadline_s = client.clock.boot_s() + timeout_s
+        cause = "the manager has not answered"
+        while client.clock.boot_s() < deadline_s:
+            status = view_as(GitSource, await client.get(path)).status
+            ready = find_condition(status.conditions, "Ready")
+            if ready and status.last_handled_reconcile_at == request:
+                if ready.status == "True" and status.accepted and status.accepted.revision == commit:
+                    return
+                cause = f"{ready.reason}: {ready.message}"
+            await client.clock.sleep(_POLL_S)
+        raise BlockedError(
+            f"the controller has not accepted {commit[:12]} from the forge: {cause}",
+            code=ErrorCode.BLOCKED,
+            subject=f"GitSource/{metadata.namespace}/{metadata.name}",
+            hint="correct what `gitops-ctl status` shows, and run this command again",
+        )
+
+    def _build_credentials(self) -> Iterator[JsonObject]:
+        if not self.access.is_stored:
+            token = _encode(self.access.token.encode())
+            data = {"token": token, "username": _encode(TOKEN_USER.encode()), "password": token}
+            yield self._build_object("Secret", self._name, data)
+        if self.has_new_ca and self.access.ca:
+            yield self._build_object("ConfigMap", self._name, {"ca.crt": self.access.ca.decode()})
+        if self.proposer:
+            yield self._build_object("Secret", self.proposer.secret, {"identity": _encode(self.proposer.private)})
+
+    def _build_object(self, kind: str, name: str, data: Mapping[str, str]) -> JsonObject:
+        metadata = {"name": name, "namespace": self.source.metadata.namespace}
+        return {"apiVersion": "v1", "kind": kind, "metadata": metadata, "data": data}
+
+    def build_spec(self) -> JsonObject:
+        """Return the merge patch of the GitSource's spec."""
+        address = self.access.address
+        reference = {"name": self._name}
+        spec: dict[str, JsonValue] = {}
+        if not self.access.is_stored:
+            forge = {"provider": address.provider, "baseURL": address.base_url, "project": address.project}
+            spec["forge"] = {**forge, "credentialsSecretRef": reference}
+            spec |= {"url": self.url, "credentialsSecretRef": reference, "knownHostsConfigMapRef": None}
+        if self.has_new_ca:
+            spec["caConfigMapRef"] = reference
+        elif self.access.ca is None:
+            spec["caConfigMapRef"] = None
+        if self.source.spec.url.startswith("file://"):
+            spec["interval"] = _FORGE_INTERVAL  # a directory is polled far more often than a server should be
+        if self.proposer and not self.source.spec.proposer:
+            email = f"{PROPOSER}@{urlsplit(address.web_url).hostname}"
+            spec["proposer"] = {"name": PROPOSER, "email": email, "signingKeySecretRef": {"name": self.proposer.secret}}
+        return spec
+
+
+def _encode(data: bytes) -> str:
+    return b64encode(data).decode()
+
+
+def _build_read_rule(obj: JsonObject) -> JsonObject:
+    resource = f"{get_str(obj, 'kind').lower()}s"
+    name = get_str(obj, "metadata", "name")
+    return {"apiGroups": [""], "resources": [resource], "resourceNames": [name], "verbs": ["get"]}

@@ -1,0 +1,208 @@
+"""Resolve a Network as Code project into one configuration per device, and plan the update of its resolved files.
+
+An update first tries to resolve only some devices: those whose inputs changed since the cached result, and those whose
+file is no longer as it was written. If that cannot give the result of a full resolve, for example because a file would
+be created or removed, it starts again with all devices. Only a result without errors is cached.
+"""
+
+import posixpath
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.devices.config.validation.products import load_product_model
+from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
+from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests, compute_digest
+from gitops_ctl.documents.nac.model import NacError, Override, ResolvedProject
+from gitops_ctl.documents.nac.overrides import list_files
+from gitops_ctl.documents.nac.resolve import DeviceSelection, resolve_project
+from gitops_ctl.workflows.projects.trees import ResolveTarget
+
+_SECRET_REFS: Final = b"\n  secretRefs:\n"
+
+
+def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection | None = None) -> ResolvedProject:
+    """Resolve the Network as Code project at `root` into a configuration per device, using the drivers' models.
+
+    `selection` limits it to some devices. All commands share this function, so that they agree on the result.
+    """
+    # The nodes form no cycles, and looking for some takes a third of the time of a large project.
+    with pause_gc():
+        return resolve_project(files, root, load_model=load_product_model, selection=selection)
+
+
+@dataclass(frozen=True, slots=True)
+class KnownFile:
+    """The resolved file of one device: its path and digest, and the name, drift policy and kind of its object."""
+
+    path: str
+    digest: str
+    name: str
+    drift_policy: str
+    kind: str
+
+
+@dataclass(frozen=True, slots=True)
+class KnownResult:
+    """The inputs of the last resolve without errors, and the file of each device by its name in the data."""
+
+    inputs: InputDigests = field(default_factory=InputDigests)
+    files: dict[str, KnownFile] = field(default_factory=dict)
+    overrides: tuple[Override, ...] = ()
+
+
+@dataclass(slots=True)
+class ResolveCache:
+    """Earlier results of resolving Network as Code data, by project and output directory.
+
+    An entry can be used with any commit, because it records the digests of its inputs. `program` identifies the code
+    that wrote it.
+    """
+
+    program: str = ""
+    results: dict[str, KnownResult] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class DirectoryUpdate:
+    """What `nac resolve` would do in one directory.
+
+    Attributes:
+        project: has only the devices that had to be resolved.
+        problems: of the shared data and of those devices. If one is an error, nothing may be written.
+        plan: for those devices; empty if the data cannot be resolved.
+        files: the file of every device after the update; empty if there is an error.
+        overrides: the values that lose to others, also on devices that an earlier run has resolved.
+    """
+
+    target: ResolveTarget
+    project: ResolvedProject
+    problems: tuple[Diagnostic, ...]
+    plan: ExportPlan
+    files: tuple[KnownFile, ...] = ()
+    overrides: tuple[Override, ...] = ()
+
+
+@contextmanager
+def open_resolve_cache(checkout: Path) -> Iterator[ResolveCache]:
+    """Yield a checkout's cache of resolved Network as Code results, and save it afterwards if it changed.
+
+    A cache that other code of gitops-ctl wrote is discarded.
+    """
+    file, program = CheckCache(checkout.resolve(), scope="\0resolve"), compute_program_key()
+    stored = file.load_as(ResolveCache)
+    cache = stored if stored is not None and stored.program == program else ResolveCache(program)
+    before = dict(cache.results)
+    try:
+        yield cache
+    finally:
+        if cache.results != before:
+            file.save(cache)
+
+
+def plan_update(
+    files: ProjectFiles, target: ResolveTarget, cache: ResolveCache, options: ExportOptions = ExportOptions()
+) -> DirectoryUpdate:
+    """Return the changes that bring the resolved files of a project up to date, and update `cache`. Nothing is written.
+
+    The changes are those of a full resolve, whatever `cache` holds. Of `options`, only `enforces` may be set.
+    """
+    key = f"{target.root}\0{target.directory}"
+    result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options)
+    result = result or _plan_changed(files, target, KnownResult(), options)
+    assert result is not None  # without an earlier result, all devices are resolved
+    update, known = result
+    if known is not None:
+        cache.results[key] = known
+    return update
+
+
+def _plan_changed(
+    files: ProjectFiles, target: ResolveTarget, known: KnownResult, options: ExportOptions
+) -> tuple[DirectoryUpdate, KnownResult | None] | None:
+    """Plan the update by resolving only the devices that changed since `known`.
+
+    Return the update and the new cache entry, which is None after an error. Return None if all devices must be
+    resolved.
+    """
+    intact = {
+        name: file
+        for name, file in known.files.items()
+        if _digest_file(files, file.path) == file.digest
+        and (file.drift_policy == "revert" or not options.enforces(file.name, file.drift_policy))
+    }
+    selection = ChangedDevices(known.inputs, also=known.files.keys() - intact.keys())
+    project = resolve_files(files, target.root, selection=selection)
+    if not selection.is_valid:
+        return None
+    if project.has_errors:
+        return DirectoryUpdate(target, project, project.problems, ExportPlan()), None
+    kept = {name: file for name, file in intact.items() if not selection.includes(name)}
+    plan = plan_export(
+        project,
+        _FilesWithout(files, {file.path for file in kept.values()}),
+        target.directory,
+        source=posixpath.relpath(f"/{target.root}", f"/{target.directory}"),
+        options=options,
+    )
+    # A new file takes its namespace from the others, and a first secret its Secret. A surplus file may be a copy.
+    gains_secret = any(
+        _SECRET_REFS in data and _SECRET_REFS not in files.read_file(path) for path, data in plan.changed.items()
+    )
+    if kept and (plan.created or plan.removed or plan.problems or gains_secret):
+        return None
+    problems = (*validate_project(project), *plan.problems)
+    if any(problem.is_error for problem in problems):
+        return DirectoryUpdate(target, project, problems, plan), None
+    digests = selection.build_digests()
+    overrides = tuple(_list_overrides(project, known, kept, digests))
+    kept.update(_describe_files(files, plan))
+    update = DirectoryUpdate(target, project, problems, plan, tuple(kept.values()), overrides)
+    return update, KnownResult(digests, kept, overrides)
+
+
+def _list_overrides(
+    project: ResolvedProject, known: KnownResult, kept: Collection[str], digests: InputDigests
+) -> Iterator[Override]:
+    """Yield the overrides of the resolved devices, and those of the `kept` devices whose lines cannot have moved."""
+    for device in project.devices:
+        yield from device.overrides
+
+    edited = {path for path, summary in known.inputs.files.items() if digests.files.get(path) != summary}
+    for override in known.overrides:
+        if override.device in kept and edited.isdisjoint(list_files([override])):
+            yield override
+
+
+def _describe_files(files: ProjectFiles, plan: ExportPlan) -> Iterator[tuple[str, KnownFile]]:
+    written = plan.created | plan.changed
+    for name, (path, obj) in plan.documents.items():
+        digest = compute_digest(written[path]) if path in written else _digest_file(files, path)
+        policy = get_str(obj, "spec", "driftPolicy")
+        yield name, KnownFile(path, digest, get_str(obj, "metadata", "name"), policy, get_str(obj, "kind"))
+
+
+def _digest_file(files: ProjectFiles, path: str) -> str:
+    with suppress(NacError):
+        if files.is_file(path):
+            return compute_digest(files.read_file(path))
+    return ""
+
+
+class _FilesWithout(RecordingFiles):
+    """Leaves files out of directory listings."""
+
+    def __init__(self, files: ProjectFiles, hidden: Collection[str]) -> None:
+        super().__init__(files)
+        self._hidden = hidden
+
+    def list_directory(self, path: str) -> list[str]:
+        return [child for child in super().list_directory(path) if child not in self._hidden]

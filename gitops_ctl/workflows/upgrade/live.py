@@ -1,0 +1,123 @@
+"""Reads the switches and rollouts of an installation, and waits for a plan and its preflight."""
+
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_time
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_str
+from gitops_ctl.devices.model.device import Device, Preflight, decode_device
+from gitops_ctl.devices.model.names import POLICY_KEY
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
+from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT
+from gitops_ctl.workflows.status.objects import list_visible_objects
+
+_POLL_S: Final = 1.0
+_RECENT: Final = timedelta(minutes=3)
+_POLICY: Final = CONFIG_MAP.path("gitops-ctl-system", "gitops-ctl-topology-policy")
+
+
+@dataclass(frozen=True, slots=True)
+class LiveFleet:
+    """The devices, their Nodes and the rollouts of one namespace. Devices and Nodes are keyed by the device's name."""
+
+    devices: Mapping[str, Device]
+    nodes: Mapping[str, JsonObject]
+    rollouts: Mapping[str, JsonObject]
+
+    def get_running_version(self, name: str) -> str:
+        """Return the version that a device ran when it was last read, or "". One server reads it only in an upgrade."""
+        return get_str(self.nodes[name], "status", "nodeInfo", "kernelVersion")
+
+    def is_recently_read(self, name: str, *, now: datetime) -> bool:
+        """Return True if a device has answered so recently that it cannot have booted another version since."""
+        ready = get_condition(get_object(self.nodes[name], "status"), "Ready") or EMPTY
+        read_at = get_time(ready, "lastHeartbeatTime")
+        return get_str(ready, "status") == "True" and read_at is not None and now - read_at < _RECENT
+
+    def list_preflights(self, rollout: FrozenRollout) -> dict[str, Preflight]:
+        """Return the results for exactly this plan, by device."""
+        found = {name: device.get_preflight(rollout.uid) for name, device in self.devices.items()}
+        return {name: result for name, result in found.items() if result and result.plan_hash == rollout.plan_hash}
+
+    def list_unready(self, rollout: JsonObject) -> dict[str, str]:
+        """Return why each target that the worker cannot read is not ready, by device."""
+        unready = {}
+        for name in map(str, get_list(rollout, "spec", "plan", "targets", "devices") or self.devices):
+            ready = get_condition(get_object(self.nodes.get(name, EMPTY), "status"), "Ready") or EMPTY
+            if get_str(ready, "status") != "True":
+                unready[name] = get_str(ready, "message") or "it has not been read yet"
+        return unready
+
+    def list_others_down(self, rollout: FrozenRollout) -> list[str]:
+        """Return the devices outside a plan that do not answer. They count against its budget."""
+        others = self.nodes.keys() - {target.device_name for target in rollout.targets}
+        ready = {name: get_condition(get_object(self.nodes[name], "status"), "Ready") or EMPTY for name in others}
+        return sorted(name for name in others if get_str(ready[name], "reason") == "DeviceUnreachable")
+
+    def is_outdated(self, obj: JsonObject) -> bool:
+        """Return True if a rollout cannot run any more, because the fleet policy or one of its devices has changed."""
+        rollout = parse_frozen_rollout(obj)
+        if rollout is None:
+            return False
+        current = {(device.uid, device.generation) for device in self.devices.values()}
+        has_changed = any((target.device_uid, target.device_generation) not in current for target in rollout.targets)
+        return has_changed or get_recorded_fence(obj) is not None
+
+
+async def fetch_fleet(client: KubeClient, namespace: str) -> LiveFleet:
+    """Read the rollouts, devices and Nodes of a namespace."""
+    rollouts = (await client.list_all(ROLLOUT.path(namespace))).items
+    devices = (await client.collect(DEVICE.path(namespace), keep=decode_device)).items
+    nodes = {get_str(node, "metadata", "name"): node for node in await list_visible_objects(client, NODE.path())}
+    return LiveFleet(
+        {device.name: device for device in devices},
+        {device.name: nodes.get(device.node_name, EMPTY) for device in devices},
+        {get_str(obj, "metadata", "name"): obj for obj in rollouts},
+    )
+
+
+async def fetch_policy(client: KubeClient) -> FleetPolicy | None:
+    """Read the fleet policy if it has its usual name. Without it, the manager reports a conflict when it plans."""
+    with suppress(Forbidden):
+        if found := await client.find(_POLICY):
+            return parse_policy(get_str(found, "data", POLICY_KEY))
+    return None
+
+
+async def wait_for_preflight(client: KubeClient, key: NamespacedName, *, patience_s: float) -> LiveFleet:
+    """Wait until the plan is frozen and each target is checked, or until nothing has advanced for `patience_s`.
+
+    A failure from before this call may be mended by now, so the worker's next check is awaited.
+    """
+    clock = client.clock
+    deadline_s = clock.boot_s() + patience_s
+    earlier: dict[str, Preflight] | None = None
+    progress = 0
+    while True:
+        fleet = await fetch_fleet(client, key.namespace)
+        obj = fleet.rollouts.get(key.name, EMPTY)
+        rollout = parse_frozen_rollout(obj)
+        results = fleet.list_preflights(rollout) if rollout else {}
+        if earlier is None:
+            earlier = results
+
+        checked = sum(result.is_approvable or result != earlier.get(name) for name, result in results.items())
+        if rollout and checked == len(rollout.targets):
+            return fleet
+
+        ready = len(fleet.devices) - len(fleet.list_unready(obj))
+        if ready + bool(rollout) + checked > progress:
+            progress = ready + bool(rollout) + checked
+            deadline_s = clock.boot_s() + patience_s
+        if clock.boot_s() >= deadline_s:
+            return fleet
+        await clock.sleep(_POLL_S * max(1, len(fleet.devices) / 100))

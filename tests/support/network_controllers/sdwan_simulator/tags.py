@@ -1,0 +1,54 @@
+"""The routes of device tags."""
+
+import uuid
+from typing import Final
+
+from aiohttp import web
+
+from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
+from tests.support.network_controllers.sdwan_simulator.state import ManagerState
+
+_ROOT: Final = "/dataservice/v1/tags"
+
+
+class TagRoutes:
+    """Serves tags. A tag cannot be changed, and the reply to its creation has no id."""
+
+    def __init__(self, state: ManagerState) -> None:
+        self._state = state
+
+    def add_to(self, router: web.UrlDispatcher) -> None:
+        router.add_get(_ROOT, self._list)
+        router.add_post(_ROOT, self._create)
+        router.add_delete(_ROOT, self._delete)
+        router.add_post(f"{_ROOT}/associate", self._associate)
+        router.add_get(_ROOT + "/{tag}", self._get)
+
+    async def _list(self, request: web.Request) -> web.Response:
+        return web.json_response(list(self._state.tags.values()))
+
+    async def _get(self, request: web.Request) -> web.Response:
+        return web.json_response(self._state.tags[request.match_info["tag"]])
+
+    async def _create(self, request: web.Request) -> web.Response:
+        for item in (await request.json())["data"]:
+            if any(tag["name"] == item["name"] for tag in self._state.tags.values()):
+                raise build_refusal("DUPLICATE_NAME", f"a tag is already named {item['name']}")
+            tag_id = str(uuid.uuid4())
+            self._state.tags[tag_id] = {**item, "id": tag_id, "tagAssociation": []}
+        return web.json_response({})
+
+    async def _delete(self, request: web.Request) -> web.Response:
+        if self._state.tags[request.query["tagId"]]["tagAssociation"]:
+            raise build_refusal("IN_USE", "devices have the tag")
+        del self._state.tags[request.query["tagId"]]
+        return web.Response()
+
+    async def _associate(self, request: web.Request) -> web.Response:
+        for item in (await request.json())["data"]:
+            tag, ids = self._state.tags[item["tagId"]], {device["id"] for device in item["objects"]}
+            if ids - self._state.routers.keys():
+                raise build_refusal("INVALID_DEVICE", "a device is not in the inventory")
+            kept = [device for device in tag["tagAssociation"] if device["id"] not in ids]
+            tag["tagAssociation"] = kept + ([] if request.query.get("operationType") == "DELETE" else item["objects"])
+        return web.json_response({})

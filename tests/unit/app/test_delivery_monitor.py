@@ -1,0 +1,292 @@
+"""From the status of devices to the forge and the condition Delivered, with a real repository and virtual time."""
+
+import json
+from dataclasses import dataclass, replace
+from types import SimpleNamespace
+from unittest import mock
+
+import pytest
+
+from gitops_ctl.api.gitops.kinds import GitSourceStatus, parse_git_source
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app import delivery_monitor as monitor
+from gitops_ctl.app.revision_reader import RevisionReader
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.devices.model.identity import activation_child_name
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.source.checks.commit_status import CONTEXT
+from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
+from gitops_ctl.git.source.delivery import select_condition
+from gitops_ctl.git.source.resolved_files import StaleReport
+from gitops_ctl.git.source.restore import parse_snapshot
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, ROLLOUT
+from gitops_ctl.workflows.follow.judge import trim_config
+from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
+from tests.support.devices.config.configs import MOMENT, a_config
+from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
+from tests.support.git.source.checks_forge import KEY, ChecksForge, ChecksHarness
+
+
+@dataclass
+class MergeForge(ChecksForge):
+    """Each commit is the merge of a pull request, which has the commit as its number."""
+
+    async def find_status(self, sha, *, context):
+        return self.statuses.get((sha, context), [None])[0]
+
+    async def find_by_merge_commit(self, sha):
+        return SimpleNamespace(number=sha)
+
+
+class Network:
+    def __init__(self, harness):
+        self.harness = harness
+        self.forge = harness.forge
+        self.configs = {}
+        self.rollouts = []
+        self.find_stale_files = mock.AsyncMock()
+        self.informers = {
+            kind: mock.Mock(cache={}) for kind in ("GitSource", "Sync", ROLLOUT.gvk.kind, *DEVICE_CONFIGS)
+        }
+        self.restart()
+
+    def restart(self):
+        harness = self.harness
+        documents = DocumentCache()
+        shared = mock.Mock(
+            client=SimpleNamespace(clock=harness.clock, draw=float, collect=self.collect),
+            reader=RevisionReader(documents, clones=CloneCache(harness.directory / "clones")),
+            revisions=harness.revisions,
+            held=None,
+        )
+        informers = self.informers
+        with mock.patch.object(monitor, "Informer", lambda _client, resource, **_: informers[resource.gvk.kind]):
+            self.monitor = monitor.DeliveryMonitor(
+                shared, documents, sources=informers["GitSource"], syncs=informers["Sync"]
+            )
+        deps = replace(harness.teller._deps, find_stale_files=self.find_stale_files)
+        harness.teller = ChecksReconciler(
+            deps, lookup=lambda _: harness.tree, syncs=lambda _: harness.syncs, deliveries=self.monitor
+        )
+
+    async def collect(self, path, *, keep, **_options):
+        objects = self.rollouts if path == ROLLOUT.path(KEY.namespace) else self.configs.values()
+        return SimpleNamespace(items=list(map(keep, objects)))
+
+    async def merge(self, other_files=(), **vlans):
+        """Commit the VLANs of some switches. The Sync applies them, and the switches wait."""
+        files = {"README.md": self.harness.remote.head("main"), **dict(other_files)}
+        for name, ids in vlans.items():
+            source = {"inline": {"vlan": {"vlans": [{"id": number} for number in ids]}}}
+            files[f"site/{name}.yaml"] = json.dumps(a_config(name, driftPolicy="revert", source=source))
+        commit = self.harness.remote.commit(files)
+        await self.harness.accept(commit)
+
+        spec = {"sourceRef": {"name": KEY.name}, "path": "site"}
+        self.harness.syncs = [{"metadata": KEY._asdict(), "spec": spec, "status": {"lastAppliedRevision": commit}}]
+        for name in vlans:
+            owner = f"c/{KEY.namespace}/{KEY.name}/{KEY.name}:config.cisco.vk/IOSXEConfig:{KEY.namespace}/{name}"
+            metadata = {"namespace": KEY.namespace, "generation": 0, "annotations": {ANNOTATION_OWNER_ID: owner}}
+            config = self.configs.setdefault(name, a_config(name, metadata=metadata, driftPolicy="revert"))
+            config["metadata"]["generation"] += 1
+            grant = {"generation": config["metadata"]["generation"], "commit": commit, "state": "Waiting"}
+            config.setdefault("status", {"history": []})["grant"] = grant
+        return commit
+
+    async def merge_rollout(self, **spec):
+        """Commit a rollout. The Sync applies it, and it runs."""
+        rollout = a_moving_rollout()
+        name = rollout["metadata"]["name"]
+        declared = {**rollout, "metadata": {"name": name}, "spec": rollout["spec"] | spec}
+        del declared["status"]
+        owner = f"c/{KEY.namespace}/{KEY.name}/{KEY.name}:ops.cisco.vk/IOSXESoftwareRollout:{KEY.namespace}/{name}"
+        rollout["metadata"] |= {"namespace": KEY.namespace, "annotations": {ANNOTATION_OWNER_ID: owner}}
+        self.rollouts = [rollout]
+        return await self.merge({"site/upgrade.yaml": json.dumps(declared)})
+
+    def finish(self, name, result="Applied"):
+        status = self.configs[name]["status"]
+        status["outcome"] = {"generation": status["grant"]["generation"], "result": result}
+        status["history"].insert(0, {"commit": status["grant"]["commit"], "result": result, "trigger": "Change"})
+
+    async def settle(self, *commits, passes=2, interval_s=10, watches=True):
+        """Let the controllers run, and return the state of each commit on the forge."""
+        self.informers["GitSource"].cache = {KEY: self.harness.tree}
+        self.informers["Sync"].cache = {KEY: self.harness.syncs[0]}
+        if watches:
+            self.informers["IOSXEConfig"].cache = {
+                NamespacedName.from_object(obj): trim_config(obj) for obj in self.configs.values()
+            }
+            self.informers[ROLLOUT.gvk.kind].cache = {
+                NamespacedName.from_object(obj): trim_rollout(obj) for obj in self.rollouts
+            }
+        for _ in range(passes):
+            self.harness.passes(interval_s)
+            await self.monitor.reconcile(KEY)
+            assert await self.harness.tell() > 0
+        return [await self.forge.find_status(commit, context=CONTEXT) for commit in commits]
+
+    @property
+    def delivered(self):
+        return self.monitor.get_delivery(KEY).condition.status
+
+
+@pytest.fixture
+async def network(tmp_path):
+    made = Network(await ChecksHarness.make(tmp_path, forge=MergeForge()))
+    first = await made.merge(sw1=[1], sw2=[1])
+    made.finish("sw1")
+    made.finish("sw2")
+    assert await made.settle(made.harness.root, first) == [None, "success"]
+    return made
+
+
+@pytest.mark.parametrize(
+    ("result", "state", "status"), [("Applied", "success", "True"), ("RolledBack", "failure", "False")]
+)
+async def test_a_merge_is_pending_until_its_last_switch_has_a_result_and_then_nothing_is_written(
+    network, result, state, status
+):
+    commit = await network.merge(sw1=[1, 2], sw2=[1, 2])
+    network.finish("sw1")
+    assert (await network.settle(commit), network.delivered) == (["pending"], "Unknown")
+    network.finish("sw2", result)
+    assert (await network.settle(commit), network.delivered) == ([state], status)
+    assert result in network.forge.comments[commit]
+    assert "Waiting" not in network.forge.comments[commit]
+
+    network.forge.writes.clear()
+    await network.settle(passes=10)
+    network.restart()
+    await network.settle(passes=10)
+    assert network.forge.writes == []
+
+
+async def test_overtaken_commits_get_their_own_results_after_a_restart(network):
+    first = await network.merge(sw1=[1, 2])
+    await network.settle()
+    second = await network.merge(sw2=[1, 2])
+    text = await network.merge()
+    network.restart()
+    assert await network.settle(first, second, text) == ["pending", "pending", "success"]
+    assert network.delivered == "Unknown"
+    network.finish("sw1", "RolledBack")
+    network.finish("sw2")
+    assert await network.settle(first, second) == ["failure", "success"]
+    assert network.delivered == "False"
+
+    revert = await network.merge(sw1=[1])
+    network.finish("sw1", "Unchanged")
+    assert (await network.settle(first, revert), network.delivered) == (["failure", "success"], "True")
+
+
+@pytest.mark.parametrize(("vlans", "before", "after"), [([1, 2, 3], "pending", "success"), ([1], "failure", "failure")])
+async def test_an_unwritten_change_succeeds_with_a_later_commit_only_if_that_keeps_it(network, vlans, before, after):
+    first = await network.merge(sw1=[1, 2])
+    second = await network.merge(sw1=vlans)
+    assert await network.settle(first, second) == [before, "pending"]
+    network.finish("sw1")
+    assert await network.settle(first, second) == [after, "success"]
+
+
+async def test_a_failure_is_in_the_comment_as_soon_as_it_is_in_the_status(network):
+    commit = await network.merge(sw1=[1, 2], sw2=[1, 2])
+    await network.settle()
+    network.finish("sw1")
+    await network.settle(passes=1, interval_s=60)
+    network.finish("sw2", "RolledBack")
+    assert await network.settle(commit, passes=1, interval_s=1) == ["failure"]
+    assert "RolledBack" in network.forge.comments[commit]
+
+
+@pytest.mark.parametrize(
+    ("phase", "target", "state", "status", "totals"),
+    [
+        ("Succeeded", "Succeeded", "success", "True", "5 Applied"),
+        ("Failed", "Failed", "failure", "False", "5 Failed"),
+        ("AwaitingApproval", "Planned", "pending", "False", "5 Paused"),
+        ("Cancelled", "Cancelled", "failure", "True", "5 Superseded"),
+    ],
+)
+async def test_a_merge_with_an_upgrade_succeeds_only_with_the_upgrade(network, phase, target, state, status, totals):
+    commit = await network.merge_rollout()
+    assert "success" not in await network.settle(commit, watches=False)
+    assert network.monitor.get_delivery(KEY).revision != commit
+    assert (await network.settle(commit), network.delivered) == (["pending"], "Unknown")
+
+    network.rollouts[0]["status"] |= {"phase": phase, "targets": [a_summary(n, target) for n in range(1, 6)]}
+    assert (await network.settle(commit, interval_s=60), network.delivered) == ([state], status)
+    assert totals in network.forge.comments[commit]
+
+
+async def test_the_commit_that_cancels_an_upgrade_succeeds(network):
+    request = await network.merge_rollout()
+    cancel = await network.merge_rollout(control={"revision": 1, "cancel": True})
+    network.rollouts[0]["status"]["phase"] = "Cancelled"
+    assert await network.settle(request, cancel) == ["failure", "success"]
+
+
+async def test_an_upgrade_that_a_later_commit_removes_fails(network):
+    request = await network.merge_rollout()
+    await network.settle()
+    removal = await network.merge({"site/upgrade.yaml": ""})
+    network.rollouts = []
+    assert await network.settle(request, removal) == ["failure", "success"]
+
+
+def test_a_switch_that_only_has_the_image_waits_for_its_reload():
+    reloaded = a_summary(1, "Succeeded", leafName=activation_child_name("leaf-1"))
+    rollout = a_moving_rollout(targets=[reloaded, a_summary(2, "Succeeded")])
+    rollout["spec"]["plan"]["activationWindow"] = {"notBefore": MOMENT}
+    stages = {step.name: step.stage for step in trim_rollout(rollout).steps}
+    assert (stages["switch-1"], stages["switch-2"]) == ("Applied", "Waiting")
+
+
+async def test_a_short_block_does_not_fail_a_commit(network):
+    commit = await network.merge(sw1=[1, 2])
+    await network.settle()
+    network.finish("sw1", "Blocked")
+    assert await network.settle(commit, passes=1) == ["pending"]
+    assert await network.settle(commit, passes=1) == ["failure"]
+
+
+async def test_a_commit_with_stale_resolved_files_fails_and_stays_failed(network):
+    commit = await network.merge()
+    stale = {"type": "ResolvedFilesStale", "status": "True", "reason": "ResolvedFilesStale", "message": ""}
+    network.harness.status["conditions"].append({**stale, "lastTransitionTime": MOMENT})
+    assert (await network.settle(commit), network.delivered) == (["failure"], "False")
+    assert await network.settle(commit, await network.merge()) == ["failure", "success"]
+
+
+@pytest.mark.parametrize("vlans", [{}, {"sw1": [1, 2]}])
+@pytest.mark.parametrize(
+    ("report", "state"), [(StaleReport(()), "success"), (StaleReport(("stale",)), "failure"), (None, "pending")]
+)
+async def test_a_commit_that_was_overtaken_before_its_files_were_compared_is_compared_once(
+    network, vlans, report, state
+):
+    network.find_stale_files.return_value = report
+    first = await network.merge(**vlans)
+    second = await network.merge()
+    network.finish("sw1")
+    fresh = {"type": "ResolvedFilesStale", "status": "False", "reason": "UpToDate", "message": ""}
+    network.harness.status["conditions"].append({**fresh, "lastTransitionTime": MOMENT})
+
+    assert await network.settle(first, second, passes=4) == [state, "success"]
+    assert [call.args[0].commit for call in network.find_stale_files.await_args_list] == [first]
+
+
+async def test_the_result_of_the_last_commit_does_not_pass_for_a_new_one(network):
+    stored = view_as(
+        GitSourceStatus, {**network.harness.status, "conditions": [{"type": "Delivered", "status": "True"}]}
+    )
+    old = parse_snapshot(parse_git_source(network.harness.tree).status, trusted=True)
+    commit = await network.merge(sw1=[1, 2])
+    assert await network.settle(commit, watches=False) == [None]
+
+    new = replace(old, observed=None, accepted=replace(old.accepted, revision=commit))
+    for judged in (network.monitor.get_delivery(KEY), None):
+        assert select_condition(old, stored, judged).status == "True"
+        assert select_condition(new, stored, judged).status == "Unknown"

@@ -1,0 +1,111 @@
+"""Cilium features that need the replacement block the migration back to kube-proxy."""
+
+import pytest
+
+from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_values
+from tests.support.clusters.operations.plan_harness import make_bench
+from tests.support.clusters.operations.values import ENABLED, files, planned, refused
+
+NODE_PORT = {"nodePort.enabled": True}
+
+
+@pytest.mark.parametrize(
+    ("values", "version", "found"),
+    [
+        ({"l2announcements.enabled": True, **NODE_PORT}, (1, 18), ("l2announcements.enabled",)),
+        ({"gatewayAPI.enabled": True, **NODE_PORT}, (1, 18), ()),
+        ({"gatewayAPI.enabled": True, **NODE_PORT}, (1, 19), ("gatewayAPI.enabled",)),
+        ({"ingressController.enabled": "${INGRESS}"}, (1, 18), ("ingressController.enabled",)),
+        ({"bpf.masquerade": "true"}, (1, 18), ("bpf.masquerade",)),
+        ({"bpf.masquerade": True}, None, ("bpf.masquerade",)),
+        ({"bpf.masquerade": True}, (1, 19), ()),
+        ({"bpf.masquerade": "false", "bpf.datapathMode": "veth"}, (1, 18), ()),
+        ({"bpf.datapathMode": "netkit"}, (1, 20), ("bpf.datapathMode",)),
+        ({"extraConfig.enable-ipv4-egress-gateway": "true"}, (1, 16), ("egressGateway.enabled",)),
+        ({"installNoConntrackIptablesRules": True}, (1, 20), ("installNoConntrackIptablesRules",)),
+    ],
+)
+def test_which_features_need_the_replacement(values, version, found):
+    assert find_in_values(values.get, version=version) == found
+
+
+def test_the_layer_that_wins_decides_about_each_feature():
+    repository = files("""
+        === app.yaml
+        apiVersion: argoproj.io/v1alpha1
+        kind: Application
+        metadata: {name: net}
+        spec:
+          source:
+            chart: cilium
+            helm:
+              parameters: [{name: gatewayAPI.enabled, value: "false"}]
+              values: |
+                kubeProxyReplacement: true
+                bpf: ~
+                gatewayAPI: {enabled: true}
+                l2announcements: {enabled: true}
+        """)
+    refusal = refused(repository, ENABLED)
+    assert (refusal.reason, refusal.message.rpartition(": ")[2]) == (
+        "FeatureNeedsReplacement",
+        "l2announcements.enabled",
+    )
+
+
+@pytest.mark.parametrize(
+    "patch",
+    [
+        "{spec: {values: {gatewayAPI: {enabled: true}}}}",
+        "[{op: add, path: /spec/values/gatewayAPI/enabled, value: true}]",
+    ],
+    ids=["merge patch", "JSON patch"],
+)
+def test_a_feature_that_an_overlay_turns_on_counts(patch):
+    repository = files(f"""
+        === base/release.yaml
+        kind: HelmRelease
+        metadata: {{name: cilium}}
+        spec:
+          chart: {{spec: {{chart: cilium}}}}
+          values:
+            kubeProxyReplacement: true
+        === east/kustomization.yaml
+        patches:
+          - target: {{kind: HelmRelease}}
+            patch: "{patch}"
+        """)
+    assert refused(repository, ENABLED).reason == "FeatureNeedsReplacement"
+
+
+def test_values_that_are_switched_back_already_only_get_a_note():
+    plan = planned({"values.yaml": b"kubeProxyReplacement: 'false'\ngatewayAPI: {enabled: true}\n"}, ENABLED)
+    assert any("gatewayAPI.enabled" in warning for warning in plan.warnings)
+
+
+def test_the_preflight_pauses_until_the_feature_is_ignored():
+    bench = make_bench("enabled")
+    bench.live.features = ["gatewayAPI.enabled"]
+    bench.run()
+    assert (bench.paused[0], bench.live.effects) == ("FeatureNeedsReplacement", [])
+    bench.cluster["spec"]["cni"]["ignoredFeatures"] = ["gatewayAPI.enabled"]
+    bench.steer(resume=1)
+    bench.run()
+    assert bench.phase == "AwaitingCNIChange"
+
+
+def test_a_feature_that_is_turned_on_during_the_migration_pauses_it():
+    bench = make_bench("enabled")
+    bench.run()
+    bench.live.features = ["l2announcements.enabled"]
+    bench.run()
+    assert (bench.step, bench.paused[0]) == ("enabled/5-await-cni", "FeatureNeedsReplacement")
+
+
+@pytest.mark.parametrize("target", ["enabled", "replaced"])
+def test_features_stop_nothing_while_the_replacement_is_off(target):
+    bench = make_bench(target)
+    bench.live.features = ["gatewayAPI.enabled"]
+    bench.live.change_cni("false")
+    bench.run()
+    assert bench.phase == ("Succeeded" if target == "enabled" else "AwaitingCNIChange")

@@ -1,0 +1,148 @@
+"""The proposed values keep the replacement from breaking what runs, and generators are named."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import CONFLICTS
+from gitops_ctl.clusters.operations.kube_proxy.values.locate import DesiredValues
+from gitops_ctl.clusters.operations.kube_proxy.values.notes import list_repository_notes
+from gitops_ctl.documents.edit.editor import read_documents
+from tests.support.clusters.operations.values import after, planned, refused
+
+ISTIO = "kind: HelmRelease\nspec: {chart: {spec: {chart: istiod}}}"
+MASQUERADE = "bpf:\n  masquerade: true"
+DSR = "loadBalancer:\n  mode: dsr"
+
+
+def build_repository(values: str = "", other: str = "") -> dict[str, bytes]:
+    return {"values.yaml": f"kubeProxyReplacement: false\n{values}\n".encode(), "other.yaml": other.encode()}
+
+
+def edit_values(repository: dict[str, bytes], **desired: Any) -> Any:
+    plan = planned(repository, DesiredValues("replaced", **desired))
+    return read_documents(after(repository, plan)["values.yaml"])[0]
+
+
+@pytest.mark.parametrize(
+    ("other", "name"),
+    [
+        (ISTIO, "istio"),
+        ("{{- if .Values.mesh }}\nchart: istiod\n{{- end }}", "istio"),
+        ("apiVersion: security.istio.io/v1\nkind: PeerAuthentication", "istio"),
+        ("dependencies:\n  - name: tailscale-operator", "tailscale"),
+        ("spec: {url: 'oci://example.net/charts/tailscale-operator'}", "tailscale"),
+        ("resources:\n  - https://example.net/v1.6.0/kubevirt-operator.yaml", "kubevirt"),
+    ],
+)
+def test_a_workload_in_git_gets_its_value_and_a_reason(other: str, name: str) -> None:
+    repository = build_repository(other=other)
+    assert edit_values(repository)["socketLB"] == {"hostNamespaceOnly": True}
+    assert any(note.startswith(name) and "other.yaml" in note for note in planned(repository).warnings)
+    assert "socketLB" not in edit_values(repository, ignored_features=(name,))
+
+
+@pytest.mark.parametrize("other", ["# chart: istiod", "image: tailscale/tailscale:v1", "name: kubevirt"])
+def test_a_mere_mention_changes_nothing(other: str) -> None:
+    assert "socketLB" not in edit_values(build_repository(other=other))
+
+
+@pytest.mark.parametrize("values", ["", "socketLB:\n  enabled: true", "socketLB:\n  hostNamespaceOnly: false"])
+def test_a_workload_that_only_the_cluster_has_counts(values: str) -> None:
+    assert edit_values(build_repository(values), live_signs={"istio": "seen"})["socketLB"]["hostNamespaceOnly"] is True
+
+
+@pytest.mark.parametrize(
+    ("values", "key", "expected"),
+    [
+        (MASQUERADE, "bpf", {"masquerade": True, "hostLegacyRouting": True}),
+        ("kubeProxyReplacementHealthzBindAddr: 0.0.0.0:10256", "kubeProxyReplacementHealthzBindAddr", ""),
+        ("kubeProxyReplacementHealthzBindAddr: ':10257'", "kubeProxyReplacementHealthzBindAddr", ":10257"),
+        ("operator:\n  hostNetwork: false", "operator", {"hostNetwork": True}),
+        ("k8sServiceHost: kubernetes.default.svc\nk8sServicePort: 443", "k8sServicePort", 7445),
+        ("extraConfig:\n  bpf-lb-sock-hostns-only: 'false'", "extraConfig", {"bpf-lb-sock-hostns-only": "true"}),
+        (f"{DSR}\nroutingMode: native", "kubeProxyReplacement", True),
+        (f"{DSR}\n  dsrDispatch: geneve\ntunnelProtocol: geneve", "kubeProxyReplacement", True),
+    ],
+)
+def test_the_values_decide_what_else_is_set(values: str, key: str, expected: Any) -> None:
+    assert edit_values(build_repository(values, ISTIO))[key] == expected
+
+
+@pytest.mark.parametrize("values", ["socketLB:", "socketLB: {}"])
+def test_a_place_that_cannot_be_edited_gets_one_error_with_its_line(values: str) -> None:
+    error = refused(build_repository(values, ISTIO))
+    assert "values.yaml, line 2" in error.message
+    assert "socketLB.hostNamespaceOnly: true" in error.manual_steps
+
+
+def test_host_routing_stays_if_the_machines_do_not_forward_dns() -> None:
+    assert edit_values(build_repository(MASQUERADE, "forwardKubeDNSToHost: false"))["bpf"] == {"masquerade": True}
+    assert edit_values(build_repository(MASQUERADE), live_signs={})["bpf"] == {"masquerade": True}
+
+
+@pytest.mark.parametrize(
+    "values",
+    [DSR, f"{DSR}\ntunnelProtocol: geneve", f"{DSR}\n  dsrDispatch: geneve", f"{MASQUERADE}\n  datapathMode: netkit"],
+)
+def test_a_conflict_that_needs_a_decision_is_refused(values: str) -> None:
+    assert refused(build_repository(values)).reason == "ReplacementBreaksFeature"
+
+
+def test_values_that_already_have_the_replacement_only_get_a_note() -> None:
+    repository = build_repository()
+    migrated = {**after(repository, planned(repository)), "other.yaml": ISTIO.encode()}
+    assert planned(migrated).edits == ()
+    assert "hostNamespaceOnly" in planned(migrated).findings[0]
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "name"),
+    [
+        ("talos/talconfig.yaml", "clusterName: north", "talhelper"),
+        ("talos/topf.yaml", "clusterName: north", "TOPF"),
+        ("templates/controlplane.yaml", '{{- include "talos.config" . }}', "Talm"),
+        ("north.yaml", "kind: Cluster\n---\nkind: ControlPlane\n", "Omni"),
+        ("north.yaml", "kind: TalosControlPlane\n", "Cluster API"),
+        ("main.tofu", 'data "talos_machine_configuration" "this" {}', "Terraform"),
+        ("index.ts", "new talos.machine.ConfigurationApply()", "Pulumi"),
+        ("Makefile", "all:\n\ttalosctl gen config north https://192.0.2.1", "talosctl"),
+        ("controlplane.yaml.j2", "machine:\n  type: controlplane\n", "talosctl"),
+    ],
+)
+def test_a_generator_is_named_with_or_without_cilium_values(file: str, text: str, name: str) -> None:
+    [note] = list_repository_notes({file: text.encode()}, target="replaced", cluster={})
+    assert note.startswith(name)
+    assert file in note
+    assert "cluster.proxy.disabled: true" in note
+    assert note in planned({**build_repository(), file: text.encode()}).warnings
+
+
+@pytest.mark.parametrize(
+    ("patch", "is_named"),
+    [
+        ("cluster:\n  proxy:\n    disabled: true", True),
+        ("apiVersion: v1alpha1\nkind: KubeProxyConfig\nenabled: false", True),
+        ("- op: add\n  path: /cluster/proxy/disabled\n  value: true", True),
+        ("cluster:\n  proxy:\n    # disabled: true\n  coreDNS:\n    disabled: true", False),
+    ],
+)
+def test_the_way_back_names_the_line_that_disables_kube_proxy(patch: str, is_named: bool) -> None:
+    repository = {"talos/talconfig.yaml": b"clusterName: north", "talos/patch.yaml": patch.encode()}
+    [note] = list_repository_notes(repository, target="enabled", cluster={})
+    assert ("talos/patch.yaml:3" in note) is is_named
+
+
+def test_the_setting_of_one_cluster_says_nothing_about_another() -> None:
+    repository = {"north/talconfig.yaml": b"proxy:\n  disabled: true", "south/talconfig.yaml": b"clusterName: south"}
+    north, south = list_repository_notes(repository, target="replaced", cluster={})
+    assert "north/talconfig.yaml:2" in north
+    assert "north" not in south
+    assert "cluster.proxy.disabled: true" in south
+
+
+def test_the_manual_has_each_conflict_with_its_source() -> None:
+    lines = (Path(__file__).parents[6] / "docs/explanation/kube-proxy-switch.md").read_text().splitlines()
+    for conflict in CONFLICTS:
+        assert any(line.startswith(f"| `{conflict.name}`") and conflict.source in line for line in lines)

@@ -1,0 +1,28 @@
+"""Maintenance continues from what release 0db24f16 stored."""
+
+import pytest
+
+from gitops_ctl.clusters.operations.decode import parse_operation
+from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
+from gitops_ctl.core.canonical import digest
+
+
+@pytest.mark.parametrize(
+    ("fields", "reason"),
+    [
+        ({"reason": "HashChanged", "message": "Other: a message decides nothing"}, "HashChanged"),
+        ({"message": "HashChanged: the machine has another configuration"}, "HashChanged"),
+        ({"message": "no reason: none"}, "ApplyRefused"),
+    ],
+)
+def test_the_reason_of_a_refusal_is_a_field_and_only_without_it_the_start_of_the_message(fields, reason):
+    receipt = {"id": "replaced/5-switch-machines/cp-1#2", "result": "Refused", **fields}
+    operation = parse_operation({"spec": {"kind": "cni", "target": "replaced"}, "status": {"receipts": [receipt]}})
+    assert operation.receipts[receipt["id"]].refusal_reason == reason
+
+
+def test_a_finished_rollout_keeps_its_digest_when_the_api_server_adds_the_default_of_drain():
+    patch = {"name": "a", "patch": "debug: true", "roles": [], "machines": []}
+    stored = {"patches": [patch], "reboot": "ifNeeded", "minReadySeconds": 30, "rerun": 0}
+    assert ConfigRollout.from_json({**stored, "drain": True}).digest == digest(stored)
+    assert ConfigRollout.from_json({**stored, "drain": False}).digest != digest(stored)

@@ -1,0 +1,64 @@
+"""The documents of a first and of a later import."""
+
+import pytest
+
+from gitops_ctl.clusters.operations.kube_proxy.values.model import ValuesRefused
+from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.workflows.cni_import.cluster import FoundCluster
+from gitops_ctl.workflows.cni_import.documents import (
+    ImportedCluster,
+    build_documents,
+    derive_name,
+    locate_values,
+    plan_new_files,
+)
+from gitops_ctl.workflows.cni_import.machines import FoundMachine, MachineRoute
+
+
+def build_cluster(name="north", **addresses):
+    machines = [FoundMachine(MachineRoute(host), node, "worker", "", "", True) for node, host in addresses.items()]
+    return ImportedCluster(name, "talos", FoundCluster("", machines, "", "enabled"), "", {"talosconfig": b"x"})
+
+
+def test_a_later_import_adds_new_nodes_and_only_names_other_differences():
+    declared = build_documents(build_cluster(same="192.0.2.1", moved="192.0.2.2", gone="192.0.2.3"))
+    cluster = build_cluster(same="192.0.2.1", moved="192.0.2.9", new="192.0.2.4")
+    warnings = []
+    assert list(plan_new_files(cluster, declared.items(), warn=warnings.append)) == ["clusters/north/machines/new.yaml"]
+    assert [text.split()[0].rpartition("/")[2] for text in warnings] == ["moved.yaml", "gone.yaml"]
+
+
+def test_a_renamed_context_does_not_import_the_machines_twice():
+    declared = build_documents(build_cluster(cp="192.0.2.1")).items()
+    with pytest.raises(Refused) as caught:
+        plan_new_files(build_cluster("north-1", cp="192.0.2.1"), declared, warn=pytest.fail)
+    assert caught.value.hint.endswith("--name north")
+
+
+def test_another_cluster_with_the_same_node_names_needs_a_name_of_its_own():
+    declared = build_documents(build_cluster(cp="192.0.2.1")).items()
+    with pytest.raises(Refused):
+        plan_new_files(build_cluster(cp="198.51.100.1"), declared, warn=pytest.fail)
+    files = plan_new_files(build_cluster("south", cp="198.51.100.1"), declared, warn=pytest.fail)
+    assert b"name: cp.south" in files["clusters/south/machines/cp.yaml"]
+
+
+@pytest.mark.parametrize(("context", "name"), [("admin@Home Lab", "home-lab"), ("k8s.example", "k8s-example")])
+def test_a_context_gives_a_valid_name(context, name):
+    assert derive_name(context) == name
+
+
+def test_the_values_of_several_clusters_need_a_choice():
+    files = dict.fromkeys(("north/cilium/values.yaml", "south/cilium/values.yaml"), b"kubeProxyReplacement: false\n")
+    with pytest.raises(ValuesRefused) as caught:
+        locate_values(files, "", warn=print)
+    assert caught.value.reason == "SeveralCandidates"
+    assert locate_values(files, "north", warn=print) == "north"
+    with pytest.raises(NotFound):
+        locate_values(files, "east", warn=print)
+
+
+def test_values_that_cannot_be_edited_are_a_warning():
+    warnings = []
+    assert locate_values({}, "", warn=warnings.append) == ""
+    assert "NoCandidate" in warnings[0]

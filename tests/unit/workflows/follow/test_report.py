@@ -1,0 +1,71 @@
+"""What the forge shows for the steps of a commit."""
+
+import pytest
+
+from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.workflows.follow.overtaken import keeps_change
+from gitops_ctl.workflows.follow.report import build_condition, build_delivery
+from gitops_ctl.workflows.follow.steps import FollowStep
+
+COMMIT = "a" * 40
+
+
+def build_step(name, stage, *texts):
+    return FollowStep("IOSXEConfig", "net", name, CommitStage(stage), *texts)
+
+
+@pytest.mark.parametrize(
+    ("stage", "reason", "state", "status"),
+    [
+        ("Unchanged", "", "success", "True"),
+        ("Compared", "InSync", "success", "True"),
+        ("Compared", "Drifted", "pending", "False"),
+        ("Paused", "", "pending", "False"),
+        ("Writing", "", "pending", "Unknown"),
+        ("Halted", "", "failure", "False"),
+        ("Unverified", "", "failure", "False"),
+        ("Superseded", "", "failure", "False"),
+    ],
+)
+def test_only_a_commit_that_every_device_has_is_green(stage, reason, state, status):
+    steps = [build_step("sw1", "Applied"), build_step("sw2", stage, reason)]
+    assert build_delivery(COMMIT, steps).state == state
+    assert build_condition(COMMIT, steps).status == status
+
+
+@pytest.mark.parametrize("prefix", ["access", "a" * 200])
+def test_a_comment_about_2000_devices_is_short_and_starts_with_the_failure(prefix):
+    steps = [build_step(f"{prefix}-{n}", "Halted" if n % 2 else "Applied") for n in range(2000)]
+    steps.append(build_step("zulu", "RolledBack", "", "@all\n/merge", "git revert"))
+    comment = build_delivery(COMMIT, steps).comment
+    assert len(comment) < 65_000
+    assert len(comment.splitlines()) < 40
+    assert comment.index("`@all /merge`") < comment.index("git revert") < comment.index(f"{prefix[:20]}")
+    if prefix == "access":
+        assert all(f"`{step.name}`" in comment for step in steps)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "now", "is_kept"),
+    [
+        ({"a": 1}, {"a": 2}, {"a": 2, "b": 1}, True),
+        ({"a": 1}, {"a": 2}, {"a": 3}, False),
+        ({"a": 1}, {}, {"a": 1}, False),
+        ([1], [1, 2], [0, 1, 2], True),
+        ([1, 2], [1], [1, 2], False),
+        ([1, 2], [2, 1], [1, 2], False),
+        ([{"id": 1}], [{"id": 1, "a": 1}], [{"id": 1, "a": 1, "b": 1}], True),
+        ([{"id": 1, "a": 1}], [{"id": 1}], [{"id": 1, "a": 1, "b": 1}], False),
+        ([{"id": 1}], [{"id": 1, "a": 1}], [{"id": 2, "a": 1}], False),
+    ],
+)
+def test_a_later_commit_keeps_a_change_only_with_all_its_values(before, after, now, is_kept):
+    assert keeps_change(before, after, now) is is_kept
+
+
+@pytest.mark.parametrize(
+    ("words", "is_plain"), [("to take it back:", True), ("ask @all:", False), ("closes #1:", False)]
+)
+def test_only_harmless_words_of_a_next_step_are_outside_its_code_span(words, is_plain):
+    comment = build_delivery(COMMIT, [build_step("sw1", "RolledBack", "", "", f"{words} `git revert`")]).comment
+    assert (f"Next: {words} `git revert`" in comment) == is_plain

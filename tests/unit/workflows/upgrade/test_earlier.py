@@ -1,0 +1,69 @@
+"""What a new request does with the rollouts that exist."""
+
+from pathlib import Path
+
+import pytest
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.documents.edit.location import DocumentLocation
+from gitops_ctl.workflows.upgrade.document import HEADER
+from gitops_ctl.workflows.upgrade.earlier import EarlierRollouts, judge_earlier
+from gitops_ctl.workflows.upgrade.live import LiveFleet
+
+
+def build_plan(*devices, image="a"):
+    return {"image": {"sha256": image}, "targets": {"devices": list(devices)}}
+
+
+def judge(phase, plan, *, text=HEADER, selected=None):
+    """The earlier rollout takes the image `a` to s1 and s2. With a phase, it is approved."""
+    spec = {"plan": build_plan("s1", "s2")}
+    status = {}
+    if phase:
+        spec["approval"] = {"planHash": "hash"}
+        status = {"phase": phase, "frozenPlan": {"hash": "hash"}}
+    live = {} if phase == "lost in a restore" else {"old": {"spec": spec, "status": status}}
+    declared = {"old": DocumentLocation(Path("old.yaml"), text, 0, {"spec": spec})}
+    return judge_earlier(declared, LiveFleet({}, {}, live), plan, selected=selected or plan["targets"]["devices"])
+
+
+@pytest.mark.parametrize(
+    ("phase", "plan", "expected"),
+    [
+        ("", build_plan("s1", "s2"), EarlierRollouts(same="old")),
+        ("", build_plan("s1"), EarlierRollouts(unapproved=["old"])),
+        ("Executing", build_plan("s1", "s2"), EarlierRollouts(running="old")),
+        ("Executing", build_plan("s3", image="b"), EarlierRollouts()),
+        ("Failed", build_plan("s2", image="b"), EarlierRollouts(halted=["old"])),
+        ("Succeeded", build_plan("s1", image="b"), EarlierRollouts(ended=["old"])),
+        ("lost in a restore", build_plan("s1"), EarlierRollouts(ended=["old"])),
+    ],
+)
+def test_a_request_replaces_only_what_does_not_run(phase, plan, expected):
+    assert judge(phase, plan) == expected
+
+
+@pytest.mark.parametrize(
+    ("phase", "plan", "text"),
+    [
+        ("Executing", build_plan("s1", image="b"), HEADER),
+        ("Executing", build_plan("s1", "s2", "s3"), HEADER),
+        ("Executing", build_plan("s1"), HEADER),
+        ("Executing", {**build_plan("s1", "s2"), "strategy": "PrepareOnly"}, HEADER),
+        ("", build_plan("s1"), b"# by hand"),
+    ],
+)
+def test_a_running_or_hand_written_rollout_keeps_its_switches(phase, plan, text):
+    with pytest.raises(Refused) as caught:
+        judge(phase, plan, text=text)
+    assert caught.value.code is ErrorCode.ROLLOUT_STATE
+
+
+def test_a_hand_written_file_is_never_removed():
+    assert judge("Succeeded", build_plan("s1"), text=b"# by hand") == EarlierRollouts()
+
+
+def test_a_request_without_work_ends_a_plan_only_if_it_covers_all_its_switches():
+    assert judge("Failed", build_plan(), selected=["s1"]) == EarlierRollouts()
+    assert judge("Failed", build_plan(), selected=["s1", "s2"]) == EarlierRollouts(halted=["old"])
