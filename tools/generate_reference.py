@@ -52,8 +52,11 @@ def render_kinds() -> dict[str, str]:
     index = ["# Kinds", "", "| Kind | API group | Purpose |", "|---|---|---|"]
     for kind in sorted(ALL_KINDS, key=lambda kind: kind.__name__):
         crd: Any = build_crd(kind)
-        names, group, version = crd["spec"]["names"], crd["spec"]["group"], crd["spec"]["versions"][0]
-        page, description = f"kinds/{names['kind'].lower()}.md", inspect.cleandoc(kind.__doc__ or "")
+        names = crd["spec"]["names"]
+        group = crd["spec"]["group"]
+        version = crd["spec"]["versions"][0]
+        page = f"kinds/{names['kind'].lower()}.md"
+        description = inspect.cleandoc(kind.__doc__ or "")
         index.append(f"| [{names['kind']}]({page}) | `{group}` | {description.splitlines()[0]} |")
         short = "".join(f", short name `{name}`" for name in names.get("shortNames", ()))
         lines = [f"# {names['kind']}", "", description, ""]

@@ -143,7 +143,8 @@ _NOTICE = "# Generated from {source} by tools/generate_stubs.py; never edited by
 def module_folder(published: Published = TALOS) -> Path:
     """Return the source directory of a Go module, downloading it if necessary."""
     # Run outside any module, so that no go.mod is read.
-    module, version = published.module, published.version
+    module = published.module
+    version = published.version
     command = [asyncio.run(ensure_go(progress=stderr_progress())), "mod", "download", "-json", f"{module}@{version}"]
     result = json.loads(subprocess.run(command, check=True, capture_output=True, cwd="/").stdout)
     if result["Sum"] != published.sum:

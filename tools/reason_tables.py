@@ -65,7 +65,8 @@ def _split_cells(line: str) -> list[str]:
 
 def _read_cells(cells: dict[str, str], *, where: str) -> dict[str, str]:
     """Sort the cells into the three fields. A phase or a condition belongs to the place, any other to the meaning."""
-    fields, details = {"where": where}, []
+    fields = {"where": where}
+    details = []
     for title, cell in cells.items():
         if not cell:
             continue

@@ -69,8 +69,10 @@ NO_SUMMARY: Final = ObjectSummary()
 
 def summarize(obj: JsonObject) -> ObjectSummary:
     """Extract the fields that metrics and notifications need from a live object of any gitops-ctl kind."""
-    status, created = get_object(obj, "status"), get_str(obj, "metadata", "creationTimestamp")
-    conditions, grant = get_objects(status, "conditions"), get_object(status, "grant")
+    status = get_object(obj, "status")
+    created = get_str(obj, "metadata", "creationTimestamp")
+    conditions = get_objects(status, "conditions")
+    grant = get_object(status, "grant")
     is_halted = get_str(grant, "state") == "Halted"
     plan_digest = get_str(status, "plan", "digest") or get_str(status, "frozenPlan", "hash")
     repairs = (

@@ -88,7 +88,8 @@ def _build_converter(annotation: Any) -> tuple[_Convert, object]:
 
     The function returns None for a JSON value of another type.
     """
-    origin, arguments = get_origin(annotation), get_args(annotation)
+    origin = get_origin(annotation)
+    arguments = get_args(annotation)
     if origin is Annotated:
         return _build_converter(arguments[0])
     if origin in (Union, UnionType):

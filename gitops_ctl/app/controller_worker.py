@@ -50,7 +50,8 @@ async def run_controller_worker(settings: ControllerWorkerSettings) -> int:
 
 
 async def _run(settings: ControllerWorkerSettings) -> None:
-    shutdown, binding = watch_shutdown_signals(), settings.binding
+    shutdown = watch_shutdown_signals()
+    binding = settings.binding
     bootstrap = settings.locate(names.BOOTSTRAP_DIR) / names.BOOTSTRAP_FILE
     registration = verify_pod(binding, bootstrap=bootstrap, adapters=ADAPTERS)
     config = await load_cluster(settings.kubeconfig, None, allow_exec=False)

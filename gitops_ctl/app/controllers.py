@@ -102,7 +102,9 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     """
     # whole: one list of the controllers and what they share
     register_domains(scheduling)
-    git, clones, revisions = git or ChildTransport(), CloneCache(cache), AcceptedRevisions()
+    git = git or ChildTransport()
+    clones = CloneCache(cache)
+    revisions = AcceptedRevisions()
     http = ForgeHttpClient(clock=client.clock, jitter=client.draw)
     # Shared, because the GitSource and Sync controllers read the same files of the same revisions.
     documents = DocumentCache()

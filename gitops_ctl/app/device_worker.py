@@ -166,7 +166,8 @@ def _build_netconf_client(settings: DeviceWorkerSettings, max_sessions: int = MA
 def _build_history(settings: DeviceWorkerSettings, reader: SecretReader, clock: Clock) -> HistoryDependencies:
     from gitops_ctl.devices.config.history import queries, remote, repository, search  # noqa: PLC0415 - need libgit2
 
-    store, push = repository.HistoryRepository(settings.journal_dir / repository.DIRECTORY_NAME), None
+    store = repository.HistoryRepository(settings.journal_dir / repository.DIRECTORY_NAME)
+    push = None
     if settings.history != HISTORY_LOCAL:
         push = remote.HistoryRemote(store, parse_url(settings.history, allow_file=True), reader).push
     netconf = _build_netconf_client(settings, settings.history_sessions)
@@ -197,7 +198,8 @@ class NetworkPlane:
         history: HistoryDependencies | None = None,
         commands: CommandRunner | None = None,
     ) -> None:
-        deps, key = worker.deps, MaskKeyFile(volume)
+        deps = worker.deps
+        key = MaskKeyFile(volume)
         self.worker = worker
         self._key_copy = MaskKeyCopy(key, deps.client, deps.namespace)
         fetch_key = partial(fetch_shared_key, key, deps.client, deps.namespace)

@@ -88,7 +88,9 @@ class ManagedFleet:
 
     def list_versions(self) -> Iterable[DeviceVersions]:
         """Yield for each cached device the keys by which a rollout detects changes of the device or its Node."""
-        nodes, before, self._entries = self._caches.nodes.cache.entries(), self._entries, {}
+        nodes = self._caches.nodes.cache.entries()
+        before = self._entries
+        self._entries = {}
         for key, device in self._caches.devices.cache.entries().items():
             known = before.get(key)
             if known is None or known.versions != (device.version, _get_version(nodes.get(known.node_key))):

@@ -28,7 +28,8 @@ class DeferredRunnable:
     """Wraps a controller so that it runs only once the event `start` is set, and not at all if stopped before."""
 
     def __init__(self, inner: Runnable, *, start: asyncio.Event) -> None:
-        self._inner, self._start = inner, start
+        self._inner = inner
+        self._start = start
         self._stopped = asyncio.Event()
 
     async def run(self) -> None:

@@ -98,7 +98,8 @@ async def run_manager(settings: ManagerSettings) -> int:
         )
         lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
         try:
-            notify, holds = _build_notify_options(settings, leader), _get_holds(leader)
+            notify = _build_notify_options(settings, leader)
+            holds = _get_holds(leader)
             monitoring = run_monitoring(controllers, metrics, events, client=client, notify=notify, holds=holds)
             async with monitoring, AsyncExitStack() as stack:
                 await run_unless_shutdown(shutdown, step=stack.enter_async_context(controllers.syncs))
@@ -123,7 +124,9 @@ async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list["asynci
 
 
 def _build_leadership(client: KubeClient, settings: ManagerSettings) -> Leadership:
-    namespace, identity, timing = settings.namespace, settings.identity, settings.lease
+    namespace = settings.namespace
+    identity = settings.identity
+    timing = settings.lease
     if settings.shards == 1:
         return LeaderElector(client, namespace=namespace, name=MANAGER_LEASE, identity=identity, timing=timing)
     return ShardCoordinator(

@@ -56,7 +56,8 @@ class MeasuredGit:
         return await self._measure("push", self.inner.push(request))
 
     async def _measure(self, step: str, call: Awaitable[ResultT]) -> ResultT:
-        started_s, result = self.clock.boot_s(), "cancelled"
+        started_s = self.clock.boot_s()
+        result = "cancelled"
         try:
             value = await call
             result = "done"

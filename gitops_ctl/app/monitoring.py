@@ -86,7 +86,8 @@ class _WatchedKind(Generic[T]):
             await clock.sleep(SWEEP_S)
 
     def _describe(self, key: NamespacedName, value: T) -> tuple[NotificationSubject, ObjectSummary]:
-        gvk, summary = self.informer.resource.gvk, self.get_summary(value)
+        gvk = self.informer.resource.gvk
+        summary = self.get_summary(value)
         return NotificationSubject(gvk.api_version, gvk.kind, key, summary.uid), summary
 
 
@@ -102,10 +103,12 @@ class ResourceMonitor:
         self._kinds: list[_WatchedKind[Any]] = []
 
         def holds_sync(sync: JsonObject) -> bool:
-            namespace, source = get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "sourceRef", "name")
+            namespace = get_str(sync, "metadata", "namespace")
+            source = get_str(sync, "spec", "sourceRef", "name")
             return holds(NamespacedName(namespace, source))
 
-        sources, domains = controllers.sources.informer, controllers.domains
+        sources = controllers.sources.informer
+        domains = controllers.domains
         self._watch(_WatchedKind(sources, summarize, lambda obj: holds(NamespacedName.from_object(obj))))
         self._watch(_WatchedKind(controllers.syncs.informer, summarize, holds_sync))
         # The other informers run only on the replica that reconciles their kinds.
@@ -163,12 +166,16 @@ async def run_monitoring(
 
     `holds` tells whether this replica reconciles a GitSource, and so exports it and its Syncs.
     """
-    monitor, clock, tasks = ResourceMonitor(controllers, holds=holds), client.clock, []
-    metrics.resources.read, metrics.resources.clock = monitor.list_states, clock
+    monitor = ResourceMonitor(controllers, holds=holds)
+    clock = client.clock
+    tasks = []
+    metrics.resources.read = monitor.list_states
+    metrics.resources.clock = clock
     if notify is not None:
         from gitops_ctl.notify.record import RecordStore  # noqa: PLC0415
 
-        notifier, store = _build_notifier(notify.path, metrics, events, clock), RecordStore(client, notify.namespace)
+        notifier = _build_notifier(notify.path, metrics, events, clock)
+        store = RecordStore(client, notify.namespace)
         work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, client))
         tasks = [asyncio.create_task(coroutine, name="notify") for coroutine in work]
     try:

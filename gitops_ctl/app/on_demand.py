@@ -44,7 +44,8 @@ class OnDemandDomain(Generic[ControllersT_co]):
     def __init__(self, name: str, build: Callable[[], ControllersT_co], triggers: Sequence[Trigger]) -> None:
         """Prepare a domain without importing it. `name` is the module in `app.wiring` that `build` imports."""
         self.name = name
-        self._build, self._triggers = build, triggers
+        self._build = build
+        self._triggers = triggers
         self._loaded: ControllersT_co | None = None
         self._callbacks: list[Callable[[Any], None]] = []
         self._stopped = asyncio.Event()

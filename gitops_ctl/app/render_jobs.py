@@ -77,11 +77,14 @@ class RenderJobs:
     def __init__(
         self, deps: RenderDependencies, options: RenderOptions, *, loop: asyncio.AbstractEventLoop, budget: MemoryBudget
     ) -> None:
-        self._deps, self._options, self._loop = deps, options, loop
+        self._deps = deps
+        self._options = options
+        self._loop = loop
         self._lock = threading.Lock()
         self._validator = DocumentValidator()
         self._syncs: dict[NamespacedName, _SyncJobs] = {}
-        self._fast, self._all = threading.Semaphore(FAST_RENDERS), threading.Semaphore(MAX_RENDERS)
+        self._fast = threading.Semaphore(FAST_RENDERS)
+        self._all = threading.Semaphore(MAX_RENDERS)
         self.located: dict[str, str] = {}
         """The programs that have been used, by name."""
         programs = Programs(self._locate, options.limits, budget)
@@ -114,7 +117,8 @@ class RenderJobs:
         self.renderer.forget(key)
 
     def _get_or_start(self, revision: AcceptedRevision, sync: Sync) -> _Job:
-        parent, clock = self._find_parent(sync), self._deps.client.clock
+        parent = self._find_parent(sync)
+        clock = self._deps.client.clock
         revisions = [f"{item.uid} {item.generation} {item.commit} {item.tree}" for item in (revision, parent) if item]
         key = digest([revisions, sync.metadata.uid, sync.spec.to_dict()])
         with self._lock:

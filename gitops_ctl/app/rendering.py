@@ -24,7 +24,8 @@ class ManagerRendering:
     """
 
     def __init__(self, deps: RenderDependencies, options: RenderOptions) -> None:
-        self.deps, self._options = deps, options
+        self.deps = deps
+        self._options = options
         self.loop: asyncio.AbstractEventLoop | None = None
         self._lock = Lock()
         self.jobs: RenderJobs | None = None

@@ -35,7 +35,8 @@ def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
     An entry gets it only if the checkout in `directory` has that value. An outdated status is left unchanged.
     """
     config = view_config(obj)
-    status, drift = config.status, config.status.drift
+    status = config.status
+    drift = config.status.drift
     if drift is None or not drift.entries or status.observed_generation != config.metadata.generation:
         return obj
     failed = status.outcome.pointer if status.outcome else ""
@@ -82,10 +83,12 @@ def format_config_details(summary: JsonObject) -> Iterator[str]:
 
     Differences in secrets are always included.
     """
-    lines, notes = [get_str(change, "line") for change in get_objects(summary, "changes")], get_list(summary, "notes")
+    lines = [get_str(change, "line") for change in get_objects(summary, "changes")]
+    notes = get_list(summary, "notes")
     if not lines and not notes:
         return
-    namespace, name = get_str(summary, "namespace"), get_str(summary, "name")
+    namespace = get_str(summary, "namespace")
+    name = get_str(summary, "name")
     subject = "enforcing would send" if get_str(summary, "driftPolicy") != "revert" else "differs from Git"
     yield from ("", f"{namespace}/{name}: {subject} (device -> Git)")
     yield from (f"  ! {note}" for note in notes)

@@ -109,9 +109,11 @@ async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool =
     """
     from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
 
-    kubeconfig, context = target.kubeconfig, target.context
+    kubeconfig = target.kubeconfig
+    context = target.context
     if not (kubeconfig or context) and (recorded := _find_checkout_cluster()):
-        kubeconfig, context = recorded.require_kubeconfig(), recorded.context or None
+        kubeconfig = recorded.require_kubeconfig()
+        context = recorded.context or None
     return await load_cluster(kubeconfig, context=context, allow_exec=True, with_credentials=with_credentials)
 
 

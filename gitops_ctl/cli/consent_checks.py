@@ -65,7 +65,8 @@ def require_effective(document: DocumentLocation, annotation: str, digest: str, 
 
 
 def _fetch_config(document: DocumentLocation, target: ClusterTarget) -> JsonObject | None:
-    namespace, cause = document.id.namespace or target.namespace, "pass --kubeconfig or --context, and --namespace"
+    namespace = document.id.namespace or target.namespace
+    cause = "pass --kubeconfig or --context, and --namespace"
     if namespace and is_cluster_named(target):
         try:
             path = DEVICE_CONFIGS[document.id.kind].path(validate_namespace(namespace), validate_name(document.id.name))
@@ -93,18 +94,22 @@ def _check_policy(policy: str) -> str:
 
 
 def _find_problem(config: IOSXEConfig, annotation: str, digest: str) -> str:
-    plan, grant = config.status.plan, config.status.grant
+    plan = config.status.plan
+    grant = config.status.grant
     plan = plan if plan is not None and plan.generation == config.metadata.generation else None
     blockers = (f"{item.reason}: {item.message}" for item in (plan and plan.blockers) or ())
     if problem := _check_policy(config.spec.drift_policy) or next(blockers, ""):
         return problem
     if annotation not in CONSENT_ANNOTATION_BY_TYPE.values() and grant and grant.restore == "Held":
-        subject, current = "plan", plan.digest if plan else ""
+        subject = "plan"
+        current = plan.digest if plan else ""
     elif annotation not in CONSENT_ANNOTATION_BY_TYPE.values():
-        subject, current = "halt", grant.halt.digest if grant and grant.halt else ""
+        subject = "halt"
+        current = grant.halt.digest if grant and grant.halt else ""
     else:
         is_needed = plan and any(CONSENT_ANNOTATION_BY_TYPE[item] == annotation for item in plan.consents_needed)
-        subject, current = "plan", plan.digest if plan and is_needed else ""
+        subject = "plan"
+        current = plan.digest if plan and is_needed else ""
     if not current:
         return f"{config.metadata.name} has no {subject} that needs it"
     return "" if current == digest else f"the {subject} is now {current}; review it, and consent to that digest"

@@ -14,7 +14,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.reasons import ReasonMeaning, load_meanings
 
 _LABEL_WIDTH = 11
-_MIN_WIDTH, _MAX_WIDTH = 40, 120
+_MIN_WIDTH = 40
+_MAX_WIDTH = 120
 _SUGGESTIONS = 5
 _MIN_PART_LENGTH = 4
 """A shorter word is a part of too many reasons to suggest any."""

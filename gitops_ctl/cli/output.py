@@ -220,7 +220,8 @@ def report_os_error(error: OSError) -> None:
 def report_internal(error: Exception) -> None:
     """Report a bug on stderr, with a traceback if GITOPS_CTL_TRACEBACK is set."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
-    message, location = f"{type(error).__name__}: {error}", f"{frame.filename}:{frame.lineno}"
+    message = f"{type(error).__name__}: {error}"
+    location = f"{frame.filename}:{frame.lineno}"
     hint = "run the command again with GITOPS_CTL_TRACEBACK=1 and report the output"
     _write_error(ErrorCode.INTERNAL, message, location=location, hint=hint)
     if os.environ.get("GITOPS_CTL_TRACEBACK"):

@@ -23,7 +23,8 @@ from gitops_ctl.documents.edit.location import (
     replace_file,
 )
 
-EXIT_UNCHANGED, EXIT_CHANGED = 0, 2
+EXIT_UNCHANGED = 0
+EXIT_CHANGED = 2
 _CONTROL = re.compile(r"(?!\t|\r\Z)[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
 
 

@@ -21,7 +21,9 @@ class ClusterSession:
     """
 
     def __init__(self, target: ClusterTarget, runner: asyncio.Runner, stack: AsyncExitStack) -> None:
-        self._target, self._runner, self._stack = target, runner, stack
+        self._target = target
+        self._runner = runner
+        self._stack = stack
         self._client: KubeClient | None = None
 
     def run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:

@@ -112,7 +112,8 @@ def get_ready_condition(obj: JsonObject) -> JsonObject:
 
     If it is True but `status.observedGeneration` is not the object's generation, return an Unknown condition instead.
     """
-    status, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
+    status = get_object(obj, "status")
+    generation = get_int(obj, "metadata", "generation")
     ready = get_condition(status, "Ready") or EMPTY
     observed = get_int(status, "observedGeneration", default=generation)
     if get_str(ready, "status") != "True" or observed == generation:

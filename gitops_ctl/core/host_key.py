@@ -62,7 +62,8 @@ def find_pinned_keys(known_hosts: str, *, host: str, port: int, required: bool =
     """
     if len(known_hosts) > _MAX_LENGTH:
         raise _invalid_error(f"known_hosts is longer than {_MAX_LENGTH} characters", host)
-    bare, bracketed = host.lower(), f"[{host.lower()}]:{port}"
+    bare = host.lower()
+    bracketed = f"[{host.lower()}]:{port}"
     keys_by_name: dict[str, list[HostKey]] = {bare: [], bracketed: []}
     revoked: set[HostKey] = set()
     unusable: list[str] = []

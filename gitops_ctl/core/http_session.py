@@ -78,7 +78,8 @@ def parse_http_url(text: str) -> URL:
     """
     if not text.isprintable():
         raise ValueError("control characters")
-    parts, url = urlsplit(text), URL(text)
+    parts = urlsplit(text)
+    url = URL(text)
     target = URL.build(path=quote(parts.path, _UNQUOTED), query_string=quote(parts.query, _UNQUOTED), encoded=True)
     return url.join(target) if url.host else url
 
@@ -193,6 +194,7 @@ class HttpSession:
 def _join_headers(response: aiohttp.ClientResponse) -> dict[str, str]:
     headers: dict[str, str] = {}
     for raw_name, raw_value in response.raw_headers:
-        name, value = raw_name.decode(errors="replace").lower(), raw_value.decode(errors="replace").strip()
+        name = raw_name.decode(errors="replace").lower()
+        value = raw_value.decode(errors="replace").strip()
         headers[name] = f"{headers[name]}, {value}" if name in headers else value
     return headers

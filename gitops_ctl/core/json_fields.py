@@ -118,7 +118,8 @@ def _build_decoder(record: type[_R]) -> Callable[[JsonObject], _R]:
 
 
 def _build_reader(kind: Any) -> _Reader:
-    origin, args = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    args = get_args(kind)
     if origin is Annotated:
         return cast("_Reader", args[1])
     if origin is None:

@@ -30,7 +30,8 @@ class LineProgress:
         now_s = self._clock.boot_s()
         if text == self._text and now_s - self._written_s < self._interval_s:
             return
-        self._text, self._written_s = text, now_s
+        self._text = text
+        self._written_s = now_s
         count = _format_count(done, total)
         print(f"{text} ({count})" if count else text, file=self._stream, flush=True)
 

@@ -73,7 +73,8 @@ def is_secret_name(name: str) -> bool:
         words.pop()
     if not words:
         return False
-    last, before = words[-1], words[-2] if len(words) > 1 else ""
+    last = words[-1]
+    before = words[-2] if len(words) > 1 else ""
     if last in ("key", "keys"):
         return before in _KEY_PREFIXES
     if last == "pass":

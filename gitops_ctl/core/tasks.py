@@ -22,7 +22,8 @@ async def map_bounded(
         ExceptionGroup: a call raised any other exception.
     """
     pending = tuple(items)
-    queue, results = iter(pending), list[ResultT]()
+    queue = iter(pending)
+    results = list[ResultT]()
 
     async def work() -> None:
         for item in queue:

@@ -79,7 +79,8 @@ def parse_image_url(url: str) -> ImageEndpoint:
         port = parts.port
     except ValueError:
         raise _build_url_error("it cannot be parsed") from None
-    scheme, host = parts.scheme.lower(), (parts.hostname or "").removesuffix(".")
+    scheme = parts.scheme.lower()
+    host = (parts.hostname or "").removesuffix(".")
     _reject_extra_parts(parts, url)
     if scheme not in DEFAULT_PORTS:
         raise _build_url_error("only https:// and sftp:// are supported")

@@ -116,7 +116,8 @@ def load_directory(
     Raises:
         OSError: the directory cannot be read.
     """
-    load_limits, path = limits or LoadLimits(), normalize_directory(path)
+    load_limits = limits or LoadLimits()
+    path = normalize_directory(path)
     entries = [TreeFile(entry.path, entry.mode) for entry in scan_worktree(root, path=path)]
 
     def read(entry: TreeFile) -> bytes:

@@ -257,7 +257,8 @@ class _Part:
 
 def _split_documents(data: bytes) -> Iterator[_Part]:
     """Split at `---` and `...` markers. Directives stay with the document that follows them."""
-    start, offset = 0, 0
+    start = 0
+    offset = 0
     for marker in _DOCUMENT_MARKER.finditer(data):
         cut = marker.start() + 1
         if _DIRECTIVE.search(data, start, cut) and _has_only_directives(data[start:cut]):
@@ -342,7 +343,8 @@ class _FileLoader:
             return
         bounds = self._limits.tree
         own = self._limits.growth * len(text)
-        limits, part = ParseLimits(bounds.depth, min(bounds.size, own + self._spare)), _Part(text, part.offset)
+        limits = ParseLimits(bounds.depth, min(bounds.size, own + self._spare))
+        part = _Part(text, part.offset)
         strict = parse_yaml(text, limits=limits)
         for piece, parsed in (strict.diagnostics and _parse_relaxed(part, limits)) or [(part, strict)]:
             self._spare -= max(0, min(max(parsed.size, strict.size) - own, self._spare))
@@ -361,7 +363,8 @@ class _FileLoader:
                 self._locate(diagnostic, parsed, offset=part.offset, name=name) for diagnostic in parsed.diagnostics
             )
             return
-        line, first = part.offset + parsed.line, len(self.documents)
+        line = part.offset + parsed.line
+        first = len(self.documents)
         self._add_value(parsed.value, part=part, line=line, base=(), nulls=parsed.nulls)
         if parsed.remarks:
             remarks = [self._locate(remark, parsed, offset=part.offset, name=None) for remark in parsed.remarks]
@@ -376,8 +379,10 @@ class _FileLoader:
         self._objects += 1
         pointer = format_pointer(base)
         shaped = check_shape(value, nulls=nulls, allow_encrypted=self._allow_encrypted)
-        obj, is_converted = convert_upgrade(shaped.obj or {}), is_upgrade(shaped.obj or {})
-        gvk, metadata = GroupVersionKind.from_object(obj), get_object(obj, "metadata")
+        obj = convert_upgrade(shaped.obj or {})
+        is_converted = is_upgrade(shaped.obj or {})
+        gvk = GroupVersionKind.from_object(obj)
+        metadata = get_object(obj, "metadata")
         document = Document(
             file=self._file,
             index=self._index,

@@ -128,7 +128,8 @@ def load_set(  # noqa: PLR0913 - the options are independent
     """
     load_limits = limits or LoadLimits()
     directory = normalize_directory(path)
-    key, evicted = (tree, directory, load_limits, decrypts), cache.evicted
+    key = (tree, directory, load_limits, decrypts)
+    evicted = cache.evicted
     cached = cache.get_set(key, limits=tree_limits)
     if cached is not None:
         return cached

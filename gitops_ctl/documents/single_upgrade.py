@@ -99,7 +99,8 @@ def check_converted(rollout: JsonObject) -> Iterator[ObjectDiagnostic]:
 
     The errors name the upgrade's fields, because the rollout's schema would name fields that the author did not write.
     """
-    plan, at = get_object(rollout, "spec", "plan"), "/spec/plan/image/sources/0"
+    plan = get_object(rollout, "spec", "plan")
+    at = "/spec/plan/image/sources/0"
     (source,) = get_objects(plan, "image", "sources")
     if get_object(plan, "targets").get("device") == "":
         yield ObjectDiagnostic(

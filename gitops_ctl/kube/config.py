@@ -276,7 +276,8 @@ async def _build(context_config: KubeContext, *, environment: Mapping[str, str])
     `environment` supplies the proxy variables.
     """
     proxy = resolve_proxy(context_config.cluster, environment=environment)
-    cluster, user = dict(context_config.cluster), dict(context_config.user)
+    cluster = dict(context_config.cluster)
+    user = dict(context_config.user)
     with ExitStack() as files:
         # The ssl module reads keys only from files, and these must not be on disk.
         for section in (cluster, user):
@@ -313,10 +314,13 @@ def _build_tls_config(cluster: Section, user: Section) -> ClusterConfig:
 
     The kubeconfig sections `cluster` and `user` must give certificates and keys as file paths.
     """
-    host, server_name = str(cluster["server"]).rstrip("/"), cluster.get("tls-server-name")
+    host = str(cluster["server"]).rstrip("/")
+    server_name = cluster.get("tls-server-name")
     if not host.startswith("https://"):
         return ClusterConfig(host, server_name=server_name)
-    ca, certificate, key = cluster.get("certificate-authority"), user.get("client-certificate"), user.get("client-key")
+    ca = cluster.get("certificate-authority")
+    certificate = user.get("client-certificate")
+    key = user.get("client-key")
     for path in filter(None, (ca, certificate, key)):
         if not os.path.isfile(path):
             raise FileNotFoundError(f"{path} does not exist")

@@ -216,9 +216,11 @@ def resolve_proxy(cluster: Section, *, environment: Mapping[str, str]) -> str | 
         ValueError: a URL is malformed.
     """
     server = URL(cluster["server"])
-    proxy, source = get_str(cluster, "proxy-url"), "proxy-url"
+    proxy = get_str(cluster, "proxy-url")
+    source = "proxy-url"
     if not proxy and not bypasses_proxy(server.host or "", server.port, no_proxy=get_variable(environment, "NO_PROXY")):
-        proxy, source = get_variable(environment, f"{server.scheme}_proxy"), f"{server.scheme.upper()}_PROXY"
+        proxy = get_variable(environment, f"{server.scheme}_proxy")
+        source = f"{server.scheme.upper()}_PROXY"
     if not proxy:
         return None
     url = URL(proxy if "://" in proxy else f"http://{proxy}")

@@ -105,7 +105,8 @@ async def _report(transport: HttpTransport, request: ApiRequest, error: GitopsEr
     """
     sent = _decode(request.body or b"")
     live = _decode(await transport.perform(ApiRequest("get", "GET", request.path.removesuffix("/status"))))
-    uid, now = get_str(live, "metadata", "uid"), transport.clock.wall()
+    uid = get_str(live, "metadata", "uid")
+    now = transport.clock.wall()
     if get_str(sent, "metadata", "uid", default=uid) != uid:
         return
     message = f"the status is out of date, because the update by {manager} was refused: {error.message}"
@@ -130,7 +131,8 @@ def _plan_fallback(live: JsonObject, message: str, *, now: datetime) -> JsonObje
 
     The result is empty if the live status already says so.
     """
-    status, generation = get_object(live, "status"), get_int(live, "metadata", "generation")
+    status = get_object(live, "status")
+    generation = get_int(live, "metadata", "generation")
     ready = get_condition(status, "Ready") or EMPTY
     change: dict[str, JsonValue] = {}
     if (get_str(ready, "reason"), get_int(ready, "observedGeneration")) != (_REASON, generation):

@@ -198,7 +198,8 @@ class HttpTransport:
                 was sent.
         """
         require_service_account(request)
-        attempt, renewed = 1, False
+        attempt = 1
+        renewed = False
         while True:
             used = await self.get_authorization()
             try:

@@ -31,7 +31,8 @@ class Resource:
 
     def path(self, namespace: str = "", name: str = "") -> str:
         """Return the path of the collection or of one object. `namespace` is ignored for cluster-scoped kinds."""
-        group, version = self.gvk.group, self.gvk.version
+        group = self.gvk.group
+        version = self.gvk.version
         root = f"/apis/{group}/{version}" if group else f"/api/{version}"
         scope = f"/namespaces/{quote(namespace, safe='')}" if self.namespaced and namespace else ""
         # Escape the name so that it is always one segment and cannot address another object or add a query.

@@ -55,10 +55,8 @@ class ConfigGranter:
             return None
         stored = get_object(controller, "status", "grants")
         before = parse(ConfigGrants, stored) if stored else ConfigGrants(generation=0)
-        generation, namespace = (
-            get_int(controller, "metadata", "generation"),
-            get_str(controller, "metadata", "namespace"),
-        )
+        generation = get_int(controller, "metadata", "generation")
+        namespace = get_str(controller, "metadata", "namespace")
         applied = {
             ObjectId(*NETWORK_CONTROLLER_CONFIG.gvk.group_kind, namespace, config.name): config
             for config in sorted(configs, key=lambda config: config.name)
@@ -122,7 +120,8 @@ class ConfigGranter:
             return grant
         live = await self._client.find(CONFIG_MAP.path(namespace, get_str(ref, "name")))
         source = await self._reader.read(live) if live else GitDeclaration()
-        revision, own = source.revision, declared.revision
+        revision = source.revision
+        own = declared.revision
         if source.document is None or revision is None or own is None or revision.source != own.source:
             return _withhold(grant, f"no Sync of the same GitSource has applied ConfigMap {get_str(ref, 'name')}")
         # While a change of the ConfigMap is held, the text before it stays in force.
@@ -137,7 +136,8 @@ def _compare_controller(live: JsonObject, declared: GitDeclaration) -> str:
     Writes stop if its spec differs, its document is held, or it is in doubt whether Git declares it. One that Git does
     not declare belongs to an administrator, and stops nothing.
     """
-    document, revision = declared.document, declared.revision
+    document = declared.document
+    revision = declared.revision
     if document is None or revision is None:
         return declared.message if declared.is_in_doubt else ""
     if held := revision.provenance.authority.held.get(document.place):

@@ -20,7 +20,8 @@ def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigS
 
     `previous` is its last cache entry, whose spec digest is reused if the UID and generation are unchanged.
     """
-    uid, generation = get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation")
+    uid = get_str(obj, "metadata", "uid")
+    generation = get_int(obj, "metadata", "generation")
     known = previous.spec_digest if previous and (previous.uid, previous.generation) == (uid, generation) else ""
     applies = get_str(obj, "spec", "mode") == "apply"
     cleanup = get_condition(get_object(obj, "status"), ConfigCondition.REMOTE_CLEANUP) or EMPTY

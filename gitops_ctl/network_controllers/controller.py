@@ -37,7 +37,8 @@ class NetworkControllerManager(ManagedController):
     """Watches NetworkControllers, their configs and their workers' objects until `stop` is called."""
 
     def __init__(self, deps: NetworkDependencies, *, timing: InformerTiming | None = None) -> None:
-        client, namespace = deps.client, deps.namespace
+        client = deps.client
+        namespace = deps.namespace
         # One worker, so that the owner of an endpoint never reads a rival's objects while they are being created.
         builder = ControllerBuilder("networkcontroller", client, workers=1, intervals=_RETRY_INTERVALS)
         self.queue = builder.queue

@@ -120,7 +120,8 @@ def normalize_endpoint(endpoint: str) -> tuple[str, int, str] | None:
     """Return a URL's lowercase host, port (443 by default) and path without trailing slashes; None if invalid."""
     try:
         url = urlsplit(endpoint)
-        host, port = url.hostname, url.port
+        host = url.hostname
+        port = url.port
     except ValueError:
         return None
     return (host, port or 443, url.path.rstrip("/")) if host and port != 0 else None

@@ -161,7 +161,8 @@ class NetworkReconciler:
 
         The write fails if the object is not the one that the plan saw, so a foreign one is never adopted.
         """
-        client, resource = self._deps.client, action.target.resource
+        client = self._deps.client
+        resource = action.target.resource
         path = resource.path(namespace, action.target.name)
         if action.verb == "create":
             await client.create(resource.path(namespace), action.body, manager=FIELD_MANAGER)
@@ -176,7 +177,8 @@ class NetworkReconciler:
         if (PROTECTION_FINALIZER in finalizers) == is_needed:
             return controller
         version = get_str(controller, "metadata", "resourceVersion")
-        key, toggled = NamespacedName.from_object(controller), _toggle(finalizers, PROTECTION_FINALIZER)
+        key = NamespacedName.from_object(controller)
+        toggled = _toggle(finalizers, PROTECTION_FINALIZER)
         return await self._patch_finalizers(NETWORK_CONTROLLER, key, version, toggled)
 
     async def _update_cleanup_finalizers(
@@ -215,7 +217,8 @@ class NetworkReconciler:
             await replace_status(client, NETWORK_CONTROLLER, controller, status, manager=FIELD_MANAGER)
 
     def _emit_warnings(self, controller: JsonObject, admission: WorkerAdmission, plan: WorkerPlan) -> None:
-        emit, namespace = self._deps.emit, get_str(controller, "metadata", "namespace")
+        emit = self._deps.emit
+        namespace = get_str(controller, "metadata", "namespace")
         if plan.collision is not None:
             emit(controller, "Warning", ControllerReason.WORKER_OBJECT_COLLISION, describe_collision(plan))
         if others := find_equivalent_endpoints(controller, self._list_controllers(controller)):

@@ -58,7 +58,8 @@ def build_status(
 
     It equals the stored one if nothing changed.
     """
-    previous, generation = get_object(controller, "status"), get_int(controller, "metadata", "generation")
+    previous = get_object(controller, "status")
+    generation = get_int(controller, "metadata", "generation")
     verdict = (
         _assess_refusal(decision) if isinstance(decision, WorkerRefusal) else _assess_worker(controller, decision, plan)
     )
@@ -112,9 +113,11 @@ def _assess_worker(controller: JsonObject, admission: WorkerAdmission, plan: Wor
 def _assess_availability(
     controller: JsonObject, admission: WorkerAdmission, plan: WorkerPlan
 ) -> tuple[ControllerPhase | None, Sequence[Condition]]:
-    available, ready = ControllerCondition.WORKER_AVAILABLE, ControllerCondition.READY
+    available = ControllerCondition.WORKER_AVAILABLE
+    ready = ControllerCondition.READY
     if plan.collision is not None:
-        reason, message = ControllerReason.WORKER_OBJECT_COLLISION, describe_collision(plan)
+        reason = ControllerReason.WORKER_OBJECT_COLLISION
+        message = describe_collision(plan)
         return "Error", [Condition(kind, "False", reason, message) for kind in (available, ready)]
     if admission.worker.spec.paused:
         message = "spec.paused stops the worker"

@@ -42,7 +42,8 @@ def build_payload(notifications: Sequence[Notification], *, cluster: str) -> str
 
 
 def _encode(notification: Notification) -> JsonObject:
-    subject, problem = notification.subject, notification.problem
+    subject = notification.subject
+    problem = notification.problem
     return {
         "id": notification.id,
         "fingerprint": notification.fingerprint,
@@ -77,7 +78,8 @@ def sign_payload(payload: str, *, message_id: str, key: bytes, now: datetime) ->
 def build_chat_text(notifications: Sequence[Notification], *, cluster: str) -> str:
     """Return one chat message: a line for each of the five most urgent notifications, and counts of the rest."""
     ordered = sorted(notifications, key=lambda item: list(Topic).index(item.problem.topic))
-    listed, rest = ordered[:CHAT_LINES], Counter(item.problem.topic for item in ordered[CHAT_LINES:])
+    listed = ordered[:CHAT_LINES]
+    rest = Counter(item.problem.topic for item in ordered[CHAT_LINES:])
     lines = [neutralize(f"gitops-ctl {cluster}")]
     lines += [_format_line(item, limit=CHAT_LIMIT // len(listed)) for item in listed]
     if rest:
@@ -86,7 +88,8 @@ def build_chat_text(notifications: Sequence[Notification], *, cluster: str) -> s
 
 
 def _format_line(notification: Notification, *, limit: int) -> str:
-    subject, problem = notification.subject, notification.problem
+    subject = notification.subject
+    problem = notification.problem
     link = f" {problem.url}" if len(problem.url) <= _URL_LIMIT and _PLAIN_URL.fullmatch(problem.url) else ""
     title = "Trouble ended" if problem.is_ended else _TITLES[problem.topic]
     text = f"{title}: {subject.kind} {subject.key} ({problem.reason}): {redact_text(problem.message)}"

@@ -43,7 +43,8 @@ class Notifier:
     """
 
     def __init__(self, path: Path, deps: NotifyDependencies) -> None:
-        self._path, self._deps = path, deps
+        self._path = path
+        self._deps = deps
         self._outboxes: dict[str, Outbox] = {}
         self._announced: OrderedDict[str, float] = OrderedDict()
         self._known: dict[str, set[str]] = {}
@@ -78,7 +79,9 @@ class Notifier:
 
     def observe_kind(self, kind: str, objects: Iterable[tuple[NotificationSubject, ObjectSummary]]) -> None:
         """Given all objects of a kind, queue notifications for new problems, and forget those that have cleared."""
-        current, known, now = set(), self._known.get(kind), self._deps.clock.wall()
+        current = set()
+        known = self._known.get(kind)
+        now = self._deps.clock.wall()
         for subject, summary in objects:
             found = {Notification(subject, problem, now).fingerprint for problem in list_problems(kind, summary)}
             if found and not found <= (known or set()):
@@ -135,8 +138,10 @@ class Notifier:
                 self._reload()
 
     def _announce(self, subject: NotificationSubject, problem: NotifiedProblem) -> None:
-        notification, now_s = Notification(subject, problem, self._deps.clock.wall()), self._deps.clock.boot_s()
-        announced, fingerprint = self._announced, notification.fingerprint
+        notification = Notification(subject, problem, self._deps.clock.wall())
+        now_s = self._deps.clock.boot_s()
+        announced = self._announced
+        fingerprint = notification.fingerprint
         while announced and (len(announced) >= MAX_REMEMBERED or next(iter(announced.values())) <= now_s - REPEAT_S):
             announced.popitem(last=False)
         known = self._known.get(subject.kind, set())
@@ -198,4 +203,5 @@ class Notifier:
             if (outbox := self._outboxes.get(endpoint.name)) is None:
                 self._outboxes[endpoint.name] = Outbox(endpoint, settings.cluster, self._deps, self._saving.trigger)
             else:
-                outbox.endpoint, outbox.cluster = endpoint, settings.cluster
+                outbox.endpoint = endpoint
+                outbox.cluster = settings.cluster

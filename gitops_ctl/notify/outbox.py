@@ -55,12 +55,16 @@ class Outbox:
 
     def __init__(self, endpoint: Endpoint, cluster: str, deps: NotifyDependencies, on_done: Callable[[], None]) -> None:
         """Create an empty outbox. `on_done` is called whenever notifications have left the queue."""
-        self.endpoint, self.cluster, self._deps, self._on_done = endpoint, cluster, deps, on_done
+        self.endpoint = endpoint
+        self.cluster = cluster
+        self._deps = deps
+        self._on_done = on_done
         self._queue: deque[tuple[float, Notification]] = deque()
         self._is_filled = asyncio.Event()
         self._bucket = TokenBucket(rate=1 / INTERVAL_S, burst=BURST)
         self._metrics = deps.metrics.add_endpoint(endpoint.name, count_queued=lambda: len(self._queue))
-        self._retry_s, self._batch_size = 0.0, MAX_BATCH
+        self._retry_s = 0.0
+        self._batch_size = MAX_BATCH
         self._last_failure = ""
         self._has_overflowed = False
 
@@ -96,10 +100,13 @@ class Outbox:
                 await self._send_batch()
             if not self._queue:
                 self._is_filled.clear()
-                self._retry_s, self._last_failure, self._has_overflowed = 0.0, "", False
+                self._retry_s = 0.0
+                self._last_failure = ""
+                self._has_overflowed = False
 
     def _drop_expired(self) -> None:
-        oldest_s, before = self._deps.clock.boot_s() - MAX_AGE_S, len(self._queue)
+        oldest_s = self._deps.clock.boot_s() - MAX_AGE_S
+        before = len(self._queue)
         self._queue = deque((at_s, item) for at_s, item in self._queue if at_s >= oldest_s or item.problem.is_failure)
         if count := before - len(self._queue):
             self._on_done()
@@ -130,7 +137,9 @@ class Outbox:
             for _ in batch:
                 self._queue.popleft()
             self._on_done()
-            self._retry_s, self._last_failure, self._batch_size = 0.0, "", min(MAX_BATCH, 2 * self._batch_size)
+            self._retry_s = 0.0
+            self._last_failure = ""
+            self._batch_size = min(MAX_BATCH, 2 * self._batch_size)
             self._metrics.delivered.inc(len(batch))
             self._metrics.up.set(1)
 

@@ -91,7 +91,8 @@ def _check_config(config: ObjectSummary) -> Iterator[NotifiedProblem]:
 
 
 def _check_rollout(rollout: ObjectSummary) -> Iterator[NotifiedProblem]:
-    ready, resume = rollout.ready, rollout.get_condition("CanaryResumeRequired")
+    ready = rollout.ready
+    resume = rollout.get_condition("CanaryResumeRequired")
     if rollout.phase == "Failed" or _is_halted(rollout):
         yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
     if rollout.phase == "AwaitingApproval":

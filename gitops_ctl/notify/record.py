@@ -55,7 +55,9 @@ def encode_record(record: DeliveryRecord) -> str:
     Queued trouble is kept first, then failures. The next manager does not know a problem that was left out, and so
     announces it again.
     """
-    queued, left_out, free = [], set(), MAX_QUEUED_BYTES
+    queued = []
+    left_out = set()
+    free = MAX_QUEUED_BYTES
     for item in sorted(record.queued, key=lambda item: _rank(item[0])):
         if free >= 0 and (free := free - len(msgspec.json.encode(item)) - 1) >= 0:
             queued.append(item)
@@ -90,7 +92,8 @@ class RecordStore:
     """
 
     def __init__(self, client: KubeClient, namespace: str) -> None:
-        self._client, self._path = client, CONFIG_MAP.path(namespace, RECORD_NAME)
+        self._client = client
+        self._path = CONFIG_MAP.path(namespace, RECORD_NAME)
         self._stored = ""
 
     async def load(self) -> DeliveryRecord:

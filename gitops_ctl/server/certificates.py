@@ -132,7 +132,8 @@ def is_renewal_due(certificate: Path, now: datetime, *, days: int = _LEAF_RENEWA
 
 def ensure_service_account_key(directory: Path) -> tuple[Path, Path]:
     """Return the private and public key files for ServiceAccount tokens, creating them if missing."""
-    private, public = directory / "service-account.key", directory / "service-account.pub"
+    private = directory / "service-account.key"
+    public = directory / "service-account.pub"
     if not private.exists() or not public.exists():
         key = _generate_rsa_key()
         write_private(private, _encode_pem(key), durable=True)
@@ -170,7 +171,8 @@ def write_ssh_key(path: Path) -> None:
     key = ed25519.Ed25519PrivateKey.generate()
     public = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
     write_private(path.with_suffix(".pub"), public + b"\n")
-    encoding, form = serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH
+    encoding = serialization.Encoding.PEM
+    form = serialization.PrivateFormat.OpenSSH
     write_private(path, key.private_bytes(encoding, form, serialization.NoEncryption()))
 
 

@@ -17,7 +17,8 @@ _PR_SET_TIMERSLACK = 29
 
 def main() -> None:
     """Request SIGKILL on the parent's death, then replace this process with the program."""
-    parent, argv = int(sys.argv[1]), sys.argv[2:]
+    parent = int(sys.argv[1])
+    argv = sys.argv[2:]
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL), 0, 0, 0) != 0:
         sys.exit(f"prctl: {os.strerror(ctypes.get_errno())}")

@@ -32,7 +32,8 @@ async def install_product(client: KubeClient, *, image: str, namespace: str) -> 
 
     The manager's Deployment comes last, so that it starts with its permissions.
     """
-    mapper, objects = RestMapper(client), build_manager_objects(image)
+    mapper = RestMapper(client)
+    objects = build_manager_objects(image)
     for obj in (obj for obj in objects if obj["kind"] != "Deployment"):
         await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
     await wait_until_established(client, mapper)

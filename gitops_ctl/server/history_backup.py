@@ -29,7 +29,8 @@ def add_history(backup: Backup, system: SystemDirectory | None) -> Backup:
     """
     if system is None:
         return backup
-    packs, gaps = [], []
+    packs = []
+    gaps = []
     for path in system.list_histories():
         try:
             with act_as_owner(system.path):

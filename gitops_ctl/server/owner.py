@@ -15,7 +15,8 @@ def act_as_owner(path: os.PathLike[str]) -> Iterator[None]:
 
     That user could put links into its own directory, and has to own what is written there.
     """
-    owner, group = os.stat(path), os.getegid()
+    owner = os.stat(path)
+    group = os.getegid()
     if os.geteuid() != 0 or owner.st_uid == 0:
         yield
         return
@@ -24,7 +25,8 @@ def act_as_owner(path: os.PathLike[str]) -> Iterator[None]:
     for level in saved:
         paths[level] = ""  # libgit2 fails on root's Git settings, which that user may not read
     # Root's TMPDIR may be closed to that user, as with pam_tmpdir. Python then searches for one that works.
-    temporary, tempfile.tempdir = tempfile.tempdir, None
+    temporary = tempfile.tempdir
+    tempfile.tempdir = None
     os.setegid(owner.st_gid)
     os.seteuid(owner.st_uid)
     try:

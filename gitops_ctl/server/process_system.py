@@ -33,7 +33,10 @@ class ProcessSystem:
     """Starts the processes of a local system, restarts each that exits or hangs, and keeps its state file current."""
 
     def __init__(self, job: SupervisorJob, binaries: Binaries, *, clock: Clock, log: Callable[[str], None]) -> None:
-        self._job, self._kubectl, self._clock, self._log = job, binaries.kubectl, clock, log
+        self._job = job
+        self._kubectl = binaries.kubectl
+        self._clock = clock
+        self._log = log
         self._directory = SystemDirectory(job.directory)
         self._plane = ControlPlane(binaries, job.directory, options=job.options, kwok=job.kwok, clock=clock)
         self._forge = GiteaServer(job.forge, self._directory.forge, clock=clock) if job.forge else None
@@ -170,7 +173,9 @@ class ProcessSystem:
         }
 
     def _build_state(self) -> SystemState:
-        job, forge, product = self._job, self._forge, self._product
+        job = self._job
+        forge = self._forge
+        product = self._product
         return SystemState(
             kind="processes",
             url=self.url,

@@ -231,7 +231,8 @@ class ProcessGroup:
     async def _keep(self, index: int, clock: Clock, on_restart: Callable[[ProcessExit], None]) -> None:
         exits = 0
         while True:
-            started_s, (_, process, task) = clock.boot_s(), self._running[index]
+            started_s = clock.boot_s()
+            _, process, task = self._running[index]
             ended = await asyncio.shield(task)
             signal_group(process.pid, signal.SIGKILL)
             exits = 1 if clock.boot_s() - started_s > _RESTART_CAP_S else exits + 1

@@ -27,7 +27,10 @@ class LocalProduct:
 
     def __init__(self, job: SupervisorJob, *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
         self.manager_pid = 0
-        self._job, self._url, self._clock, self._log = job, url, clock, log
+        self._job = job
+        self._url = url
+        self._clock = clock
+        self._log = log
         self._directory = directory = SystemDirectory(job.directory)
         self._workers: list[WorkerRunner | ClusterWorkerRunner] = [
             ClusterWorkerRunner(directory, url=url, clock=clock, log=log)
@@ -60,7 +63,8 @@ class LocalProduct:
         Raises:
             GitopsError: the server rejects an object.
         """
-        directory, job = self._directory, self._job
+        directory = self._directory
+        job = self._job
         self._write_image_source_ca()
         await self._manager.start()
         async with build_client(directory, directory.admin_kubeconfig, url=self._url, clock=self._clock) as client:

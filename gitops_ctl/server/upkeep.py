@@ -24,7 +24,10 @@ class Upkeep:
     """The periodic duties of a local system: logs, etcd, scheduled backups, and the expiry of certificates."""
 
     def __init__(self, directory: SystemDirectory, *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
-        self._directory, self._url, self._clock, self._log = directory, url, clock, log
+        self._directory = directory
+        self._url = url
+        self._clock = clock
+        self._log = log
         self._store_status: StoreStatus | None = None
 
     async def rotate_logs(self) -> None:
@@ -62,7 +65,8 @@ class Upkeep:
         directory = self._directory
         async with open_store(directory) as store:
             status = await store.fetch_status()
-            earlier, self._store_status = self._store_status, status
+            earlier = self._store_status
+            self._store_status = status
             if status.needs_shrinking(earlier):
                 await store.shrink(drop_history=status.is_full)
                 self._log(f"etcd shrank from {status.size} to {(await store.fetch_status()).size} bytes")

@@ -126,7 +126,8 @@ class ReconcileContext:
         return known or (await self.last_applied.find(item, digest=entry.declared) if entry is not None else None)
 
     def create_apply_context(self) -> ApplyContext:
-        request, sync_state = self.request, self.sync_state
+        request = self.request
+        sync_state = self.sync_state
         revision = request.revision
 
         def should_continue() -> bool:

@@ -216,7 +216,8 @@ class HoldChangeNotifier:
     """
 
     def __init__(self, clock: Clock, notify: Callable[[NamespacedName], None]) -> None:
-        self._clock, self._notify = clock, notify
+        self._clock = clock
+        self._notify = notify
         self._ends: set[tuple[datetime, NamespacedName]] = set()
         self._has_new_end = asyncio.Event()
 

@@ -99,7 +99,8 @@ class SyncDependencies:
         if key in self._observed_during_write:
             self._observed_during_write[key] = obj
             return
-        written, sync_state = self.statuses.get(key), self.states.get(key)
+        written = self.statuses.get(key)
+        sync_state = self.states.get(key)
         version = get_resource_version(obj)
         if written is None or sync_state is None or written.uid != view_as(Sync, obj).metadata.uid:
             return

@@ -170,14 +170,16 @@ async def _keep_only(sync_state: SyncState, kept: set[ObjectId], deps: SyncDepen
         return
     deps.require_leader()
     desired = {item: entry for item, entry in sync_state.entries.items() if item in kept}
-    inventory, sync_state.inventory = sync_state.inventory, None
+    inventory = sync_state.inventory
+    sync_state.inventory = None
     sync_state.inventory = await sync_state.store.save_unless_terminating(inventory, desired)
 
 
 async def _delete_objects(
     deps: SyncDependencies, sync: Sync, sync_state: SyncState, *, remover: Remover
 ) -> PruneResult:
-    cluster, index = remover.cluster, deps.index
+    cluster = remover.cluster
+    index = deps.index
     discovery = await cluster.mapper.get_discovery()
     explain_wait = await deps.shards.read_neighbours(sync, declared=(), recorded=sync_state.entries)
     others = await index.collect_other_claims(sync, discovery=discovery)

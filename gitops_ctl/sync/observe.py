@@ -82,7 +82,9 @@ def record_outcome(sync: Sync, revision: AcceptedRevision, sync_state: SyncState
     )
     spec = sync.spec
     has_other_inputs = spec.windows or spec.render or spec.kube_config_secret_ref or sync_state.depends_on_others
-    held, drift, recreated = tuple(outcome.held), tuple(outcome.drift), tuple(outcome.recreated)
+    held = tuple(outcome.held)
+    drift = tuple(outcome.drift)
+    recreated = tuple(outcome.recreated)
     is_plain = replace(outcome, is_unchanged=True, requested="", held=held, drift=drift, recreated=recreated) == plain
     sync_state.settled = (revision, plain) if is_plain and not has_other_inputs else None
 
@@ -110,7 +112,8 @@ async def carry_outcome(
     if not is_up_to_date(deps, sync, earlier, sync_state):
         return None
     outcome = replace(outcome, revision=revision.commit)
-    sync_state.settled, sync_state.last_input_key = (revision, outcome), get_input_key(sync, revision)
+    sync_state.settled = (revision, outcome)
+    sync_state.last_input_key = get_input_key(sync, revision)
     return outcome
 
 

@@ -62,7 +62,8 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
     Raises:
         GitopsError: a step failed. The inventory records everything that was done until then.
     """
-    dirty, request.sync_state.dirty = request.sync_state.dirty, set()
+    dirty = request.sync_state.dirty
+    request.sync_state.dirty = set()
     try:
         context = await _load(deps, request)
         own = await deps.index.find_awaited_document(request.sync, discovery=context.discovery)
@@ -90,11 +91,9 @@ async def _apply_own_document(context: ReconcileContext, field_name: str) -> Syn
 
     For a Sync whose field `field_name` differs from its document in Git. The update triggers another reconcile.
     """
-    item, commit, applying = (
-        get_sync_id(context.request.sync),
-        context.request.revision.commit,
-        context.create_apply_context(),
-    )
+    item = get_sync_id(context.request.sync)
+    commit = context.request.revision.commit
+    applying = context.create_apply_context()
     context.sync_state.require_pipeline()
     context.requeue_within(10.0)
     planned = await _plan(context)
@@ -113,7 +112,8 @@ async def _apply_own_document(context: ReconcileContext, field_name: str) -> Syn
 
 async def _load(deps: SyncDependencies, request: ReconcileRequest) -> ReconcileContext:
     """Load the desired state, the inventory and the live state."""
-    sync_state, sync = request.sync_state, request.sync
+    sync_state = request.sync_state
+    sync = request.sync
     cluster = await deps.clusters.get(sync)
     discovery = await cluster.mapper.get_discovery()
     state = await deps.index.get_state(sync, revision=request.revision, discovery=discovery)
@@ -151,7 +151,8 @@ def _split_hooks(sync_state: SyncState, state: DesiredState) -> DesiredState:
     The result is cached in `sync_state`, because the split reads every object.
     """
     if sync_state.desired is None or sync_state.unsplit is not state:
-        sync_state.unsplit, sync_state.desired = state, split_hooks(state)
+        sync_state.desired = split_hooks(state)
+        sync_state.unsplit = state
     return sync_state.desired
 
 
@@ -216,7 +217,8 @@ async def _plan(context: ReconcileContext) -> SyncPlan:
     sync_state.backoffs = expire_backoffs(sync_state.backoffs, now_s=context.now_s)
     for item in [item for item in sync_state.held if item not in context.state.objects]:
         sync_state.release(item)
-    held, applies = list(planned.held), []
+    held = list(planned.held)
+    applies = []
     for action in planned.applies:
         attempt = AttemptKey.of(action.desired, context.observe(action.id, action.desired.gvk))
         waiting = (
@@ -424,7 +426,8 @@ def _emit_events(
         emit(obj, "Normal", SyncReason.RECREATED, f"deleted and recreated, as declared at {commit}: {text}")
     if prune_result.report is not None:
         by = f", with the consent of {prune_result.report.consent_commit}" if prune_result.report.consent_commit else ""
-        count, left = prune_result.report.count, prune_result.report.terminating
+        count = prune_result.report.count
+        left = prune_result.report.terminating
         what = "1 object" if count == 1 else f"{count} objects"
         verb, rest = ("started to remove", f"; {left} still terminating") if left else ("removed", "")
         emit(obj, "Normal", SyncReason.PRUNED, f"{verb} {what} that {commit} does not declare{by}{rest}")

@@ -77,10 +77,12 @@ class SyncReconciler:
 
         Nothing is written if the status already names this commit and generation, or the Sync is being deleted.
         """
-        obj, sync = self._deps.syncs.get_raw(key), self._deps.syncs.get(key)
+        obj = self._deps.syncs.get_raw(key)
+        sync = self._deps.syncs.get(key)
         if obj is None or sync is None or sync.metadata.deletion_timestamp:
             return
-        commit, status = self._get_latest_commit(sync), sync.status
+        commit = self._get_latest_commit(sync)
+        status = sync.status
         if (status.last_attempted_revision, status.observed_generation) != (commit, sync.metadata.generation):
             await self._write_status(sync, obj, SyncOutcome(commit, progress=str(pending)))
 
@@ -293,9 +295,11 @@ class SyncReconciler:
         with deps.writing_status(key):
             stored = await write_status(deps.client, SYNC, current, status, manager=FIELD_MANAGER_STATUS)
             if stored is not None:
-                version, until_s = get_resource_version(stored), deps.clock.boot_s() + WRITE_OVERLAY_S
+                version = get_resource_version(stored)
+                until_s = deps.clock.boot_s() + WRITE_OVERLAY_S
                 deps.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s)
-                before, after = view_as(SyncStatus, previous), view_as(SyncStatus, status)
+                before = view_as(SyncStatus, previous)
+                after = view_as(SyncStatus, status)
                 if _is_noteworthy(outcome, before, after):
                     self._emit_ready_event(obj, after, revision=deps.index.get_revision(sync))
             elif written is None:

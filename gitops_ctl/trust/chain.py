@@ -114,7 +114,9 @@ class VerdictCache:
         reviews = reviews or {}
         changed = any(self._reviews.get(name, evidence) != evidence for name, evidence in reviews.items())
         if changed or self._merge != (cache_key, merge) or len(self._done) > PARTIAL_LIMIT:
-            self._merge, self._done, self._reviews = (cache_key, merge), set(), {}
+            self._merge = (cache_key, merge)
+            self._done = set()
+            self._reviews = {}
         self._reviews.update(reviews)
         return self._done
 
@@ -169,7 +171,8 @@ class _RangeVerification:
 
     def _start(self) -> None:
         """Check the pinned root and that the tip descends from the accepted commit, which a new root may replace."""
-        root, request = self._request.root, self._request
+        root = self._request.root
+        request = self._request
         self._follow_recoveries()
         # Disallow effects until the range is re-verified, even if this call fails earlier.
         self._effects_allowed = not self._has_new_trust_settings
@@ -187,7 +190,8 @@ class _RangeVerification:
             self._use_history(get_stored(self._store))
         self._is_pin_used = request.is_polled or self._accepted is None
         if self._accepted is None:
-            self._accepted, self._effects_allowed = root.commit, True
+            self._accepted = root.commit
+            self._effects_allowed = True
             self._key_set_digest = policy.key_set_digest
         elif self._store.contains(self._accepted):  # after a force push the server may no longer have it
             current_digest = self._require_policy(self._accepted).key_set_digest
@@ -197,11 +201,13 @@ class _RangeVerification:
 
     def _follow_recoveries(self) -> None:
         if self._accepted is not None:
-            root, cache = self._request.root.commit, self._cache.recoveries
+            root = self._request.root.commit
+            cache = self._cache.recoveries
             self._use_history(follow_recoveries(self._store, root=root, accepted=self._accepted, cache=cache))
 
     def _use_history(self, store: ObjectStore) -> None:
-        self._store, self._verifier = store, None
+        self._store = store
+        self._verifier = None
         self._graph = MergeGraph(store, root=self._request.root.commit, tip=self._request.tip)
 
     def _require_policy(self, commit: str) -> TrustPolicy:
@@ -243,7 +249,8 @@ class _RangeVerification:
         return self._accepted not in above or not is_ancestor(self._store, root, self._accepted)
 
     def _require_descent(self) -> None:
-        accepted, tip = self._accepted, self._request.tip
+        accepted = self._accepted
+        tip = self._request.tip
         assert accepted is not None
         try:
             self._ahead = self._list_mainline(accepted)
@@ -260,7 +267,8 @@ class _RangeVerification:
             ) from error
 
     def _list_mainline(self, accepted: str) -> tuple[str, ...]:
-        tip, root = self._request.tip, self._request.root.commit
+        tip = self._request.tip
+        root = self._request.root.commit
         try:
             return list_first_parents(self._store, tip, stop=accepted)
         except NotFound as error:
@@ -334,11 +342,13 @@ class _RangeVerification:
             require_rejected_start(self._store, recovery, root=scope.root, new_verifier=self._bind_verifier(scope))
 
     def _bind_verifier(self, scope: VerificationScope) -> VerifierFactory:
-        request, cache = self._request, self._cache
+        request = self._request
+        cache = self._cache
         return lambda store, graph: new_verifier(store, request=request, cache=cache, scope=scope, graph=graph)
 
     def _advance(self) -> None:
-        request, scope = self._request, self._build_scope()
+        request = self._request
+        scope = self._build_scope()
         cache_key = _compute_cache_key(scope)
         assert self._accepted is not None
         if request.follows_tag and not self._is_tag_accepted():
@@ -373,7 +383,8 @@ class _RangeVerification:
             raise error
         if self._cache.search.key != (key := (_compute_cache_key(scope), base, ahead[0])):
             self._cache.search = SearchProgress(key)
-        factory, progress = self._bind_verifier(scope), self._cache.search
+        factory = self._bind_verifier(scope)
+        progress = self._cache.search
         result = RecoverySearch(self._store, self._graph, base, ahead, factory, self._budget, progress).run()
         if not isinstance(result, VerifiedRecovery):
             if result is not None and result.error.is_pending:
@@ -444,7 +455,8 @@ class _RangeVerification:
 
     def _reject(self, error: CommitRefused) -> RangeVerdict:
         details = error.details
-        accepted, stalled = self._accepted if self._effects_allowed else None, self._stalled
+        accepted = self._accepted if self._effects_allowed else None
+        stalled = self._stalled
         message = format_rejection(self._request, error, accepted=accepted, stalled=stalled)
         refused = RefusedCommit(
             commit=error.commit,

@@ -143,7 +143,8 @@ def find_signed_refusal(checkout: Checkout, request: RangeRequest, commit: str) 
 
 def advance_head(checkout: Checkout, commit: str, *, parent: str, message: str) -> None:
     """Move HEAD from `parent` to `commit`. Raises Refused if HEAD has moved in the meantime."""
-    subject, hint = message.partition("\n")[0], "nothing was committed; run the command again"
+    subject = message.partition("\n")[0]
+    hint = "nothing was committed; run the command again"
     run_git("update-ref", "-m", f"commit: {subject}", "HEAD", commit, parent, directory=checkout.path, hint=hint)
 
 

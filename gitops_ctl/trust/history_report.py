@@ -86,7 +86,8 @@ def report_history(
             verifier.scope = replace(verifier.scope, drafts=drafts)
         return verifier
 
-    root, before = request.root.commit, find_range_start(store, request=request, cache=cache)
+    root = request.root.commit
+    before = find_range_start(store, request=request, cache=cache)
     ahead = list_first_parents(store, request.tip, stop=before)
     while ahead:
         view = follow_recoveries(store, root=root, accepted=before, cache=cache.recoveries)
@@ -105,7 +106,8 @@ def find_range_start(store: ObjectStore, *, request: RangeRequest, cache: Verdic
 
     If a recovery commit skips that commit, return the recovery's base instead.
     """
-    root, start = request.root.commit, request.accepted or request.root.commit
+    root = request.root.commit
+    start = request.accepted or request.root.commit
     if start == root:
         return root
     view = follow_recoveries(store, root=root, accepted=request.tip, cache=cache.recoveries)
@@ -162,7 +164,8 @@ def _report_recovery(store: ObjectStore, result: VerifiedRecovery, *, first: Com
         if not (is_pending and commit == first.commit):
             yield CommitReport(commit, get_subject(store, commit), True, None, None, skipped_by=recovery.commit)
     for verified in result.commits:
-        commit, base = verified.commit, recovery.base if verified.commit == recovery.declared_in else ""
+        commit = verified.commit
+        base = recovery.base if verified.commit == recovery.declared_in else ""
         yield CommitReport(commit, get_subject(store, commit), commit == recovery.commit, verified, None, recovers=base)
 
 

@@ -77,7 +77,8 @@ class ReviewBranches:
 
     def find_tip(self) -> str:
         """Return the newest known commit of the main branch. That is the remote's, unless the checkout is ahead."""
-        local, shared = self._read(f"refs/heads/{self.main}"), self._read(f"refs/remotes/{self.remote}/{self.main}")
+        local = self._read(f"refs/heads/{self.main}")
+        shared = self._read(f"refs/remotes/{self.remote}/{self.main}")
         if not shared or (local and is_ancestor(self.checkout.store, shared, local)):
             return local or self.checkout.commit("HEAD")
         return shared
@@ -119,7 +120,8 @@ class ReviewBranches:
 
     def list_proposals(self) -> list[ProposedChange]:
         """Return the proposals that are not approved yet, by name."""
-        tip, store = self.find_tip(), self.checkout.store
+        tip = self.find_tip()
+        store = self.checkout.store
         heads = sorted(self._list_heads().items())
         return [ProposedChange(name, head) for name, head in heads if not is_ancestor(store, head, tip)]
 
@@ -221,7 +223,9 @@ class ReviewBranches:
         `resolved` are generated files, in which two changes to one device may conflict. The main branch wins there,
         because the caller generates them again. Any other conflict needs a person, and raises Refused.
         """
-        store, repository, tip = self.checkout.store, self.checkout.repository, self.find_tip()
+        store = self.checkout.store
+        repository = self.checkout.repository
+        tip = self.find_tip()
         conflicts = repository.merge_commits(tip, proposal.head, flags=MergeFlag(0)).conflicts or ()
         index = repository.merge_commits(tip, proposal.head, favor=MergeFavor.OURS, flags=MergeFlag(0))
         # A file that one side has deleted stays in conflict, whichever side is favored.

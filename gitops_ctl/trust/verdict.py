@@ -57,7 +57,8 @@ class VerifiedCommit:
     @property
     def signer_text(self) -> str:
         """Who is responsible for the commit, such as `alice`, `alice (by KEY OWNER)` or `alice, approved by bob`."""
-        principals, owner = ", ".join(self.persons), str(self.owner)
+        principals = ", ".join(self.persons)
+        owner = str(self.owner)
         if self.authors:
             return f"{format_list(self.authors, limit=2)}, approved by {principals}"
         return owner if principals in ("", owner) else f"{principals} (by {owner})"

@@ -103,7 +103,8 @@ def draw_cabling(
 
 def _split_into_parts(links: Links, devices: Collection[Key]) -> list[set[Key]]:
     """Return the connected components of these devices, using only the cables between them."""
-    remaining, parts = set(devices), []
+    remaining = set(devices)
+    parts = []
     while remaining:
         queue = [remaining.pop()]
         for key in queue:
@@ -150,7 +151,9 @@ class _Drawing:
     """Places the devices, frames and cables of a `CablingPicture`, from top to bottom."""
 
     def __init__(self, links: Links, columns: Mapping[Key, int], size: tuple[int, int], small: Set[Key]) -> None:
-        self._links, self._columns, self._small = links, columns, small
+        self._links = links
+        self._columns = columns
+        self._small = small
         self._width, self._height = size
         self.picture = CablingPicture()
 
@@ -164,7 +167,8 @@ class _Drawing:
             frame = self._place_frame(sort_keys(devices), column, top)
             uplinks = frozenset(peer for key in devices for peer in self._links[key]) - devices
             return [_Target(frame, uplinks)], top + frame.height + _ROW_GAP
-        parts, ends = {}, defaultdict(list)
+        parts = {}
+        ends = defaultdict(list)
         for part in _split_into_parts(self._links, devices):
             heads = sort_keys(key for key in part if self._columns[key] == column)
             if len(part) == 1:
@@ -205,7 +209,8 @@ class _Drawing:
         for box, uplinks in targets:
             step = min(8, box.height / (len(uplinks) + 1))
             for position, key in enumerate(sorted(uplinks, key=numbers.__getitem__)):
-                head, y = boxes[numbers[key]], box.y + box.height / 2 + step * (position - (len(uplinks) - 1) / 2)
+                head = boxes[numbers[key]]
+                y = box.y + box.height / 2 + step * (position - (len(uplinks) - 1) / 2)
                 lane = head.x + head.width + 16 + spacing * numbers[key]
                 paths[key].append(f"M{head.x + head.width} {head.y + head.height // 2}H{lane:.0f}V{y:.0f}H{box.x}")
         for key in heads:
@@ -215,7 +220,8 @@ class _Drawing:
         return max(bottom, top + height)
 
     def _place_column(self, devices: Sequence[Key], column: int, top: int) -> list[Box]:
-        left, pitch = self._get_left(column), self._height + _ROW_GAP
+        left = self._get_left(column)
+        pitch = self._height + _ROW_GAP
         boxes = [Box(left, top + number * pitch, self._width, self._height) for number in range(len(devices))]
         self.picture.devices.update(zip(devices, boxes, strict=True))
         return boxes
@@ -224,11 +230,14 @@ class _Drawing:
         """Place devices in a frame from left to right, wrapping into rows, and return the frame."""
         left = self._get_left(column)
         limit = max(_PAGE_WIDTH, left + 3 * (self._width + _GAP) + _GAP)
-        x, y, right = left + _GAP, top + _GAP, left
+        x = left + _GAP
+        y = top + _GAP
+        right = left
         for key in devices:
             width = SMALL_WIDTH if key in self._small else self._width
             if x + width + _GAP > limit:
-                x, y = left + _GAP, y + self._height + _GAP
+                x = left + _GAP
+                y = y + self._height + _GAP
             self.picture.devices[key] = Box(x, y, width, self._height)
             x += width + _GAP
             right = max(right, x)
@@ -240,5 +249,7 @@ def _format_cross_link(upper: Box, lower: Box) -> str:
     """Return the SVG path of a cable between two devices of one column. It bends around any device between them."""
     if lower.y - upper.y - upper.height <= _ROW_GAP:
         return f"M{upper.x + upper.width // 2} {upper.y + upper.height}V{lower.y}"
-    start, end, bend = upper.y + upper.height - 3, lower.y + 3, upper.x - _ROW_GAP
+    start = upper.y + upper.height - 3
+    end = lower.y + 3
+    bend = upper.x - _ROW_GAP
     return f"M{upper.x} {start}C{bend} {start} {bend} {end} {lower.x} {end}"

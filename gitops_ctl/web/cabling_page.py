@@ -122,7 +122,8 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
     def select(*stages: CommitStage) -> list[Key]:
         return sort_keys({(item.key[0], item.device) for item in enforced if item.stage in stages})
 
-    done, writing = select(CommitStage.APPLIED, CommitStage.UNCHANGED), select(CommitStage.WRITING)
+    done = select(CommitStage.APPLIED, CommitStage.UNCHANGED)
+    writing = select(CommitStage.WRITING)
     waves = [
         DrawnWave("Done", "✓", done),
         DrawnWave("Stopped", "✕", select(*(stage for stage in CommitStage if stage.is_failure))),

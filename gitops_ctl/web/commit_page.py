@@ -23,7 +23,8 @@ async def build_commit(request: PageRequest) -> Values:
     Raises NotFound if no source has the commit, and Forbidden if the user may not list sources.
     """
     key, row = await _find_commit(request)
-    state, item = request.state, request.get_summary(resources.GIT_SOURCE, key)
+    state = request.state
+    item = request.get_summary(resources.GIT_SOURCE, key)
     content = await request.reader.read_commit_content(request.get_object(resources.GIT_SOURCE, key), row.commit)
     changes = content.changes
     devices = state.commits.list_devices(key, row, changes.specs if changes else None, content.later)
@@ -65,10 +66,12 @@ async def _find_commit(request: PageRequest) -> tuple[Key, CommitRow]:
 
     Several sources may follow one repository. The one in the query is tried first, then those of the commit's devices.
     """
-    snapshot, commit = request.state.snapshot, request.key[1].lower()
+    snapshot = request.state.snapshot
+    commit = request.key[1].lower()
     if resources.GIT_SOURCE in snapshot.forbidden:
         raise Forbidden("you may not list gitsources", hint="see the note above")
-    sources, owners = snapshot.get_objects(resources.GIT_SOURCE), request.state.commits.find_sources(commit)
+    sources = snapshot.get_objects(resources.GIT_SOURCE)
+    owners = request.state.commits.find_sources(commit)
     keys = sorted(sources, key=lambda key: ("/".join(key) != request.query.get("source"), key not in owners))
     for key in keys if _COMMIT_ID.fullmatch(commit) else ():
         if (row := await request.reader.read_commit(sources[key], commit)) is not None:

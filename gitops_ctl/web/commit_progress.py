@@ -171,7 +171,8 @@ class CommitTracker:
         running: Counter[tuple[str, Key]] = Counter()
         for key in self._configs.keys() - self._undecided:
             config = self._configs[key]
-            commit, owner = get_str(config, "status", "grant", "commit"), parse_owner(config)
+            commit = get_str(config, "status", "grant", "commit")
+            owner = parse_owner(config)
             is_enforced = get_bool(self._snapshot.config_summaries[key], "enforced")
             if commit and is_enforced and not assess_progress(config, commits=(commit,)).stage.is_final:
                 running[commit, (owner.namespace, owner.source) if owner else ("", "")] += 1

@@ -153,11 +153,13 @@ class CommitReader:
         row = next((row for row in self.read(obj, now=now).rows if row.commit.startswith(prefix)), None)
         if row is not None or source.spec.trust is None:
             return row
-        key, root = (prefix, source.spec, source.status), source.spec.trust.root.commit
+        key = (prefix, source.spec, source.status)
+        root = source.spec.trust.root.commit
         if self._old[0] == key:
             return self._old[1]
         with suppress(GitopsError, ValueError), open_checkout(find_checkout(self._directories, obj)) as checkout:
-            store, tip = checkout.store, _select_tip(checkout.store, source, source.spec.trust)
+            store = checkout.store
+            tip = _select_tip(checkout.store, source, source.spec.trust)
             if prefix == root:
                 return _build_root_row(store, root)
             if len(prefix) == len(root) and store.contains(prefix) and is_ancestor(store, prefix, tip):
@@ -180,7 +182,9 @@ def _select_tip(store: ObjectStore, source: GitSource, trust: TrustSpec) -> str:
 
 
 def _list_status_rows(source: GitSource) -> tuple[CommitRow, ...]:
-    observed, rejected, accepted = source.status.observed, source.status.rejected, source.status.accepted
+    observed = source.status.observed
+    rejected = source.status.rejected
+    accepted = source.status.accepted
     rows: dict[str, CommitRow] = {}
     if observed is not None:
         rows[observed.revision] = CommitRow(observed.revision, "Waiting", "Unknown", note="the tip of the ref")
@@ -194,9 +198,12 @@ def _list_status_rows(source: GitSource) -> tuple[CommitRow, ...]:
 def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, now: datetime) -> list[CommitRow]:
     """Verify the commits of the GitSource `obj` after `base` up to `tip`, and return their rows, newest first."""
     source = parse_git_source(obj)
-    trust, status, store = source.spec.trust, source.status, checkout.store
+    trust = source.spec.trust
+    status = source.status
+    store = checkout.store
     assert trust is not None
-    root, reviews = trust.root.commit, tuple(get_objects(obj, "status", "accepted", "reviewEvidence"))
+    root = trust.root.commit
+    reviews = tuple(get_objects(obj, "status", "accepted", "reviewEvidence"))
     request = checkout.build_range_request(f"{base}..{tip}", root=root, policy_path=trust.policy_path, now=now)
     # With the manager's evidence, a key that has expired since, or a merge by a forge, is judged as it was then.
     request = replace(request, first_seen=parse_first_seen(status), reviews=parse_evidence(reviews))
@@ -215,8 +222,10 @@ def _build_root_row(store: ObjectStore, root: str) -> CommitRow:
 
 
 def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime) -> SourceHistory:
-    source, root = parse_git_source(obj), _get_root(obj)
-    status, base = source.status, checkout.find_ancestor(tip, steps=FIRST_PARENTS, root=root)
+    source = parse_git_source(obj)
+    root = _get_root(obj)
+    status = source.status
+    base = checkout.find_ancestor(tip, steps=FIRST_PARENTS, root=root)
     rows = _verify_range(checkout, obj, base=base, tip=tip, now=now)
     is_whole = base == root and len(rows) <= MAX_ROWS
     rows = [*rows, _build_root_row(checkout.store, root)] if is_whole else rows[:MAX_ROWS]
@@ -231,7 +240,8 @@ def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime
 def _build_row(store: ObjectStore, report: CommitReport, source: GitSource, *, pending: Collection[str]) -> CommitRow:
     _, _, signer, changes, note = to_row(report)
     row = CommitRow(report.commit, "", "", signer=signer, changes=changes, note=note, is_merged=not report.on_mainline)
-    row, rejected = _add_message(store, row), source.status.rejected
+    row = _add_message(store, row)
+    rejected = source.status.rejected
     if rejected is not None and rejected.commit == report.commit:
         return _mark_rejected(row, source)
     if report.commit in pending:
@@ -254,7 +264,8 @@ def _mark_accepted(row: CommitRow, source: GitSource) -> CommitRow:
 def _mark_rejected(row: CommitRow, source: GitSource) -> CommitRow:
     rejected = source.status.rejected
     assert rejected is not None
-    signer, note = rejected.person or rejected.key, describe_rejection(rejected.to_dict())
+    signer = rejected.person or rejected.key
+    note = describe_rejection(rejected.to_dict())
     return replace(row, verdict=rejected.reason, ready="False", signer=signer, changes="", note=note)
 
 

@@ -142,7 +142,8 @@ _SORT_KEYS: Final[Mapping[str, Callable[[DeviceRow], Any]]] = {
 def build_device_rows(snapshot: Snapshot) -> dict[Key, DeviceRow]:
     """Return a table row for each device that has a CiscoDevice or a configuration, sorted by name."""
     kinds = resources.DEVICE_CONFIGS.values()
-    devices, can_list = snapshot.get_summaries(resources.DEVICE), set(snapshot.forbidden).isdisjoint(kinds)
+    devices = snapshot.get_summaries(resources.DEVICE)
+    can_list = set(snapshot.forbidden).isdisjoint(kinds)
     configs: dict[Key, list[JsonObject]] = {}
     for config in snapshot.list_summaries(*kinds):
         configs.setdefault((get_str(config, "namespace"), get_str(config, "device")), []).append(config)

@@ -48,7 +48,8 @@ async def build_search(request: PageRequest) -> Values:
     Only devices whose configuration the viewer may list are shown. Errors are returned as values, so that the form
     keeps its text.
     """
-    text, readable = request.query.get("q", "").strip(), _list_readable(request)
+    text = request.query.get("q", "").strip()
+    readable = _list_readable(request)
     answers: list[HistoryAnswer] = []
     errors: list[GitopsError] = []
     for namespace in sorted({namespace for namespace, _ in readable}) if text else ():
@@ -85,7 +86,9 @@ async def _search_devices(history: HistoryReader, text: str, names: set[str]) ->
     stored = {device.name for device in answer.searched}
     if stored <= names:
         return [answer]
-    wanted, answers, room = sorted(stored & names), [HistoryAnswer(gaps=answer.gaps)], DEFAULT_MATCHES
+    wanted = sorted(stored & names)
+    answers = [HistoryAnswer(gaps=answer.gaps)]
+    room = DEFAULT_MATCHES
     for start in range(0, len(wanted), MAX_HISTORY_DEVICES):
         part = await history.search(text, wanted[start : start + MAX_HISTORY_DEVICES])
         answers.append(replace(part, matches=part.matches[:room]))
@@ -107,12 +110,16 @@ async def build_comparison(request: PageRequest) -> Values:
 
     If the query names one device and no versions, the page shows that device's last change.
     """
-    readable, query = _list_readable(request), request.query
+    readable = _list_readable(request)
+    query = request.query
     is_qualified = len({namespace for namespace, _ in readable}) > 1
     devices = {"/".join(key) if is_qualified else key[1]: key for key in readable}
     old_name = query.get("from", "").strip() or query.get("to", "").strip()
     new_name = query.get("to", "").strip() or old_name
-    old, new, lines, error = ComparedSide(old_name), ComparedSide(new_name), None, None
+    old = ComparedSide(old_name)
+    new = ComparedSide(new_name)
+    lines = None
+    error = None
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
         try:
             opened = {
@@ -120,7 +127,8 @@ async def build_comparison(request: PageRequest) -> Values:
                 for number, name in enumerate(filter(None, dict.fromkeys((old_name, new_name))))
             }
             if opened:
-                (before, old), (after, new) = opened[old_name], opened[new_name]
+                before, old = opened[old_name]
+                after, new = opened[new_name]
                 new = replace(new, chosen=(last := _choose(new, query.get("to-version", ""), default=0)))
                 previous = new.entries.index(last) + 1 if old_name == new_name else 0
                 old = replace(old, chosen=(first := _choose(old, query.get("from-version", ""), default=previous)))

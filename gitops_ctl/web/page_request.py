@@ -47,7 +47,8 @@ def select_page(rows: Sequence[T], query: Mapping[str, str], describe: Callable[
 
     `describe` returns the text that is searched. An invalid page number means 1, and one past the end the last page.
     """
-    text, requested = query.get("q", "").strip(), query.get("page", "")
+    text = query.get("q", "").strip()
+    requested = query.get("page", "")
     matching = select_matches(rows, text, describe)
     last = max(1, -(-len(matching) // PAGE_SIZE))
     number = min(max(1, int(requested)), last) if requested.isdecimal() and len(requested) < _MAX_DIGITS else 1
@@ -70,7 +71,8 @@ class PageRequest:
             Forbidden: the user may not list the kind.
             NotFound: there is no such object.
         """
-        snapshot, (namespace, name) = self.state.snapshot, key or self.key
+        snapshot = self.state.snapshot
+        namespace, name = key or self.key
         if resource in snapshot.forbidden:
             raise Forbidden(f"you may not list {resource.plural}", hint="see the note above")
         if (summary := snapshot.get_summaries(resource).get((namespace, name))) is None:

@@ -102,13 +102,15 @@ async def _list_commits(request: PageRequest) -> tuple[list[tuple[Key, CommitRow
 
 
 async def _list_activity(request: PageRequest) -> list[Activity]:
-    tracker, (commits, _) = request.state.commits, await _list_commits(request)
+    tracker = request.state.commits
+    commits, _ = await _list_commits(request)
     newest = [(source, row) for source, row in commits if not row.is_merged][:_ACTIVITY_ROWS]
     return tracker.list_activity((tracker.track(*commit) for commit in newest), limit=_ACTIVITY_ROWS)
 
 
 async def _build_changes(request: PageRequest) -> Values:
-    state, (commits, notices) = request.state, await _list_commits(request)
+    state = request.state
+    commits, notices = await _list_commits(request)
     page = select_page(commits, request.query, lambda item: item[1].describe())
     sources = state.snapshot.list_summaries(resources.GIT_SOURCE)
     return {
@@ -137,11 +139,14 @@ async def _build_source(request: PageRequest) -> Values:
 
 
 async def _build_sync(request: PageRequest) -> Values:
-    item, sync = request.get_summary(resources.SYNC), request.get_object(resources.SYNC)
+    item = request.get_summary(resources.SYNC)
+    sync = request.get_object(resources.SYNC)
     try:
-        files, has_inventory = await fetch_declaring_files(request.reader.client, *request.key), True
+        files = await fetch_declaring_files(request.reader.client, *request.key)
+        has_inventory = True
     except Forbidden:
-        files, has_inventory = {}, False
+        files = {}
+        has_inventory = False
     page = select_page(list_object_rows(sync, files), request.query, lambda row: f"{row.name} {row.file}")
     return {
         "item": item,
@@ -168,7 +173,8 @@ async def _build_diff(request: PageRequest) -> Values:
 
 async def _build_devices(request: PageRequest) -> Values:
     devices, notice = await request.reader.read_devices(request.state)
-    rows, order = list(devices.values()), parse_order(request.query.get("sort", ""))
+    rows = list(devices.values())
+    order = parse_order(request.query.get("sort", ""))
     page = select_page(sort_device_rows(rows, order), request.query, DeviceRow.describe)
     return {
         "page": replace(page, order=order),
@@ -186,7 +192,9 @@ async def _find_device(request: PageRequest) -> DeviceRow:
 
 
 async def _build_device(request: PageRequest) -> Values:
-    row, reader, snapshot = await _find_device(request), request.reader, request.state.snapshot
+    row = await _find_device(request)
+    reader = request.reader
+    snapshot = request.state.snapshot
     objects = [snapshot.objects[get_str(config, "kind")][get_key(config)] for config in row.configs]
     waits = request.state.list_waits(row.device, *row.configs)
     device = snapshot.get_objects(resources.DEVICE).get(row.key, EMPTY)
@@ -207,11 +215,14 @@ async def _build_device_objects(request: PageRequest) -> Values:
 
 
 async def _build_rollout(request: PageRequest) -> Values:
-    item, reader = request.get_summary(resources.ROLLOUT), RolloutReader(request.reader.client)
+    item = request.get_summary(resources.ROLLOUT)
+    reader = RolloutReader(request.reader.client)
     try:
-        targets, unseen = explain_rollout(await reader.read(*request.key)).targets, reader.unseen
+        targets = explain_rollout(await reader.read(*request.key)).targets
+        unseen = reader.unseen
     except Forbidden:
-        targets, unseen = (), ("what each device waits for",)
+        targets = ()
+        unseen = ("what each device waits for",)
     waits = request.state.list_waits(item)
     return {
         "item": item,

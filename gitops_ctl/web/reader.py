@@ -73,7 +73,8 @@ class ViewOptions:
     @property
     def cluster_options(self) -> tuple[str, ...]:
         """The options with which another command reaches the same cluster, from any directory."""
-        kubeconfig, context = self.kubeconfig, self.context
+        kubeconfig = self.kubeconfig
+        context = self.context
         return (
             *(("--kubeconfig", str(kubeconfig.absolute())) if kubeconfig else ()),
             *(("--context", context) if context else ()),
@@ -126,7 +127,8 @@ class _GroupCache:
                 if (owner := parse_owner(config)) and accepted.get(key := (owner.namespace, owner.source)):
                     configs.setdefault(key, []).append(config)
             owned = [(sources[key], items) for key, items in configs.items()]
-            self._version, self._started_s = version, now_s
+            self._version = version
+            self._started_s = now_s
             self._task = asyncio.create_task(asyncio.to_thread(read_device_groups, self._directories, owned))
             await asyncio.wait([self._task], timeout=GROUPS_WAIT_S)
             self._collect()
@@ -142,7 +144,8 @@ class ViewReader:
     """Reads the cluster and the checkouts for the pages, with one user's permissions, and caches the results."""
 
     def __init__(self, client: KubeClient, options: ViewOptions) -> None:
-        self.client, self.options = client, options
+        self.client = client
+        self.options = options
         self.health = HealthReader(client)
         self._histories = CommitReader(options.directories)
         self._changes = CommitChangesReader(options.directories)
@@ -151,7 +154,8 @@ class ViewReader:
         self._groups = _GroupCache(options.directories)
         self._timelines: LruCache[Key, tuple[float, DeviceTimeline]] = LruCache(32)
         self._timeline_lock = asyncio.Lock()
-        self._git_lock, self._diff_lock = asyncio.Lock(), asyncio.Lock()
+        self._git_lock = asyncio.Lock()
+        self._diff_lock = asyncio.Lock()
 
     def close(self) -> None:
         self.health.close()
@@ -199,7 +203,8 @@ class ViewReader:
             return await asyncio.to_thread(self._histories.read, source, now=self.client.clock.wall())
 
     async def read_timeline(self, device: Key) -> DeviceTimeline:
-        options, clock = self.options, self.client.clock
+        options = self.options
+        clock = self.client.clock
         async with self._timeline_lock:
             if (known := self._timelines.get(device)) is None or clock.boot_s() - known[0] >= _TIMELINE_FRESH_S:
                 timeline = await asyncio.to_thread(read_timeline, NamespacedName(*device), location=options.history)
@@ -227,7 +232,8 @@ class ViewReader:
         Raises:
             GitopsError: it is gone, or cannot be read.
         """
-        (namespace, name), kind = get_key(config), get_str(config, "kind")
+        namespace, name = get_key(config)
+        kind = get_str(config, "kind")
         path = resources.DEVICE_CONFIGS[kind].path(namespace)
         listed = await self.client.collect(path, keep=lambda obj: obj, field_selector=f"metadata.name={name}")
         if not listed.items:
@@ -242,7 +248,8 @@ class ViewReader:
         Raises:
             GitopsError: no revision is accepted, no checkout has it, or the Sync's documents cannot be read.
         """
-        (namespace, name), revision = get_key(sync), get_accepted_commit(source)
+        namespace, name = get_key(sync)
+        revision = get_accepted_commit(source)
         if not revision:
             raise NotFound("its source has no accepted commit", hint="see the page of the source")
         directory = await asyncio.to_thread(find_checkout, self.options.directories, source)

@@ -34,13 +34,15 @@ def list_rollout_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
     """
     namespace, name = get_key(item)
     obj = snapshot.get_objects(resources.ROLLOUT)[namespace, name]
-    first, since = _find_first_unmet(obj, item, snapshot), get_str(item, "since")
+    first = _find_first_unmet(obj, item, snapshot)
+    since = get_str(item, "since")
     if first is None:
         return
     if steps := tuple(_list_decision_steps(first, obj, item)):
         yield Wait(item, first.reason, first.message, steps, since=since)
         return
-    reason, message = get_str(item, "reason"), get_str(item, "message")
+    reason = get_str(item, "reason")
+    message = get_str(item, "message")
     is_blocked = any(
         get_str(device, "phase") == "Blocked" and get_str(device, "reason") not in _CLEAR_UNATTENDED
         for device in get_objects(item, "devices")
@@ -75,7 +77,8 @@ def _find_first_unmet(obj: JsonObject, item: JsonObject, snapshot: Snapshot) -> 
 
     Only the snapshot is read. That is enough for its approval and its controls, but not for the admission of devices.
     """
-    namespace, devices = get_key(item)[0], snapshot.get_objects(resources.DEVICE)
+    namespace = get_key(item)[0]
+    devices = snapshot.get_objects(resources.DEVICE)
     keys = ((namespace, get_str(target, "device")) for target in get_objects(item, "devices"))
     targets = [decode_device(devices[key]) for key in keys if key in devices]
     uid = get_str(obj, "metadata", "uid")

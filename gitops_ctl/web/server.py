@@ -165,13 +165,16 @@ async def _serve_page(links: Links, page: WebPage, request: web.Request) -> web.
     reader = request[_READER]
     key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))
     state: ClusterState | None = None
-    template, status = page.template, 200
+    template = page.template
+    status = 200
     values: Values
     try:
         state = await reader.read_state()
         values = await page.build(PageRequest(reader, state, key, request.query))
     except GitopsError as error:
-        template, status, values = "error", _get_status(error), {"error": error}
+        template = "error"
+        status = _get_status(error)
+        values = {"error": error}
     text = render_template(
         f"ui/{template}.html",
         **{"subjects": {}, **values},

@@ -159,7 +159,8 @@ class Snapshot:
         }
 
     def _summarize_device_config(self, obj: JsonObject) -> JsonObject:
-        owner, sources = parse_owner(obj), self.get_objects(resources.GIT_SOURCE)
+        owner = parse_owner(obj)
+        sources = self.get_objects(resources.GIT_SOURCE)
         source = sources.get((owner.namespace, owner.source), EMPTY) if owner else EMPTY
         return summarize_device_config(obj, now=self.now, source=source)
 

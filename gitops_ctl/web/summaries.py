@@ -53,7 +53,9 @@ def summarize_device(obj: JsonObject) -> JsonObject:
     It has no Ready condition, so its phase gives `ready`. The message is that of a false `TopologyReady` condition.
     """
     device = view_as(CiscoDevice, obj)
-    metadata, spec, status = device.metadata, device.spec, device.status
+    metadata = device.metadata
+    spec = device.spec
+    status = device.status
     cause = next((item for item in status.conditions if (item.type, item.status) == ("TopologyReady", "False")), None)
     return {
         "kind": DEVICE.gvk.kind,
@@ -90,7 +92,8 @@ def mark_drift(summary: JsonObject) -> JsonObject:
 def summarize_pull_request(obj: JsonObject) -> JsonObject:
     """Summarize a Proposal, with its pull request and the files that it changes."""
     proposal = view_as(Proposal, obj)
-    spec, status = proposal.spec, proposal.status
+    spec = proposal.spec
+    status = proposal.status
     return {
         **summarize_proposal(obj),
         "message": next((item.message for item in status.conditions if item.type == "Ready"), ""),

@@ -35,7 +35,9 @@ class TeamSessions:
 
     def __init__(self, cluster: ClusterConfig, options: ViewOptions, *, clock: Clock) -> None:
         """Start with no sessions. `cluster` must have no client certificate, which would override the tokens."""
-        self._cluster, self._options, self._clock = cluster, options, clock
+        self._cluster = cluster
+        self._options = options
+        self._clock = clock
         self._sessions: dict[str, _Session] = {}
 
     async def authenticate(self, request: web.Request) -> ViewReader:

@@ -76,7 +76,8 @@ def _build_timeline(item: JsonObject, now: datetime | None) -> RolloutTimeline:
     if not devices:
         return RolloutTimeline(item, (), "")
     every = [bar for _, bars in devices for bar in bars]
-    first, last = min((bar.begins for bar in every), default=None), max((bar.ends for bar in every), default=None)
+    first = min((bar.begins for bar in every), default=None)
+    last = max((bar.ends for bar in every), default=None)
     rows = [(device.get("wave"), _build_row(device, bars, first, last)) for device, bars in devices]
     waves = tuple(
         (get_str(wave, "text"), tuple(row for number, row in rows if number == wave.get("wave")))

@@ -36,7 +36,8 @@ def list_waits(snapshot: Snapshot) -> list[Wait]:
 
 def _build_wait(item: JsonObject, *steps: NextStep, cause: JsonObject = EMPTY, is_failure: bool = False) -> Wait:
     """Return a wait for the summary `item`, with the reason and message of the condition `cause`, or else its own."""
-    words, since = cause or item, get_str(cause, "lastTransitionTime") or get_str(item, "since")
+    words = cause or item
+    since = get_str(cause, "lastTransitionTime") or get_str(item, "since")
     reason = get_str(words, "reason") or "NoStatus"
     return Wait(item, reason, get_str(words, "message"), steps, is_failure, since)
 
@@ -87,7 +88,8 @@ def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
 def _build_rejection_wait(item: JsonObject, base: str) -> Wait:
     """Return the wait for a rejected commit, with steps to revert or ratify it. `base` is the last good one."""
     rejected = get_object(item, "rejected")
-    commit, signer = get_str(rejected, "commit"), get_str(rejected, "person") or get_str(rejected, "key")
+    commit = get_str(rejected, "commit")
+    signer = get_str(rejected, "person") or get_str(rejected, "key")
     text = f"Undo `{commit[:12]}` with a signed commit that returns to the last good one, `{base[:12]}`, and push:"
     undo = build_checkout_step(text, "recover", "revert", base)
     text = f"Or keep `{commit[:12]}`, as a person who may make that change:"
@@ -108,7 +110,8 @@ def _list_sync_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
     holds = list(_list_hold_waits(item))
     yield from holds
     yield from _list_condition_waits(item)
-    reason, ready = get_str(item, "reason"), get_str(item, "ready")
+    reason = get_str(item, "reason")
+    ready = get_str(item, "ready")
     is_listed = reason == ErrorCode.PRUNE_BLOCKED.reason or (reason == ErrorCode.OBJECTS_HELD.reason and holds)
     if ready == "True" or is_listed:
         return
@@ -135,7 +138,8 @@ def _list_hold_waits(item: JsonObject) -> Iterator[Wait]:
 
 
 def _build_hold_step(item: JsonObject, entry: JsonObject) -> NextStep:
-    (namespace, name), reason = get_key(item), get_str(entry, "reason")
+    namespace, name = get_key(item)
+    reason = get_str(entry, "reason")
     if uid := get_str(entry, "recreateUid"):
         words = ("consent", "recreate", uid, FILE, "--name", get_str(entry, "object").rpartition("/")[2])
         return build_checkout_step(f"To delete and recreate the object, write the consent, {_SIGN}:", *words)
@@ -190,7 +194,8 @@ def _list_device_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
 
 
 def _list_proposal_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
-    (namespace, name), phase = get_key(item), get_str(item, "phase")
+    namespace, name = get_key(item)
+    phase = get_str(item, "phase")
     if get_str(item, "ready") == "False":
         text = "Correct what the message names. To propose the change again:"
         step = build_cluster_step(text, "propose", "reopen", name, namespace=namespace)
@@ -206,7 +211,9 @@ def _list_proposal_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait
 
 
 def _list_other_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
-    (namespace, name), kind, ready = get_key(item), get_str(item, "kind"), get_str(item, "ready")
+    namespace, name = get_key(item)
+    kind = get_str(item, "kind")
+    ready = get_str(item, "ready")
     if ready == "True":
         return
     if digest := get_str(item, "blockedDropDigest"):

@@ -291,7 +291,9 @@ def select_benchmarks(options: argparse.Namespace) -> Sequence[str]:
 
 async def run(options: argparse.Namespace) -> Report:
     """Run the selected benchmarks in turn, each in a temporary directory. The JSON file is written after each."""
-    report, sizes, before = Report(), Sizes(quick=options.quick, rounds=options.rounds), machine()
+    report = Report()
+    sizes = Sizes(quick=options.quick, rounds=options.rounds)
+    before = machine()
     for name in select_benchmarks(options):
         log(f"{name} ...")
         began = time.monotonic()

@@ -25,11 +25,17 @@ from tools.bench.figures import Figure, Report, Target
 from tools.bench.signed_history import EMAIL, SshKey
 from tools.bench.verification import verify
 
-COMMITS, FILES, RULES, PERSONS = 1000, 10, 200, 50
-SITES, PER_SITE = 100, 20
+COMMITS = 1000
+FILES = 10
+RULES = 200
+PERSONS = 50
+SITES = 100
+PER_SITE = 20
 TARGET_S = 2.0
 
-_BLOB, _TREE, _COMMIT = pygit2.enums.ObjectType.BLOB, pygit2.enums.ObjectType.TREE, pygit2.enums.ObjectType.COMMIT
+_BLOB = pygit2.enums.ObjectType.BLOB
+_TREE = pygit2.enums.ObjectType.TREE
+_COMMIT = pygit2.enums.ObjectType.COMMIT
 
 
 @dataclass(frozen=True)

@@ -29,7 +29,9 @@ async def run(job: dict[str, object], requests: list[tuple[str, bytes]]) -> dict
     context.load_cert_chain(str(job["certificate"]), str(job["key"]))
     headers = {"Content-Type": str(job["media"]), "Accept": "application/json", "User-Agent": str(job["agent"])}
     headers |= {"Impersonate-User": str(job["account"])} if job.get("account") else {}
-    method, server, query = str(job["method"]), str(job["server"]), str(job["query"])
+    method = str(job["method"])
+    server = str(job["server"])
+    query = str(job["query"])
     waiting = iter(requests)
     failed = 0
     async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(ssl=context, limit=0), headers=headers) as session:
@@ -42,11 +44,13 @@ async def run(job: dict[str, object], requests: list[tuple[str, bytes]]) -> dict
                     await response.read()
                     failed += response.status >= 300
 
-        began_s, cpu_s = time.monotonic(), time.process_time()
+        began_s = time.monotonic()
+        cpu_s = time.process_time()
         async with asyncio.TaskGroup() as group:
             for _ in range(int(str(job["width"]))):
                 group.create_task(work())
-        took_s, cpu_s = time.monotonic() - began_s, time.process_time() - cpu_s
+        took_s = time.monotonic() - began_s
+        cpu_s = time.process_time() - cpu_s
     peak = rss_mib(os.getpid(), peak=True)
     return {"seconds": took_s, "cpu_s": cpu_s, "count": len(requests), "failed": failed, "peak_mib": peak}
 

@@ -41,12 +41,15 @@ def _has_neighbors(device: Any) -> bool:
 
 
 def measure_campus(directory: Path, report: Report, *, devices: int) -> None:
-    cables, change = build_campus(devices), Change(0, "acl", 2.0)
+    cables = build_campus(devices)
+    change = Change(0, "acl", 2.0)
     with serve_switches(devices, cables) as fleet, start_product(directory, fleet, is_fresh=True) as product:
         until(lambda: all(map(_has_neighbors, product.server.list_objects(DEVICE.path()))), timeout_s=1500)
-        ours, spans = product.apply(change), fleet.list_write_spans()
+        ours = product.apply(change)
+        spans = fleet.list_write_spans()
     serial_s = devices * min(end - start for start, end in spans)
-    what, overlaps = f"one ACL on a campus of {devices} switches", count_overlaps(spans, cables)
+    what = f"one ACL on a campus of {devices} switches"
+    overlaps = count_overlaps(spans, cables)
     report.add(
         Figure(what, "s", (ours.total_s,), (serial_s,), "one at a time", target=Target(0.1, of_ratio=True)),
         Figure("the same, neighbors or pairs that were written together", "", (overlaps,), target=Target(0)),

@@ -34,7 +34,8 @@ def run_timed(argv: Sequence[str], *, cwd: Path, cache: Path | None) -> float:
 
 def measure_check(directory: Path, report: Report, *, count: int, rounds: int) -> None:
     """All documents with an empty cache, then one changed file; the reference only parses the same files with libyaml."""
-    checkout, cache = directory / "checkout", directory / "cache"
+    checkout = directory / "checkout"
+    cache = directory / "cache"
     checkout.mkdir(parents=True)
     for name, text in config_maps(count):
         path = checkout / name
@@ -45,7 +46,9 @@ def measure_check(directory: Path, report: Report, *, count: int, rounds: int) -
     bare = (sys.executable, "-c", _BARE, ".")
     run_timed((sys.executable, "-m", "gitops_ctl", "check", "sites/000"), cwd=checkout, cache=cache)  # compiles modules
     time.sleep(2.1)  # a file that was only just written is read again by design
-    cold, warm, parse = [], [], []
+    cold = []
+    warm = []
+    parse = []
     for number in range(rounds):
         shutil.rmtree(cache, ignore_errors=True)
         cold.append(run_timed(ours, cwd=checkout, cache=cache))
@@ -95,7 +98,8 @@ def measure_second_up(directory: Path, report: Report, *, rounds: int) -> None:
     own = ("--directory", str(directory / "system"))
     command = (sys.executable, "-m", "gitops_ctl")
     directory.mkdir(parents=True, exist_ok=True)
-    first, second = [], []
+    first = []
+    second = []
     for _ in range(rounds):
         first.append(run_timed((*command, "up", "--no-manager", *own), cwd=directory, cache=None))
         run_timed((*command, "down", *own), cwd=directory, cache=None)

@@ -29,7 +29,9 @@ from tools.bench.figures import Figure, Report, Target
 from tools.bench.process import cpu_s, rss_mib
 
 WIDTH = 32
-BARE, IMPERSONATING, OURS = "bare", "impersonating", "ours"
+BARE = "bare"
+IMPERSONATING = "impersonating"
+OURS = "ours"
 
 
 @dataclass(frozen=True)
@@ -65,7 +67,8 @@ def build_requests(files: Sequence[tuple[str, str]], env: BenchEnvironment) -> l
 
 async def bare_loop(env: BenchEnvironment, requests: list[dict[str, str]], **job: Any) -> dict[str, float]:
     """Run the reference in a separate process."""
-    certs, directory = env.plane.directory.certs, env.directory
+    certs = env.plane.directory.certs
+    directory = env.directory
     (directory / "requests.json").write_text(json.dumps(requests))
     whole = {
         "requests": str(directory / "requests.json"),
@@ -105,20 +108,20 @@ async def _ours(env: BenchEnvironment, commit: str, count: int) -> tuple[Run, di
     await env.until_accepted(commit)
     await asyncio.sleep(1.0)  # its status writes and events are over
     env.audit.mark()
-    used_s, began_s = cpu_s(env.manager_pid), time.monotonic()
+    used_s = cpu_s(env.manager_pid)
+    began_s = time.monotonic()
     await env.create_sync()
     await env.until_applied(commit)
-    took_s, used_s = time.monotonic() - began_s, cpu_s(env.manager_pid) - used_s
+    took_s = time.monotonic() - began_s
+    used_s = cpu_s(env.manager_pid) - used_s
     peak = rss_mib(env.manager_pid, peak=True)
     await env.stop_manager()
     entries = env.audit.entries(MANAGER_AGENT)
     patches = [entry for entry in entries if entry["verb"] == "patch" and _is_applied_object(entry)]
     if len(patches) < count:
         raise RuntimeError(f"{len(patches)} applies of {count} are in the audit log")
-    first, last = (
-        min(_parse_time(patch, "requestReceivedTimestamp") for patch in patches),
-        max(_parse_time(patch, "stageTimestamp") for patch in patches),
-    )
+    first = min(_parse_time(patch, "requestReceivedTimestamp") for patch in patches)
+    last = max(_parse_time(patch, "stageTimestamp") for patch in patches)
     return Run(count / took_s, used_s, peak, last - first), env.audit.counts(MANAGER_AGENT)
 
 

@@ -46,7 +46,8 @@ async def measure_config_worker(report: Report, made: BenchEnvironment, *, devic
     switches = [SimulatedSwitch(name, serial=serial(name), release=releases[name]) for name in names]
     configs = IOSXE_CONFIG.path(site.spaces[0])
     async with AsyncExitStack() as stack:
-        server, family = stack.enter_context(SwitchServer()), ProcessGroup()
+        server = stack.enter_context(SwitchServer())
+        family = ProcessGroup()
         stack.push_async_callback(family.stop)
         login = {key: value.decode() for key, value in server.build_credentials().items()}
         await install_fleet(made, Site(1, devices, 0, [server.add(switch).port for switch in switches], login))
@@ -111,7 +112,8 @@ async def declare_config(made: BenchEnvironment, namespace: str, name: str) -> N
 
 async def start_worker(made: BenchEnvironment, family: ProcessGroup, namespace: str, *flags: str) -> str:
     """Start the network plane and return the address of its metrics."""
-    directory, metrics = made.directory / "workers", free_address()
+    directory = made.directory / "workers"
+    metrics = free_address()
     directory.mkdir(exist_ok=True)
     pod = await wait_for_worker_pod(made.client, namespace=namespace, plane="network")
     kubeconfig = await write_token_kubeconfig(

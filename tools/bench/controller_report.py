@@ -48,7 +48,8 @@ async def measure_controller_report(report: Report, made: BenchEnvironment, *, s
     """Measure the first report of a document, then the periodic ones."""
     async with AsyncExitStack() as stack:
         simulator = await stack.enter_async_context(CatalystCenterSimulator(made.directory / "simulator"))
-        family, section = ProcessGroup(), create_sites(simulator.design, sites)
+        family = ProcessGroup()
+        section = create_sites(simulator.design, sites)
         stack.push_async_callback(family.stop)
         metrics = await _start_worker(made, simulator, family)
         await _declare(made, section)
@@ -74,14 +75,22 @@ def create_sites(design: NetworkDesign, count: int) -> dict[str, list[Any]]:
     area = building = ""
     for number in range(count):
         if number % 251 == 0:
-            kind, parent, name, declared, body = "area", "Global", f"Region {number}", {}, {}
+            kind = "area"
+            parent = "Global"
+            name = f"Region {number}"
+            declared = {}
+            body = {}
             area = f"{parent}/{name}"
         elif number % 251 % 5 == 1:
-            kind, parent, name = "building", area, f"Building {number}"
+            kind = "building"
+            parent = area
+            name = f"Building {number}"
             declared = body = {"country": "Norway", "latitude": 60.39, "longitude": 5.32, "address": f"Road {number}"}
             building = f"{parent}/{name}"
         else:
-            kind, parent, name = "floor", building, f"Floor {number % 5}"
+            kind = "floor"
+            parent = building
+            name = f"Floor {number % 5}"
             declared = {**size, "floor_number": number % 5, "rf_model": "Free Space", "units_of_measure": "feet"}
             body = {**size, "floorNumber": number % 5, "rfModel": "Free Space", "unitsOfMeasure": "feet"}
         design.save(kind, {"name": name, "parentId": design.get_site(parent)["id"], **body})
@@ -91,7 +100,8 @@ def create_sites(design: NetworkDesign, count: int) -> dict[str, list[Any]]:
 
 async def _start_worker(made: BenchEnvironment, simulator: CatalystCenterSimulator, family: ProcessGroup) -> str:
     """Return the address of the worker's metrics."""
-    client, name = made.client, build_worker_name(CONTROLLER)
+    client = made.client
+    name = build_worker_name(CONTROLLER)
     await install_controllers(client, NAMESPACE)
     controller: Any = load_example_documents("clusters/controllers/endpoints/catalyst.yaml")[0]
     spec = {**controller["spec"], "endpoint": simulator.url, "connection": _CONNECTION}
@@ -102,7 +112,9 @@ async def _start_worker(made: BenchEnvironment, simulator: CatalystCenterSimulat
     await made.stop_manager()
     deployment: Any = await client.get(DEPLOYMENT.path(NAMESPACE, name))
     pod = {"metadata": deployment["metadata"], "spec": deployment["spec"]["template"]["spec"]}
-    root, directory, metrics = made.directory / "worker", made.plane.directory, free_address()
+    root = made.directory / "worker"
+    directory = made.plane.directory
+    metrics = free_address()
     await mount_volumes(client, pod, root=root)
     user = f"system:serviceaccount:{NAMESPACE}:{name}"
     kubeconfig = issue_kubeconfig(directory, "worker", server=made.plane.url, user=user, clock=client.clock)
@@ -123,7 +135,8 @@ async def _measure_round(
     made: BenchEnvironment, simulator: CatalystCenterSimulator, metrics: str
 ) -> tuple[float, float]:
     """Return the seconds of the worker's next report, and of a bare loop over the requests that it made."""
-    count, before_s = await _read_metric(metrics, "count"), await _read_metric(metrics, "sum")
+    count = await _read_metric(metrics, "count")
+    before_s = await _read_metric(metrics, "sum")
     simulator.requests.clear()
     await until(lambda: _list_pages(simulator), "the next report begins", poll_s=1.0)
     await until(lambda: _has_reconciled(metrics, count), "the report ends", poll_s=2.0)

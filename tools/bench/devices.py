@@ -14,7 +14,9 @@ Tree = dict[str, Any]
 POLICY_NAME = "gitops-ctl-topology-policy"
 MARK = {"example.net/campaign": "spring"}
 """What the targets of the rollout have in common."""
-FRESHNESS_S, HEARTBEAT_S, LEASE_S = 300, 60, 10
+FRESHNESS_S = 300
+HEARTBEAT_S = 60
+LEASE_S = 10
 """The evidence limit of the policy, and the workers' default heartbeat and Lease intervals."""
 _ZONES = 40
 
@@ -103,7 +105,8 @@ def collection(tree: Tree) -> str:
         "IOSXESoftwareRollout": "iosxesoftwarerollouts",
         "ValidatingAdmissionPolicy": "validatingadmissionpolicies",
     }
-    version, namespace = tree["apiVersion"], tree["metadata"].get("namespace", "")
+    version = tree["apiVersion"]
+    namespace = tree["metadata"].get("namespace", "")
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
     scope = f"/namespaces/{namespace}" if namespace else ""
     return f"{root}{scope}/{plural.get(tree['kind'], tree['kind'].lower() + 's')}"

@@ -34,7 +34,10 @@ from gitops_ctl.workflows.bootstrap.install import Tenant, build_tenant_objects
 from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from tools.bench.process import Audit
 
-NAMESPACE, SOURCE, SYNC, ACCOUNT = "bench", "network", "site", "applier"
+NAMESPACE = "bench"
+SOURCE = "network"
+SYNC = "site"
+ACCOUNT = "applier"
 AUTHOR = "network-author"
 MANAGER_AGENT = f"gitops-ctl/{gitops_ctl.__version__} (manager)"
 WEBHOOK_SECRET = "only-for-the-benchmark"
@@ -122,7 +125,8 @@ class BenchEnvironment:
             self.plane.directory, "manager", server=self.plane.url, user=user, groups=groups, clock=SystemClock()
         )
         webhook, metrics = pick_ports(2)
-        self.webhook, self.metrics = f"127.0.0.1:{webhook}", f"127.0.0.1:{metrics}"
+        self.webhook = f"127.0.0.1:{webhook}"
+        self.metrics = f"127.0.0.1:{metrics}"
         argv = (
             sys.executable,
             "-m",

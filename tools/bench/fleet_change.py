@@ -42,7 +42,8 @@ VARIANTS = {"vlan": ("vlan", 0.0), "vlan-slow": ("vlan", 2.0), "ports": ("ports"
 _ADMISSION = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-admission")
 _POLICY = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-topology-policy")
 _MAX_UNAVAILABLE = 100
-_POLL_S, _IDLE_S = 0.25, 3.0
+_POLL_S = 0.25
+_IDLE_S = 3.0
 _LIMIT_S = 3600.0
 
 # `onboard`, with its files enforced from the start. A second commit for that would add half an hour at 2,000 switches.
@@ -96,7 +97,9 @@ class AuditTail:
     """The requests of the manager, its Sync and the workers. It follows the log when the API server rotates it."""
 
     def __init__(self, path: Path) -> None:
-        self._path, self._stream, self._rest = path, path.open("rb"), b""
+        self._path = path
+        self._stream = path.open("rb")
+        self._rest = b""
         self._stream.seek(0, 2)
 
     def close(self) -> None:
@@ -134,7 +137,9 @@ class Product:
     """The server, and an administrator who commits changes."""
 
     def __init__(self, server: Server, fleet: SwitchFleet) -> None:
-        self.server, self._fleet, self._ports = server, fleet, fleet.get_ports()
+        self.server = server
+        self._fleet = fleet
+        self._ports = fleet.get_ports()
         self.audit = AuditTail(server.directory.logs / "audit.log")
         self.entries: list[dict[str, Any]] = []
 
@@ -179,7 +184,8 @@ class Product:
         pids = {name: status["pid"] for name, status in self.server.wait_for_state().processes.items()}
         pids["switches"] = self._fleet.get_pid()
         log(f"pushing {(what := describe_change(change, len(self._ports)))}")
-        before, began = _read_cpu(pids), time.time()
+        before = _read_cpu(pids)
+        began = time.time()
         self._push()
         while self._fleet.count_saved() < len(self._ports):
             self._follow_audit(began)
@@ -338,7 +344,9 @@ def measure_reference(fleet: SwitchFleet, change: Change, apply: Callable[[Switc
     """Measure from the start of the program. Its CPU is that of the processes that it waited for."""
     fleet.expect(change)
     pid = fleet.get_pid()
-    began, before, switches_s = time.time(), os.times(), cpu_s(pid)
+    began = time.time()
+    before = os.times()
+    switches_s = cpu_s(pid)
     apply(fleet, change)
     after = os.times()
     own_s = after.children_user + after.children_system - before.children_user - before.children_system
@@ -363,7 +371,8 @@ def measure_fleet_change(
             if has_ansible and change is changes[0]:
                 with_ansible = partial(apply_with_ansible, directory, install_environment(ANSIBLE))
                 ansible = measure_reference(fleet, replace(change, number=change.number + 20), with_ansible)
-                against, target = f"Ansible with {FORKS} forks", Target(1, of_ratio=True)
+                against = f"Ansible with {FORKS} forks"
+                target = Target(1, of_ratio=True)
                 report.add(Figure("the same", "s", (ours.total_s,), (ansible.total_s,), against, target=target))
             report_outcome(report, what, ours, devices=devices, nornir=nornir)
 
@@ -372,19 +381,22 @@ def measure_product_alone(directory: Path, report: Report, *, devices: int, vari
     """Measure each variant without a reference, for a comparison with another size."""
     with serve_switches(devices) as fleet, start_product(directory, fleet) as product:
         for change in build_changes(variants):
-            what, ours = describe_change(change, devices), product.apply(change)
+            what = describe_change(change, devices)
+            ours = product.apply(change)
             report.add(Figure(what, "s", (ours.total_s,)))
             report_outcome(report, what, ours, devices=devices)
 
 
 def measure_fleet_growth(directory: Path, report: Report, *, devices: int) -> None:
     """Add one VLAN to a fleet, and to one of ten times the size."""
-    outcomes, changes = [], build_changes(["vlan"])
+    outcomes = []
+    changes = build_changes(["vlan"])
     for count in (devices, devices * 10):
         with serve_switches(count) as fleet:
             outcomes += measure_product(directory / str(count), fleet, changes)
     small, large = outcomes
-    what, against = describe_change(changes[0], devices * 10), f"{devices} switches"
+    what = describe_change(changes[0], devices * 10)
+    against = f"{devices} switches"
     report.add(
         Figure(what, "s", (large.total_s,), (small.total_s,), against, target=Target(12, of_ratio=True)),
         Figure("the same, peak memory of the worker", "MiB", (large.worker_mib,), (small.worker_mib,), against),
@@ -398,7 +410,8 @@ def main() -> None:
     parser.add_argument("--devices", type=int, default=20)
     parser.add_argument("--alone", action="store_true", help="leave Nornir out")
     parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
-    options, report = parser.parse_args(), Report()
+    options = parser.parse_args()
+    report = Report()
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
         directory = (options.directory or Path(temporary)).absolute()
         measure = measure_product_alone if options.alone else measure_fleet_change

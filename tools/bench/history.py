@@ -32,7 +32,8 @@ async def _wait_for_reads(metrics: str, count: float) -> None:
     last = [-1.0]
 
     async def is_settled() -> bool:
-        before, last[0] = last[0], await _count_reads(metrics)
+        before = last[0]
+        last[0] = await _count_reads(metrics)
         return before == last[0] >= count
 
     await until(is_settled, "every device is recorded", limit_s=900.0, poll_s=8.0)
@@ -44,7 +45,8 @@ async def measure_history(report: Report, made: BenchEnvironment, *, devices: in
     switches = [SimulatedSwitch(name, serial=serial(name), release=it) for name, it in zip(names, cycle(RELEASES))]
     repository = made.directory / "workers" / PROCESS / "journal" / DIRECTORY_NAME
     async with AsyncExitStack() as stack:
-        server, family = stack.enter_context(SwitchServer()), ProcessGroup()
+        server = stack.enter_context(SwitchServer())
+        family = ProcessGroup()
         stack.push_async_callback(family.stop)
         login = {key: value.decode() for key, value in server.build_credentials().items()}
         site = Site(1, devices, 0, [server.add(switch).port for switch in switches], login)
@@ -54,11 +56,13 @@ async def measure_history(report: Report, made: BenchEnvironment, *, devices: in
         metrics = await start_worker(made, family, site.spaces[0], "--history=local")
 
         await _wait_for_reads(metrics, 3 * devices)  # before and after the write, and for its notification
-        start_kib, reads = _measure_kib(repository), await _count_reads(metrics)
+        start_kib = _measure_kib(repository)
+        reads = await _count_reads(metrics)
         for switch in switches:
             switch.end_sessions()
         await _wait_for_reads(metrics, reads + devices)
-        idle_kib, reads = _measure_kib(repository), await _count_reads(metrics)
+        idle_kib = _measure_kib(repository)
+        reads = await _count_reads(metrics)
         assert not any(switch.wait_until_idle(0) for switch in switches), "a switch has no subscription"
         began = time.monotonic()
         switches[0].edit("<hostname>by-hand</hostname>")

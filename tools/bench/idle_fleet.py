@@ -27,7 +27,8 @@ from tools.bench.process import Usage, cpu_s, descriptors, measure_usage, rss_mi
 
 Tree = dict[str, Any]
 OPTIONS = ("--managed-topology", "--worker-image=gitops-ctl:bench")
-MOST_MIB, MOST_FREEZE_S = 300, 2
+MOST_MIB = 300
+MOST_FREEZE_S = 2
 _PASSES = "cisco_vk_topology_projection_reconciliations_total"
 _START_S = 1800.0
 
@@ -79,8 +80,10 @@ class MemoryEnvironment:
     """The in-memory API server and a manager, in separate processes."""
 
     def __init__(self, directory: Path, site: Site) -> None:
-        self.directory, self.site = directory, site
-        self._server, self._manager = ProcessGroup(), ProcessGroup()
+        self.directory = directory
+        self.site = site
+        self._server = ProcessGroup()
+        self._manager = ProcessGroup()
         self._asked = self._metrics = ""
         self.url = ""
         self.baseline = Usage(0.0, 0.0)
@@ -97,7 +100,8 @@ class MemoryEnvironment:
         await self._server.spawn(ProcessSpec("server", argv, self.directory / "server.log"))
         await until(ready.exists, "the server in memory listens")
         result = json.loads(ready.read_text())
-        self.url, self._asked = result["url"], f"http://127.0.0.1:{result['asked']}"
+        self.url = result["url"]
+        self._asked = f"http://127.0.0.1:{result['asked']}"
         (self.directory / "kubeconfig").write_text(json.dumps(_kubeconfig(self.url)))
         await self.start_manager()
         await self._until_ready(self.site.namespaces)
@@ -127,7 +131,8 @@ class MemoryEnvironment:
             *OPTIONS,
             f"--metrics-address={metrics}",
         )
-        self._manager, self._metrics = ProcessGroup(), f"http://{metrics}/metrics"
+        self._manager = ProcessGroup()
+        self._metrics = f"http://{metrics}/metrics"
         environment = {"PYTHONDONTWRITEBYTECODE": ""}
         spec = ProcessSpec("manager", argv, self.directory / "manager.log", environment, grace_s=20.0)
         await self._manager.spawn(spec)
@@ -201,12 +206,14 @@ async def in_memory(report: Report, directory: Path, *, site: Site, window_s: fl
 
 async def freezes(report: Report, client: KubeClient, site: Site, *, pid: int) -> None:
     """Time a rollout from request to frozen plan, on a new manager and then a second time."""
-    took, used = [], []
+    took = []
+    used = []
     for name in ("spring", "summer"):
         tree = site.rollout()
         tree["metadata"]["name"] = name
         path = f"{collection(tree)}/{name}"
-        cpu, began = cpu_s(pid), time.monotonic()
+        cpu = cpu_s(pid)
+        began = time.monotonic()
         await client.create(collection(tree), tree)
 
         async def is_frozen(path: str = path) -> bool:

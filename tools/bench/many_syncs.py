@@ -78,7 +78,8 @@ async def run_many_syncs(env: BenchEnvironment, *, count: int, rounds: int) -> M
             env.audit.mark()
             file = (_get_path(number), config_map(number, value="changed"))
             commit = await asyncio.to_thread(env.push, [file])
-            used_s, began_s = cpu_s(env.manager_pid), time.monotonic()
+            used_s = cpu_s(env.manager_pid)
+            began_s = time.monotonic()
             await deliver(env)
             await wait_until_applied(commit)
             took_s = time.monotonic() - began_s

@@ -43,8 +43,11 @@ from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 from tools.bench.devices import FRESHNESS_S, HEARTBEAT_S, LEASE_S, Site, collection, is_ready
 
 Tree = dict[str, Any]
-DEVICES, NODES = ("cisco.vk", "ciscodevices"), ("", "nodes")
-_DEPLOYMENTS, _PODS, _LEASES = ("apps", "deployments"), ("", "pods"), ("coordination.k8s.io", "leases")
+DEVICES = ("cisco.vk", "ciscodevices")
+NODES = ("", "nodes")
+_DEPLOYMENTS = ("apps", "deployments")
+_PODS = ("", "pods")
+_LEASES = ("coordination.k8s.io", "leases")
 _TOGETHER_S = 0.05
 _PORTS = 48
 _AT_ONCE = 500
@@ -63,7 +66,9 @@ class Writes:
     """
 
     def __init__(self) -> None:
-        self.evidence, self.early, self.samples = 0, 0, 0
+        self.evidence = 0
+        self.early = 0
+        self.samples = 0
         self.others: Counter[str] = Counter()
         self.requests: Counter[str] = Counter()
 
@@ -130,7 +135,8 @@ class CountingServer(ApiServer):
         return super().handle(request)
 
     def _page(self, request: Request) -> Answer:
-        left, limit = self._lists.pop(request.query.get("continue", ""), None), int(request.query["limit"])
+        left = self._lists.pop(request.query.get("continue", ""), None)
+        limit = int(request.query["limit"])
         if left is None:
             response = super().handle(replace(request, query={**request.query, "limit": "0"}))
             if isinstance(response.body, str) or len(response.body.get("items", ())) <= limit:
@@ -182,7 +188,8 @@ class FakeWorkers:
 
     async def step(self, tick: int) -> None:
         now = datetime.now(UTC)
-        at, exactly = to_rfc3339(now), format_micro_time(now)
+        at = to_rfc3339(now)
+        exactly = format_micro_time(now)
         for key, deployment in self._api.store.all(_DEPLOYMENTS):
             if self._api.store.get(_PODS, (key[0], f"{key[1]}-x")) is None:
                 self._start(key, deployment, now=at)
@@ -201,7 +208,8 @@ class FakeWorkers:
 
     def _start(self, key: tuple[str, str], deployment: Tree, *, now: str) -> None:
         """The Pod of a Deployment, ready."""
-        template, (namespace, name) = deployment["spec"]["template"], key
+        template = deployment["spec"]["template"]
+        namespace, name = key
         owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": f"{name}-1", "uid": "rs", "controller": True}
         metadata = {**template["metadata"], "name": f"{name}-x", "namespace": namespace}
         metadata |= {"uid": self._api.store.new_uid(), "ownerReferences": [owner]}
@@ -219,10 +227,8 @@ class FakeWorkers:
         secret = self._api.store.get(("", "secrets"), (namespace, "login"))
         if pod is None or secret is None:
             return "", ""
-        digest, version = (
-            pod["metadata"]["annotations"][names.WORKER_TEMPLATE_DIGEST],
-            secret["metadata"]["resourceVersion"],
-        )
+        digest = pod["metadata"]["annotations"][names.WORKER_TEMPLATE_DIGEST]
+        version = secret["metadata"]["resourceVersion"]
         return pod["metadata"]["uid"], worker_revision(
             template_digest=digest, credential=version, tls="", provisioning=""
         )
@@ -278,7 +284,8 @@ class FakeWorkers:
 
 def sample_of(device: Tree, *, now: str) -> Tree:
     """The next network sample of an access switch."""
-    report, health = device["status"]["workerReport"], device["status"]["healthObservation"]
+    report = device["status"]["workerReport"]
+    health = device["status"]["healthObservation"]
     ports = range(1, _PORTS + 1)
     return {
         **dict.fromkeys(("collectionStartedAt", "collectionEndedAt", "observedAt"), now),
@@ -297,7 +304,8 @@ class Copies:
     """Fills each namespace with copies of its first device, as if the manager had adopted each."""
 
     def __init__(self, api: ApiServer, site: Site) -> None:
-        self._api, self._site = api, site
+        self._api = api
+        self._site = site
         policy, _ = site.policy()
         self._policy = parse_policy(policy["data"][names.POLICY_KEY])
 
@@ -310,10 +318,13 @@ class Copies:
                 self._copy(first, desired, age_s=outage_s + number % (FRESHNESS_S // 3))
 
     def _copy(self, first: Tree, desired: Tree, *, age_s: int) -> None:
-        store, (namespace, name) = self._api.store, (desired["metadata"]["namespace"], desired["metadata"]["name"])
-        old, bound = first["metadata"]["name"], first["status"]["nodeIdentity"]["nodeUID"]
+        store = self._api.store
+        namespace, name = (desired["metadata"]["namespace"], desired["metadata"]["name"])
+        old = first["metadata"]["name"]
+        bound = first["status"]["nodeIdentity"]["nodeUID"]
         uids = {first["metadata"]["uid"]: store.new_uid(), bound: store.new_uid()}
-        key, old_key = device_key(namespace, name), device_key(namespace, old)
+        key = device_key(namespace, name)
+        old_key = device_key(namespace, old)
         words = {**uids, old_key: key, old: name, old.lower(): name}
 
         def copied(collection: Collection, space: str, what: str) -> Tree:
@@ -323,10 +334,12 @@ class Copies:
             tree: Tree = json.loads(text)
             return tree
 
-        device, node = copied(DEVICES, namespace, old), copied(NODES, "", old)
+        device = copied(DEVICES, namespace, old)
+        node = copied(NODES, "", old)
         device["metadata"] |= {"labels": desired["metadata"]["labels"], "creationTimestamp": _LONG_AGO}
         self._project(device, node)
-        health, at = device["status"]["healthObservation"], to_rfc3339(datetime.now(UTC) - timedelta(seconds=age_s))
+        health = device["status"]["healthObservation"]
+        at = to_rfc3339(datetime.now(UTC) - timedelta(seconds=age_s))
         health |= {"observedAt": at, "nodeReadyHeartbeatTime": at}
         health["network"] = health["acceptedNetwork"] = sample_of(device, now=at)
         for seen in health["conditionObservations"]:

@@ -143,7 +143,8 @@ def start_repository(directory: Path) -> None:
 
 def measure_edit(directory: Path, file: str, *, vlan: int) -> tuple[float, float]:
     """Return the CPU time of `commit` for a new VLAN up to its question, and that of all of it for another one."""
-    text, used = (directory / file).read_text().partition("      configuration")[0], []
+    text = (directory / file).read_text().partition("      configuration")[0]
+    used = []
     # Without a terminal, the command ends where it would ask.
     for name, options, code in (("shown", (), 1), ("signed", ("--yes",), 0)):
         (directory / file).write_text(
@@ -167,7 +168,10 @@ def measure_fleet(directory: Path, report: Report, *, devices: int, rounds: int)
         directory, {**files, "ports.tftpl": ACCESS_TEMPLATE, "data/all.yaml": FLEET + list_vlans(20, "name: v{}")}
     )
     resolve = (*PROGRAM, "nac", "resolve", ".", "--write", "resolved", "-n", "campus", "--drift-policy", "revert")
-    full, waited, first, edits = [], [], 0.0, []
+    full = []
+    waited = []
+    first = 0.0
+    edits = []
     for number in range(rounds):
         shutil.rmtree(directory / "resolved", ignore_errors=True)
         began = time.monotonic()
@@ -180,7 +184,8 @@ def measure_fleet(directory: Path, report: Report, *, devices: int, rounds: int)
         run_command(directory, "git", "status", "--short")  # refreshes the index after all files were written again
         edits.append(measure_edit(directory, "data/sw0.yaml", vlan=100 + number))
     shown, signed = zip(*edits, strict=True)
-    against, tenth = "nac resolve --write", Target(0.1, of_ratio=True)
+    against = "nac resolve --write"
+    tenth = Target(0.1, of_ratio=True)
     name = f"nac resolve --write, {devices} devices of 48 ports"
     report.add(Figure(name, "s", tuple(waited), target=Target(RESOLVE_TARGET_S), note=f"{os.cpu_count()} cores"))
     report.add(Figure(f"{name}, CPU", "s", tuple(full)))

@@ -52,7 +52,8 @@ async def measure_apply(directory: Path, report: Report, *, sizes: list[tuple[in
             seconds = await run_rounds(
                 device, endpoint, configuration, directory=directory, ansible=ansible, rounds=rounds
             )
-            name, ours = f"apply {vlans} VLANs and {ports} ports", tuple(seconds["ours"])
+            name = f"apply {vlans} VLANs and {ports} ports"
+            ours = tuple(seconds["ours"])
             note = "netconfd" if isinstance(device, Netconfd) else "simulator"
             for other, bound in (("bare ncclient", 1.3), ("Ansible netconf_config", 1.0)):
                 target = Target(bound, of_ratio=True)
@@ -126,7 +127,8 @@ async def apply_with_transaction(
     endpoint: SshEndpoint, configuration: dict[str, Any], driver: ConfigDriver = CONFIG_DRIVER
 ) -> None:
     profile = driver.profile_type()
-    desired, ownership = render_configuration(configuration, profile), decode_ownership("")
+    desired = render_configuration(configuration, profile)
+    ownership = decode_ownership("")
 
     async def prepare(observation: RunningConfig) -> PreparedChange:
         plan = compute_plan(desired, driver.parse(observation.payload, desired.mask, profile), ownership)
@@ -186,7 +188,8 @@ def run_playbook(
         "ansible_command_timeout": int(LIMITS.rpc_s),
         "ansible_python_interpreter": str(environment / "bin" / "python"),
     }
-    playbook, inventory = directory / "playbook.json", directory / "inventory.json"
+    playbook = directory / "playbook.json"
+    inventory = directory / "inventory.json"
     playbook.write_text(json.dumps([{"hosts": "all", "gather_facts": False, **play}]))
     inventory.write_text(json.dumps({"all": {"hosts": hosts, "vars": variables}}))
     settings = {

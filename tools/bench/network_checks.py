@@ -18,13 +18,15 @@ from tools.bench.figures import Figure, Report, Target
 
 async def measure_network_check(report: Report, *, peers: int, rounds: int) -> None:
     """Between two reads the number of prefixes changes for every peer, so no entry is skipped as equal."""
-    switch, impact = SimulatedSwitch("core-1", management=None), ChangeImpact()
+    switch = SimulatedSwitch("core-1", management=None)
+    impact = ChangeImpact()
     sessions = [
         {"id": f"10.{number // 250}.{number % 250}.1", "state": "established", "holdS": 180, "sent": 1, "received": 1}
         for number in range(peers)
     ]
     switch.operational["bgp"] = sessions
-    read_s, compare_s = [], []
+    read_s = []
+    compare_s = []
     with SwitchServer() as server:
         async with CONFIG_DRIVER.connect(NetconfClient(), server.add(switch)) as session:
             assert isinstance(session, HealthSession)
@@ -32,11 +34,13 @@ async def measure_network_check(report: Report, *, peers: int, rounds: int) -> N
             switch.requests.clear()
             if await check.read_before(session) or await check.judge(session):
                 raise RuntimeError("the check did not pass")
-            reads, after = len(switch.requests), await session.read_health(())
+            reads = len(switch.requests)
+            after = await session.read_health(())
             for number in range(rounds):
                 switch.operational["bgp"] = [{**peer, "received": number + 2} for peer in sessions]
                 began = time.perf_counter()
-                before, after = after, await session.read_health(())
+                before = after
+                after = await session.read_health(())
                 read_s.append((read_at := time.perf_counter()) - began)
                 if NetworkComparison(NetworkState(before.value), NetworkState(after.value), impact).list_losses():
                     raise RuntimeError("a peer was reported as lost")

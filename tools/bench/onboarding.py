@@ -88,7 +88,8 @@ def measure_onboarding(directory: Path, report: Report, *, devices: int, rounds:
             resolve = ("-m", "gitops_ctl", "nac", "resolve", ".", "--write", "configs")
             times["resolve"].append(_run_python(checkout, environment, *resolve))
     allowed = tuple(1.5 * read + resolve for read, resolve in zip(times["read"], times["resolve"], strict=True))
-    name, against = f"onboard {devices} switches of 48 ports, to the signed commit", "1.5 x the read + the resolve"
+    name = f"onboard {devices} switches of 48 ports, to the signed commit"
+    against = "1.5 x the read + the resolve"
     report.add(
         Figure(name, "s", tuple(times["onboard"]), allowed, against, target=Target(1, of_ratio=True)),
         Figure("bare ncclient read of them, 32 at a time", "s", tuple(times["read"])),

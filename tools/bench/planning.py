@@ -80,7 +80,8 @@ def fleet(count: int, *, targets: int) -> Iterator[tuple[Tree, Tree]]:
     """Devices with their Nodes; the targets are spread over the whole list."""
     step = max(count // targets, 1)
     for number in range(count):
-        name, zone = device_name(number), f"z{number % _ZONES}"
+        name = device_name(number)
+        zone = f"z{number % _ZONES}"
         marked = MARK if number % step == 0 and number // step < targets else {}
         tree = objects.device(name, labels={**objects.labels_of(name, zone=zone), **marked})
         tree["metadata"]["resourceVersion"] = str(1000 + number)
@@ -104,7 +105,8 @@ class Watch:
     """A stopwatch that starts when it is created."""
 
     def __init__(self) -> None:
-        self._wall_s, self._cpu_s = time.perf_counter(), time.process_time()
+        self._wall_s = time.perf_counter()
+        self._cpu_s = time.process_time()
 
     def read(self) -> Lap:
         return Lap(time.perf_counter() - self._wall_s, time.process_time() - self._cpu_s)
@@ -151,7 +153,8 @@ class Planner:
 
     def __init__(self, directory: Path) -> None:
         client: Any = Stored()
-        self.client, self._written = client, asyncio.Event()
+        self.client = client
+        self._written = asyncio.Event()
         self.caches = TopologyCaches(client, options=ManagedTopologyOptions())
         self.names: list[str] = []
         for line in (directory / "fleet.jsonl").read_bytes().splitlines():
@@ -240,7 +243,8 @@ async def freeze_once(directory: Path, _job: Tree) -> list[Lap]:
 
 
 async def plan_again(directory: Path, job: Tree) -> list[Lap]:
-    planner, took = Planner(directory), []
+    planner = Planner(directory)
+    took = []
     first = await planner.plan()
     for number in range(job["rounds"]):
         planner.renew(planner.names[number::100])
@@ -266,7 +270,8 @@ async def loop_all(directory: Path, job: Tree) -> list[Lap]:
     lines = (directory / "fleet.jsonl").read_bytes().splitlines()
     versions = [(pair[0]["metadata"]["uid"], pair[0]["metadata"]["resourceVersion"]) for pair in map(json.loads, lines)]
     chosen = [line for line in lines if b'"example.net/campaign"' in line]
-    known, took = dict(versions), []
+    known = dict(versions)
+    took = []
     for _ in range(job["rounds"]):
         watch = Watch()
         changed = [uid for uid, version in sorted(versions) if known[uid] != version]
@@ -302,7 +307,9 @@ def _ledger_map() -> Tree:
 
 def life_of(record: Reservation, fleet: Fleet) -> Sequence[Callable[[Ledger], Ledger | Blocker]]:
     """The transitions of one target that is upgraded."""
-    limits, which, child = BudgetLimits(300, 300), get_record_acquisition(record), f"leaf-of-{record.id}"
+    limits = BudgetLimits(300, 300)
+    which = get_record_acquisition(record)
+    child = f"leaf-of-{record.id}"
     policy = EffectivePolicy(
         uid=record.policy_uid,
         version=record.policy_version,
@@ -324,7 +331,8 @@ def life_of(record: Reservation, fleet: Fleet) -> Sequence[Callable[[Ledger], Le
 async def swap_ledger(_folder: Path, job: Tree) -> list[Lap]:
     client: Any = Stored()
     client.put(_LEDGER.path, _ledger_map())
-    store, took = LedgerStore(client, _LEDGER), []
+    store = LedgerStore(client, _LEDGER)
+    took = []
     fleet = records.merge_members(records.a_member(f"new-{number}") for number in range(job["rounds"]))
     for number in range(job["rounds"]):
         for step in life_of(records.a_record(f"new-{number}", rollout="spring"), fleet):
@@ -344,7 +352,8 @@ async def _swapped(store: LedgerStore, step: Callable[[Ledger], Ledger | Blocker
 
 
 async def print_text(_folder: Path, job: Tree) -> list[Lap]:
-    client, took = Stored(), []
+    client = Stored()
+    took = []
     client.put(_LEDGER.path, _ledger_map())
     for number in range(4 * job["rounds"]):
         watch = Watch()

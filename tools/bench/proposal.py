@@ -64,7 +64,8 @@ async def measure_opening(made: BenchEnvironment, report: Report, *, count: int)
 
 async def _prepare(made: BenchEnvironment, server: GiteaServer) -> None:
     """Create the tenant's Secrets, CA and permissions."""
-    mapper, names = RestMapper(made.client), {"namespace": NAMESPACE}
+    mapper = RestMapper(made.client)
+    names = {"namespace": NAMESPACE}
     key = server.directory.bot_key.read_text()
     token = server.directory.token(BOT)
     rule = {"apiGroups": [""], "resources": ["secrets"], "resourceNames": list(_SECRETS), "verbs": ["get"]}

@@ -63,12 +63,14 @@ class RealFleet:
     """One fleet in the benchmark environment."""
 
     def __init__(self, made: BenchEnvironment, site: Site) -> None:
-        self.made, self.site = made, site
+        self.made = made
+        self.site = site
         self._workers = {name: FakeWorkers(made.client, namespace=name) for name in site.spaces}
 
     async def install(self) -> None:
         """Rights, namespaces, policy, Secrets and devices."""
-        client, mapper = self.made.client, RestMapper(self.made.client)
+        client = self.made.client
+        mapper = RestMapper(self.made.client)
         for name in self.site.spaces:
             tree: Tree = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
             await client.create("/api/v1/namespaces", tree)
@@ -133,9 +135,11 @@ class RealFleet:
 
     async def rest(self, window_s: float) -> Rest:
         """Measure one idle period."""
-        before, pid = observed(await self.devices()), self.made.manager_pid
+        before = observed(await self.devices())
+        pid = self.made.manager_pid
         self.made.audit.mark()
-        used, began = cpu_s(pid), time.monotonic()
+        used = cpu_s(pid)
+        began = time.monotonic()
         await asyncio.sleep(window_s)
         share = (cpu_s(pid) - used) / (time.monotonic() - began) * 100
         counts = self.made.audit.counts(MANAGER_AGENT)
@@ -156,7 +160,8 @@ class RealFleet:
 
     async def start_workers(self, family: ProcessGroup, directory: Path, *, log: Sequence[str]) -> dict[str, str]:
         """Start the real workers of the first namespace and return their metrics addresses."""
-        namespace, metrics = self.site.spaces[0], {plane: free_address() for plane in PLANES}
+        namespace = self.site.spaces[0]
+        metrics = {plane: free_address() for plane in PLANES}
         options = {plane: (f"--metrics-address={metrics[plane]}", *log) for plane in PLANES}
         place = WorkerHost(namespace, directory, {"PYTHONDONTWRITEBYTECODE": ""}, options)
         self._workers[namespace].answers = False
@@ -207,7 +212,8 @@ async def on_real_server(report: Report, made: BenchEnvironment, *, site: Site, 
     """Measure adoption, an idle period, planning a rollout, and the workers of one namespace."""
     directory = made.directory / "workers"
     async with AsyncExitStack() as stack:
-        switches, workers = ProcessGroup(), ProcessGroup()
+        switches = ProcessGroup()
+        workers = ProcessGroup()
         stack.push_async_callback(switches.stop)
         stack.push_async_callback(workers.stop)
         result = await _switched_on(switches, directory, site)

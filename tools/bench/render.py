@@ -83,7 +83,8 @@ def measure_render(directory: Path, report: Report, *, count: int, rounds: int) 
 def _measure_commit(report: Report, repo: RepoBuilder, syncs: Sequence[Sync], *, rounds: int) -> None:
     renderer = SyncRenderer(Programs(locate_renderer))
     cold = _time(partial(_render_all, renderer, repo, repo.tree(), syncs))
-    counts, times = [], []
+    counts = []
+    times = []
     for number in range(rounds):
         repo.commit(_build_overlay(number % len(syncs), replicas=number + 2))
         before = renderer.renders
@@ -97,10 +98,12 @@ def _measure_commit(report: Report, repo: RepoBuilder, syncs: Sequence[Sync], *,
 
 
 def _compare(name: str, repo: RepoBuilder, sync: Sync, command: Sequence[str], *, runs: int) -> Figure:
-    argv, tree = (locate_renderer(command[0]), *command[1:]), repo.tree()
+    argv = (locate_renderer(command[0]), *command[1:])
+    tree = repo.tree()
     # As in the manager, where the GitSource controller has already parsed the input files.
     documents = DocumentCache()
-    ours, bare = [], []
+    ours = []
+    bare = []
     for _ in range(runs):
         ours.append(
             1000

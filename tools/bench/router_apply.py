@@ -35,10 +35,8 @@ async def measure_router_apply(directory: Path, report: Report, *, counts: list[
         write_private_key(directory, endpoint)
         for count in counts:
             ours, bare = await run_rounds(router, endpoint, build_configuration(count), directory, rounds)
-            name, note = (
-                f"apply {count} interfaces to a router",
-                "netconfd" if isinstance(router, XrNetconfd) else "simulator",
-            )
+            name = f"apply {count} interfaces to a router"
+            note = "netconfd" if isinstance(router, XrNetconfd) else "simulator"
             report.add(Figure(name, "s", ours, bare, "bare ncclient", target=Target(1.3, of_ratio=True), note=note))
 
 
@@ -53,7 +51,8 @@ async def run_rounds(
     desired = render_configuration(configuration, XrProfile())
     plan = compute_plan(desired, CONFIG_DRIVER.parse(None, desired.mask, XrProfile()), decode_ownership(""))
     edit = CONFIG_DRIVER.build_edit(plan.edit)
-    xml, removal = etree.tostring(edit, encoding="unicode"), etree.Element(edit.tag)
+    xml = etree.tostring(edit, encoding="unicode")
+    removal = etree.Element(edit.tag)
     etree.SubElement(removal, edit[0].tag, {f"{{{BASE_NAMESPACE}}}operation": "remove"})
     ours: list[float] = []
     bare: list[float] = []

@@ -33,10 +33,12 @@ def _list_processes(server: Server) -> dict[str, int]:
 
 
 def _sum_usage(server: Server) -> tuple[dict[str, float], dict[str, float]]:
-    seconds, memory = {}, {}
+    seconds = {}
+    memory = {}
     for name, pid in _list_processes(server).items():
         with suppress(OSError, LookupError):  # a child has just ended, and its parent has its CPU time
-            seconds[name], memory[name] = cpu_s(pid), pss_mib(pid)
+            seconds[name] = cpu_s(pid)
+            memory[name] = pss_mib(pid)
     return seconds, memory
 
 
@@ -59,9 +61,11 @@ def measure_server(directory: Path, report: Report, *, devices: int, rounds: int
         listed = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in built]
         server.onboard(listed, username=switches.username, password=switches.password)
         time.sleep(window_s / 4)
-        (before, _), began = _sum_usage(server), time.monotonic()
+        before, _ = _sum_usage(server)
+        began = time.monotonic()
         time.sleep(window_s)
-        (after, memory), took_s = _sum_usage(server), time.monotonic() - began
+        after, memory = _sum_usage(server)
+        took_s = time.monotonic() - began
         resident = sum(rss_mib(pid) for name, pid in _list_processes(server).items() if not name.startswith("child"))
         assert [item["status"]["phase"] for item in server.list_objects(IOSXE_CONFIG.path())] == ["InSync"] * devices
         starts = tuple(_measure_start(server) for _ in range(rounds))

@@ -24,7 +24,9 @@ from tools.bench.environment import policy_text
 
 EMAIL = "network-author@example.net"
 _FILES = 200
-_BLOB, _TREE, _COMMIT = pygit2.enums.ObjectType.BLOB, pygit2.enums.ObjectType.TREE, pygit2.enums.ObjectType.COMMIT
+_BLOB = pygit2.enums.ObjectType.BLOB
+_TREE = pygit2.enums.ObjectType.TREE
+_COMMIT = pygit2.enums.ObjectType.COMMIT
 
 
 @dataclass(frozen=True)

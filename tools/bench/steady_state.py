@@ -95,7 +95,8 @@ async def rest(env: BenchEnvironment, report: Report, *, count: int, window_s: f
     """The manager with nothing to do: writes, CPU and memory."""
     await settled(env)
     env.audit.mark()
-    used, began = cpu_s(env.manager_pid), time.monotonic()
+    used = cpu_s(env.manager_pid)
+    began = time.monotonic()
     await asyncio.sleep(window_s)
     share = (cpu_s(env.manager_pid) - used) / (time.monotonic() - began) * 100
     counts = env.audit.counts(MANAGER_AGENT)
@@ -178,7 +179,8 @@ async def changed(env: BenchEnvironment, report: Report, *, count: int, rounds: 
         commit = await asyncio.to_thread(_commit, env, 100 + number, value)
         await asyncio.sleep(1.1)  # deliveries are paced at one a second
         env.audit.mark()
-        cpu, began = cpu_s(env.manager_pid), time.monotonic()
+        cpu = cpu_s(env.manager_pid)
+        began = time.monotonic()
         await asyncio.to_thread(env.workshop.push)
         await deliver(env)
         await _until_live(env, f"site-{100 + number:05d}", lambda data, value=value: data["revision"] == value)
@@ -236,7 +238,8 @@ async def pushes(env: BenchEnvironment, report: Report, *, count: int) -> None:
     growth = rss_mib(env.manager_pid) - before
     report.counts[f"{count} pushes: seconds of pushing, growth of memory in MiB"] = [pushed, growth]
     what = f"{count} pushes in a row"
-    applied, whole = (float(_applied(env)),), (float(count),)
+    applied = (float(_applied(env)),)
+    whole = (float(count),)
     report.add(
         Figure(f"{what}, last push to applied", "s", (last,), note="the newest revision"),
         Figure(f"{what}, revisions applied", "", applied, whole, "pushes", target=Target(0.99, of_ratio=True)),
@@ -247,7 +250,8 @@ async def pushes(env: BenchEnvironment, report: Report, *, count: int) -> None:
 
 async def _push_all(env: BenchEnvironment, count: int) -> tuple[str, list[float]]:
     """The last commit, and the queue's length after each push."""
-    commit, depths = "", []
+    commit = ""
+    depths = []
     for number in range(count):
         commit = await asyncio.to_thread(_commit, env, 50, f"push-{number}")
         await asyncio.to_thread(env.workshop.push)

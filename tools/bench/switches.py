@@ -18,7 +18,8 @@ from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.devices.access.netconf_password import PasswordServer
 from tools.bench.devices import serial
 
-USER, PASSWORD = "operator", "only-for-the-benchmark"
+USER = "operator"
+PASSWORD = "only-for-the-benchmark"
 
 
 class Door(PasswordServer):
@@ -41,7 +42,9 @@ def login(ports: list[int], key: str) -> dict[str, str]:
 
 def serve(job: dict[str, Any]) -> None:
     """Start all switches, report their ports and serve until terminated."""
-    directory, key, doors = Path(job["folder"]), paramiko.RSAKey.generate(2048), []
+    directory = Path(job["folder"])
+    key = paramiko.RSAKey.generate(2048)
+    doors = []
     for name in job["names"]:
         file = DeviceFile(directory / f"{name}.json")
         file.create(new_device(serial(name)))

@@ -33,7 +33,9 @@ from tools.bench.figures import Figure, Report, Target
 from tools.bench.process import rss_mib
 from tools.bench.steady_state import settled
 
-SOURCES, FLAVORS, CHANGED = 10, 64, 100
+SOURCES = 10
+FLAVORS = 64
+CHANGED = 100
 QUEUE = "cpu"
 LEVELS = tuple(f"topology.gpustack.ai/{name}" for name in ("region", "zone", "rack"))
 CPU = "general.feature.gpustack.ai/amd-25"
@@ -45,7 +47,8 @@ POOL = {
     "feature.gpustack.ai/acceleratable": "false",
     CPU: "true",
 }
-_KUEUE, _WORKER = "/apis/kueue.x-k8s.io/v1beta2", "/apis/worker.gpustack.ai/v1alpha1"
+_KUEUE = "/apis/kueue.x-k8s.io/v1beta2"
+_WORKER = "/apis/worker.gpustack.ai/v1alpha1"
 _QUEUE = f"{_KUEUE}/clusterqueues/{QUEUE}"
 _FEATURES = f"/apis/nfd.k8s-sigs.io/v1alpha1/namespaces/{WORKER_NAMESPACE}/nodefeatures"
 _BENCH = {"query": "?fieldManager=bench&force=true"}
@@ -210,7 +213,10 @@ async def _rest(made: BenchEnvironment, report: Report, *, count: int, window_s:
 async def _values(made: BenchEnvironment, halls: Halls, report: Report, *, rounds: int) -> None:
     """A snapshot moves some Nodes to another rack: from the ConfigMap to the last write."""
     for share in (10, CHANGED):
-        took, writes, floor, moved = [], [], [], min(share, halls.count // SOURCES // 2)
+        took = []
+        writes = []
+        floor = []
+        moved = min(share, halls.count // SOURCES // 2)
         for number in range(rounds):
             changed = _move(halls, hall := 1 + number % (SOURCES - 1), moved, rack=f"r-{share}-{number}")
             made.audit.mark()
@@ -293,7 +299,9 @@ async def _plans(made: BenchEnvironment, report: Report, *, rounds: int) -> None
     flavors, topologies, nodes = (tuple({**tree} for tree in page.items) for page in pages)
     labels = {tree["metadata"]["name"]: get_labels(tree) for tree in nodes}
     seen = Seen(flavors, frozenset(tree["metadata"]["name"] for tree in topologies), labels)
-    queue, took, floor = ManagedQueue.from_json(live), [], []
+    queue = ManagedQueue.from_json(live)
+    took = []
+    floor = []
     for _ in range(max(rounds, 3)):
         began = time.perf_counter()
         plan = plan_queue(queue, seen, options=SchedulingOptions())

@@ -26,16 +26,22 @@ FLAT = 1.1
 
 def verify(path: Path, root: str, digest: str, tip: str) -> dict[str, float | str]:
     """Verify root..tip in batches of 1,000, as the controller does; the time excludes interpreter startup."""
-    began, used = time.monotonic(), time.process_time()
-    now, before = datetime.now(UTC), rss_mib(os.getpid(), peak=True)
-    cache, accepted, passes = VerdictCache(), None, 0
+    began = time.monotonic()
+    used = time.process_time()
+    now = datetime.now(UTC)
+    before = rss_mib(os.getpid(), peak=True)
+    cache = VerdictCache()
+    accepted = None
+    passes = 0
     seen = FirstSeen().observed(tip, at=now)
     judged = 0
     with ObjectStore.open(path) as store:
         while True:
             request = RangeRequest("bench", "refs/heads/main", Root(root, digest), accepted, tip, seen, now)
             verdict = judge_range(store, request=request, cache=cache)
-            accepted, passes, judged = verdict.accepted, passes + 1, judged + verdict.judged
+            accepted = verdict.accepted
+            passes = passes + 1
+            judged = judged + verdict.judged
             if verdict.refused is not None:
                 raise RuntimeError(verdict.message)
             if accepted == tip:
@@ -85,7 +91,8 @@ def _git(made: History, commits: int) -> float:
 
 def measure_verification(report: Report, *, commits: int, rounds: int) -> None:
     """Measure both sides on the same range."""
-    small, large = history(max(commits // 2, 1)), history(commits)
+    small = history(max(commits // 2, 1))
+    large = history(commits)
     sample = min(SAMPLE, commits)
     ours: list[float] = []
     per_core: list[float] = []

@@ -53,7 +53,8 @@ class LibyangValidator:
         self._library = library = ctypes.CDLL("libyang.so.2")
         for name, (result, arguments) in _SIGNATURES.items():
             function = getattr(library, name)
-            function.restype, function.argtypes = result, arguments
+            function.restype = result
+            function.argtypes = arguments
         library.ly_log_options(_LOG_STORE_LAST)
         self._context = c_void_p()
         options = _CTX_DISABLE_SEARCHDIR_CWD | _CTX_EXPLICIT_COMPILE
@@ -96,7 +97,9 @@ class LibyangValidator:
 
     def find_rpc_error(self, request: etree._Element) -> str | None:
         """Return the first violation in the input of an RPC."""
-        library, source, tree = self._library, c_void_p(), c_void_p()
+        library = self._library
+        source = c_void_p()
+        tree = c_void_p()
         text = etree.tostring(request, encoding="utf-8", with_tail=False)
         library.ly_in_new_memory(text, byref(source))
         failed = library.lyd_parse_op(self._context, None, source, _FORMAT_XML, _TYPE_RPC, byref(tree), None)

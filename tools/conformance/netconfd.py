@@ -34,7 +34,8 @@ _SUBSYSTEM = Path(__file__).with_name("netconfd_subsystem.py")
 class Netconfd:
     """One server. `endpoint` and `credentials` are for the code under test; `read`, `edit` and `reset` use a session of their own."""
 
-    _select_roots, _join_roots = staticmethod(select_roots), staticmethod(join_roots)
+    _select_roots = staticmethod(select_roots)
+    _join_roots = staticmethod(join_roots)
 
     def __init__(self, modules: YangModules, target: Literal["candidate", "running"] = "candidate") -> None:
         self.target = target

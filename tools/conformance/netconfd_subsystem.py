@@ -33,7 +33,8 @@ def main(log_file: str, *command: str) -> None:
         sys.stdout.buffer.flush()
         server.stdin.write(_read_hello(0, 1))
         activation = b"Session %s for " % re.search(rb"session-id>(\d+)<", hello)[1]
-        deadline, logged = time.monotonic() + _ACTIVATION_TIMEOUT_S, b""
+        deadline = time.monotonic() + _ACTIVATION_TIMEOUT_S
+        logged = b""
         while activation not in (logged := logged + log.read()) and time.monotonic() < deadline:
             time.sleep(0.001)
     subprocess.Popen(["cat"], stdout=server.stdin, stderr=subprocess.DEVNULL)

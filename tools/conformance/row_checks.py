@@ -74,7 +74,8 @@ def check_on_device(batch: list[RowCase], server: ConfigServer) -> list[RowFailu
 def _find_device_problem(case: RowCase, server: ConfigServer) -> str | None:
     if server.read() is not None:
         server.reset()
-    device, configuration = ManagedDevice(server, case.profile), case.build_configuration()
+    device = ManagedDevice(server, case.profile)
+    configuration = case.build_configuration()
     try:
         is_applied = device.apply(configuration)
         if changes := device.plan(configuration).changes:

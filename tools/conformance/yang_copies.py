@@ -143,7 +143,8 @@ def _write_statement(statement: statements.Statement, module: str, grouping: str
 
 
 def _is_dropped(statement: statements.Statement, module: str, grouping: str | None) -> bool:
-    keyword, parent = statement.keyword, statement.parent
+    keyword = statement.keyword
+    parent = statement.parent
     if keyword in {"refine", "must", "when", "description"}:
         return True
     if keyword == "range":

@@ -87,19 +87,22 @@ def strip_elf(content: bytes) -> bytes:
     """
     if not content.startswith(_ELF_64_LITTLE_ENDIAN):
         return content
-    (table,), (count,) = struct.unpack_from("<Q", content, 32), struct.unpack_from("<H", content, 56)
+    (table,) = struct.unpack_from("<Q", content, 32)
+    (count,) = struct.unpack_from("<H", content, 56)
     if table != _FILE_HEADER_SIZE:
         return content  # kernels before 5.18 derive the address of a moved table from its place in the file
     fields = [table + index * _PROGRAM_HEADER_SIZE + 8 for index in range(count)]
     segments = sorted((*struct.unpack_from("<Q16xQ8xQ", content, field), field) for field in fields)
     alignment = max(align for _, _, align, _ in segments)
     end = table + count * _PROGRAM_HEADER_SIZE
-    stripped, removed = bytearray(content[:end]), 0
+    stripped = bytearray(content[:end])
+    removed = 0
     for offset, size, _, field in segments:
         # A segment moves by whole pages only.
         gap = max(offset - end, 0) // alignment * alignment
         stripped += content[end + gap : offset + size]
-        end, removed = max(end, offset + size), removed + gap
+        end = max(end, offset + size)
+        removed = removed + gap
         struct.pack_into("<Q", stripped, field, offset - removed)
     struct.pack_into("<Q", stripped, 40, 0)  # there is no section table any more
     struct.pack_into("<HH", stripped, 60, 0, 0)
@@ -150,7 +153,8 @@ def main() -> None:
         raise SystemExit(f"{sys.prefix} is not an installation for the image; run this only from the Containerfile")
     remove_unused(packages)
     for path in (*packages.rglob("*.so"), *packages.rglob("*.so.*"), *Path(sys.prefix).glob("libexec/*/*")):
-        content, mode = strip_elf(path.read_bytes()), path.stat().st_mode
+        content = strip_elf(path.read_bytes())
+        mode = path.stat().st_mode
         path.unlink()  # it may be mapped by this process, or be a hard link into a cache
         path.write_bytes(content)
         path.chmod(mode)

@@ -38,7 +38,8 @@ def read_module(module: Path, provider: Path, root: MergedNode) -> tuple[ModuleR
     files = [module / "locals.tf", *sorted(module.glob("iosxr_*.tf"))]
     blocks = [block for file in files for block in parse_file(file.read_text()).blocks]
     names = build_names({name: node for b in blocks if b.kind == "locals" for name, node in b.attributes.items()})
-    definitions, rows = read_definitions(provider) | DEFINITIONS, ModuleRows(root)
+    definitions = read_definitions(provider) | DEFINITIONS
+    rows = ModuleRows(root)
     for block in blocks:
         if (
             block.kind == "resource"

@@ -146,12 +146,14 @@ def _operate(node: hcl.Conditional | hcl.Unary | hcl.Binary, names: Names) -> Ca
     def defer(operand: hcl.Expression) -> Callable[[], Cases]:
         return cache(partial(evaluate, operand, names))
 
-    yes, no = partial(give, TRUE), partial(give, FALSE)
+    yes = partial(give, TRUE)
+    no = partial(give, FALSE)
     if isinstance(node, hcl.Conditional):
         return _decide(evaluate(node.condition, names), defer(node.if_true), defer(node.if_false))
     if isinstance(node, hcl.Unary):
         return _decide(evaluate(node.operand, names), no, yes)
-    left, right = evaluate(node.left, names), defer(node.right)
+    left = evaluate(node.left, names)
+    right = defer(node.right)
     if node.symbol == "&&":
         return _decide(left, lambda: _decide(right(), yes, no), no)
     if node.symbol == "||":

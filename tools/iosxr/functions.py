@@ -161,7 +161,8 @@ def _split_target(term: Term) -> Cases | Term:
         }
         return Record({name: partial(list, [(ALWAYS, part)]) for name, part in parts.items()})
 
-    short, number = Test(term.key, "~", (_TWO_BYTES,)), Test(term.key, "~", (_AS_NUMBER,))
+    short = Test(term.key, "~", (_TWO_BYTES,))
+    number = Test(term.key, "~", (_AS_NUMBER,))
     return [
         (frozenset({short}), build("two_byte_as", "as_number")),
         (frozenset({short.negate(), number}), build("four_byte_as", "as_number")),

@@ -27,7 +27,8 @@ _SECRET_TYPES: Final = ("six", "seven", "eight", "nine", "ten")
 class XrModules(Modules):
     """The configuration models of one release of IOS-XR."""
 
-    prefix, required = MODULE_PREFIX, (f"{MODULE_PREFIX}hostname{MODULE_SUFFIX}", "container", "hostname")
+    prefix = MODULE_PREFIX
+    required = (f"{MODULE_PREFIX}hostname{MODULE_SUFFIX}", "container", "hostname")
     patterns = (f"{MODULE_PREFIX}*.yang", "*types.yang")
 
     def shorten(self, module: str) -> str:

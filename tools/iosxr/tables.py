@@ -114,7 +114,9 @@ class TableBuilder:
         if any(place[: len(key)] != key for key in levels):
             raise NoRowError(NOT_EXPRESSED)
         _check_reach(write, owner or place)
-        group, steps, left = self._root, (), write.tests
+        group = self._root
+        steps = ()
+        left = write.tests
         for key in (place[: end + 1] for end in range(len(place)) if place[end + 1 : end + 2] != (ITEM,)):
             level = levels.get(key)
             if level is None and key[-1] == ITEM:
@@ -125,7 +127,8 @@ class TableBuilder:
             if level is None:
                 group = group.enter(key, None)
             else:
-                group, steps = group.enter(key, level.steps, _drop_implied(level.tests, key)), level.steps
+                group = group.enter(key, level.steps, _drop_implied(level.tests, key))
+                steps = level.steps
         if write.value is not None:
             is_listed = write.steps[-1].node.kind == "leaf-list" and owner is not None and owner[-1] != ITEM
             write = write._replace(levels=(), tests=_drop_implied(left, owner or place))
@@ -159,7 +162,8 @@ class TableBuilder:
         return {name: variants[0] if len(variants) == 1 else variants for name, variants in members.items()}
 
     def _format_group(self, group: _Group, above: tuple[Key, ...], base: tuple[Step, ...]) -> dict[str, Any]:
-        scopes, steps = (*above, group.key), group.steps
+        scopes = (*above, group.key)
+        steps = group.steps
         if steps is None:
             steps = reduce(_find_common, [*group.list_paths()] or [base])
             end = next((index for index in range(len(base), len(steps)) if steps[index].keys), len(steps))
@@ -173,7 +177,8 @@ class TableBuilder:
         return options | self._format_members(group, scopes, steps)
 
     def _format_row(self, row: Write, owner: Key | None, scopes: tuple[Key, ...], base: tuple[Step, ...]) -> Any:
-        value, leaf = row.value, row.steps[-1].node
+        value = row.value
+        leaf = row.steps[-1].node
         target = "$items" if owner and owner[-1] == ITEM else "$to"
         options: dict[str, Any] = {target: self._format_path(row.steps, base, owner, scopes)}
         if isinstance(value, Reference) and value.key == owner and not value.suffix:
@@ -224,7 +229,8 @@ class TableBuilder:
         terms = []
         for test in sorted(tests - {Test(test.key) for test in tests if test.operator and not test.negated}):
             name = "#" if test.operator == "#" else self._format_key(test.key, owner, scopes)
-            operator, sign = "=" if test.operator in ("#", "has") else test.operator, "!" * test.negated
+            operator = "=" if test.operator in ("#", "has") else test.operator
+            sign = "!" * test.negated
             terms.append(f"{name}{sign}{operator}{'|'.join(test.operands)}" if operator else sign + name)
         return " && ".join(terms)
 

@@ -98,7 +98,10 @@ class Series:
 
 Term: TypeAlias = Constant | Reference | Position | Text | Unread | Length | Failure | Record | Series
 Cases: TypeAlias = list[tuple[Tests, Term]]
-NULL, TRUE, FALSE, FAILURE = Constant(None), Constant("true"), Constant("false"), Failure()
+NULL = Constant(None)
+TRUE = Constant("true")
+FALSE = Constant("false")
+FAILURE = Failure()
 
 
 def branch(test: Test, passed: Term, failed: Term) -> Cases:
@@ -166,7 +169,8 @@ def simplify(cases: Cases) -> Cases:
 
 @cache
 def _disjoin(first: Tests, second: Tests) -> Tests | None:
-    common, differing = first & second, first ^ second
+    common = first & second
+    differing = first ^ second
     if common in (first, second) or (len(differing) == 2 and min(differing).negate() == max(differing)):
         return common
     key = min(differing).key

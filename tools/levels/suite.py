@@ -75,7 +75,8 @@ def load_suite(root: Path = ROOT) -> Suite:
     areas = {}
     for name in sorted(packages | settings["areas"].keys()):
         listed = settings["areas"].get(name, {})
-        sources, tests = listed.get("sources", []), listed.get("tests", [])
+        sources = listed.get("sources", [])
+        tests = listed.get("tests", [])
         if name in packages:
             sources += [f"gitops_ctl/{name}/*", f"tests/support/{name}/*"]
             tests += [f"tests/{kind}/{name}/*" for kind in ("unit", "cluster", "peers")]

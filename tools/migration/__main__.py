@@ -181,7 +181,8 @@ def _list_differences(
 
 
 def _is_applied(obj: Tree, *, has_hooks: bool) -> bool:
-    labels, events = obj["metadata"].get("labels", {}), list_hook_events(obj) if has_hooks else frozenset()
+    labels = obj["metadata"].get("labels", {})
+    events = list_hook_events(obj) if has_hooks else frozenset()
     is_flux = (labels.get("app.kubernetes.io/part-of"), labels.get("app.kubernetes.io/instance")) == (
         "flux",
         "flux-system",
@@ -204,7 +205,8 @@ def main() -> int:
         parser.add_argument(name, action="append", default=[])
     arguments = parser.parse_args()
     register_domains()
-    sources, total = find_chart_sources(arguments.charts), Counter[Verdict]()
+    sources = find_chart_sources(arguments.charts)
+    total = Counter[Verdict]()
     options = MigrateOptions(
         urls=tuple(arguments.url),
         plain_plugins=tuple(arguments.plain_plugin),

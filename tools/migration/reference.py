@@ -67,7 +67,9 @@ class ReferenceBuilder:
     """Builds in a scratch copy of a checkout, which it edits and restores. Remote bases are never requested."""
 
     def __init__(self, root: Path, charts: LocalChartStore, *, variables: Mapping[str, str]) -> None:
-        self._root, self._charts, self._variables = root, charts, variables
+        self._root = root
+        self._charts = charts
+        self._variables = variables
         self._outputs: dict[SyncDraft, list[Tree]] = {}
 
     def build(self, draft: SyncDraft) -> list[Tree]:
@@ -75,7 +77,8 @@ class ReferenceBuilder:
         if draft.generated is not None:
             raise NoReferenceError("this tool does not build ResourceSets")
         if draft not in self._outputs:
-            origin, parent = draft.origin, draft.parent
+            origin = draft.origin
+            parent = draft.parent
             if parent is not None and parent.generated is not None:
                 self._outputs[parent] = json.loads(json.dumps(parent.generated))
             siblings = [] if parent is None else self._outputs.get(parent) or self.build(parent)
@@ -137,7 +140,8 @@ class ReferenceBuilder:
         return _add_metadata(objects, spec)
 
     def _build_release(self, draft: SyncDraft, spec: Tree) -> list[Tree]:
-        origin, target = draft.origin, spec.get("targetNamespace")
+        origin = draft.origin
+        target = spec.get("targetNamespace")
         name = spec.get("releaseName") or (f"{target}-{origin.name}" if target else origin.name)
         values = [
             b64decode(text).decode() if item["kind"] == "Secret" else text
@@ -157,7 +161,8 @@ class ReferenceBuilder:
     def _build_argo(self, draft: SyncDraft, spec: Tree) -> list[Tree]:
         if "source" not in spec:
             raise NoReferenceError("this tool does not build Applications with several sources")
-        source, directory = spec["source"], self._locate(draft)
+        source = spec["source"]
+        directory = self._locate(draft)
         if name := get_str(draft.spec, "render", "plugin", "name"):
             return parse_objects(self._run_plugin(name, draft, spec))
         has_kustomization = any((directory / name).exists() for name in _NAMES)
@@ -190,7 +195,8 @@ class ReferenceBuilder:
         return [obj for text in texts for obj in parse_objects(text)]
 
     def _run_plugin(self, name: str, draft: SyncDraft, spec: Tree) -> str:
-        plugin, source = find_plugin(name), spec["source"]
+        plugin = find_plugin(name)
+        source = spec["source"]
         variables = {
             "ARGOCD_APP_NAME": draft.origin.name,
             "ARGOCD_APP_NAMESPACE": spec["destination"].get("namespace", ""),

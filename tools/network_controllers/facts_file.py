@@ -38,7 +38,8 @@ def format_facts(notice: str, member: str, items: dict[str, Any], split: str) ->
 
     blocks = []
     for name, item in sorted(items.items()):
-        rows, head = item.get(split, []), dump({key: value for key, value in item.items() if key != split})[:-1]
+        rows = item.get(split, [])
+        head = dump({key: value for key, value in item.items() if key != split})[:-1]
         lines = [f"{dump(key)}:{dump(row)}" for key, row in rows.items()] if isinstance(rows, dict) else map(dump, rows)
         opening, closing = "{}" if isinstance(rows, dict) else "[]"
         blocks.append(f"{dump(name)}:{head},{dump(split)}:{opening}\n " + ",\n ".join(lines) + f"\n{closing}}}")

@@ -64,7 +64,8 @@ def _find_field(item: Definition, fields: list[Any]) -> Any:
 
 def _read_field(item: Definition, field: Any) -> ProviderAttribute:
     data_type = field.get("dataType") if isinstance(field.get("dataType"), dict) else {}
-    wrapper, options = field.get("objectType", item.get("object_type", "")), field.get("optionType", ())
+    wrapper = field.get("objectType", item.get("object_type", ""))
+    options = field.get("optionType", ())
     plain = read_attribute({**_describe_type(item, wrapper, data_type), **item, "attributes": ()})
     flags = set(plain.flags) - {"required"}
     if field and wrapper != "tree":

@@ -75,7 +75,8 @@ class ModuleReader:
 
     def read_block(self, block: Block, attributes: Sequence[ProviderAttribute], other: RuleSet | None) -> RuleSet:
         """Convert the rules for these attributes. `other` is from a block for the remaining items of the same list."""
-        self._places, self._trail = {"local": ""}, [block.labels[0].removeprefix(self._prefix)]
+        self._places = {"local": ""}
+        self._trail = [block.labels[0].removeprefix(self._prefix)]
         conditions = list(self._bind_loop(block.attributes["for_each"], "each.value"))
         self._attributes = attributes
         lists = {place for name, place in self._places.items()}
@@ -91,7 +92,8 @@ class ModuleReader:
             names = dict.fromkeys((*rules, *other.attributes))
             choices = {name: (rules.get(name), other.attributes.get(name)) for name in names}
             rules = {name: a if a == b else {"if": when, "then": a, "else": b} for name, (a, b) in choices.items()}
-            keys, when = keys | {*other.keys}, None
+            keys = keys | {*other.keys}
+            when = None
         return RuleSet(self._item, tuple(sorted(keys)), rules, when, self._item in lists)
 
     def _bind_loop(self, node: hcl.Expression, result: str) -> Iterator[hcl.Expression]:
@@ -121,7 +123,8 @@ class ModuleReader:
 
     def _read_fields(self, fields: Sequence[tuple[str, hcl.Expression]], loops: list[str]) -> dict[str, Rule]:
         # Terraform drops a field that the provider does not have. Versions, which only trigger updates, go the same way.
-        rules, outer = {}, self._attributes
+        rules = {}
+        outer = self._attributes
         known = {item.name: item.attributes for item in outer or ()}
         for name, value in fields:
             if not outer or name in known:
@@ -148,8 +151,10 @@ class ModuleReader:
                 return {"fields": self._read_fields([(_evaluate(key), value) for key, value in node.entries], loops)}
             case hcl.For(key=None, condition=None, loop=hcl.Loop(key_name="")):
                 item = self._read(node.value, [*loops, node.loop.value_name])
-                outer, self._attributes = self._attributes, None  # these mappings are not attributes yet
-                source, self._attributes = self._read(node.loop.collection, loops), outer
+                outer = self._attributes
+                self._attributes = None  # these mappings are not attributes yet
+                source = self._read(node.loop.collection, loops)
+                self._attributes = outer
                 return {"each": source, "item": item}
             case hcl.Conditional():
                 return _build_choice(*(self._read(n, loops) for n in (node.condition, node.if_true, node.if_false)))

@@ -53,13 +53,16 @@ def _read_items(items: list[Definition], schema: Any, prefix: str, *, is_choice:
 
 def _find_schema(item: Definition, schema: Any) -> tuple[Any, bool, bool]:
     """Return the schema of a member, whether it is in one of several alternatives, and whether it is required."""
-    steps, is_choice, is_required = [*item.get("data_path", ()), item["model_name"]], False, True
+    steps = [*item.get("data_path", ()), item["model_name"]]
+    is_choice = False
+    is_required = True
     for index, step in enumerate(steps):
         holder = (schema.get("items") or schema) if index else schema
         if "oneOf" in holder and (index or "properties" not in holder):
             wanted = ".".join(f"properties.{name}" for name in steps[index : index + (1 if index else 2)])
             holder = next((option for option in holder["oneOf"] if get_member(option, wanted) is not None), holder)
-            is_choice, is_required = is_choice or bool(index) or len(steps) == 1, False
+            is_choice = is_choice or bool(index) or len(steps) == 1
+            is_required = False
         is_required &= step in holder.get("required", ())
         schema = holder["properties"][step]
     return schema, is_choice, is_required

@@ -61,7 +61,8 @@ def _join(*parts: str | list[str]) -> str:
 
 def read_attribute(item: Definition) -> ProviderAttribute:
     """Convert an attribute and those of its items."""
-    member, flags = item.get("model_name", ""), [key for key, value in item.items() if value == "true"]
+    member = item.get("model_name", "")
+    flags = [key for key, value in item.items() if value == "true"]
     flags = [flag for flag in flags if not _SKIPPED.fullmatch(flag) and "value" not in flag]
     flags += ["required"] if "mandatory" in flags else []
     is_sent = not any(item.get(key) == "true" for key in _NOT_IN_BODY)
@@ -91,7 +92,8 @@ def read_attribute(item: Definition) -> ProviderAttribute:
 
 def _list_reply_paths(item: Definition) -> tuple[str, ...]:
     """The provider for Catalyst Center states a whole path as text, the one for SD-WAN its parents as a list."""
-    parents, member = item.get("response_data_path"), item.get("response_model_name")
+    parents = item.get("response_data_path")
+    member = item.get("response_model_name")
     first = parents if isinstance(parents, str) else ""
     if not first and (parents or member):
         first = _join(parents or item.get("data_path", ""), member or item["model_name"])

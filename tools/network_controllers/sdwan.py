@@ -39,7 +39,9 @@ _NOTICE: Final = (
 
 
 def _read_provider(provider: Path, names: set[str]) -> dict[str, ProviderResource]:
-    resources, definitions, models = {}, provider / "gen/definitions", provider / "gen/models"
+    resources = {}
+    definitions = provider / "gen/definitions"
+    models = provider / "gen/models"
     for definition in map(load_definition, definitions.glob("generic/*")):
         if (name := build_name(definition["name"])) in names:
             definition["attributes"] = [item for item in definition["attributes"] if item.get("reference") != "true"]

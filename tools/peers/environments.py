@@ -30,7 +30,8 @@ def install_environment(environment: PythonEnvironment) -> Path:
     root = get_programs_cache() / f"python-{environment.name}"
     root.mkdir(parents=True, exist_ok=True)
     directory = root / f"{sys.version_info.major}.{sys.version_info.minor}"
-    marker, desired = directory / "requirements.txt", "\n".join(environment.requirements)
+    marker = directory / "requirements.txt"
+    desired = "\n".join(environment.requirements)
     with lock_path(root):
         if not (directory / "bin" / "python").exists() or not marker.exists() or marker.read_text() != desired:
             subprocess.run([_UV, "venv", "--quiet", "--clear", "--python", sys.executable, directory], check=True)

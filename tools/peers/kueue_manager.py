@@ -26,7 +26,8 @@ NAMESPACE: Final = "kueue-system"
 SERVICE: Final = "kueue-webhook-service"
 SECRET: Final = "kueue-webhook-server-cert"
 SERVICE_RANGE: Final = "127.97.0.0/24"
-ADDRESS, PORT = "127.97.0.10", 9443
+ADDRESS = "127.97.0.10"
+PORT = 9443
 POD_ADDRESS: Final = "127.97.0.11"
 """The address with the Pod integration. Tests with and without it may run at the same time."""
 

@@ -41,7 +41,8 @@ class FactsBuilder:
     """Walks the tables through the YANG tree and collects the nodes that they reach."""
 
     def __init__(self, native: MergedNode, converters: Mapping[str, Converter] = CONVERTERS) -> None:
-        self.native, self._converters = native, converters
+        self.native = native
+        self._converters = converters
         self._errors: dict[str, str] = {}
         self._resolved: set[str] = set()
         self._used: set[MergedNode] = {native}
@@ -212,7 +213,8 @@ def _list_differences(forms: dict[Target, dict[str, Any]]) -> dict[str, dict[str
 
 def _format_targets(targets: set[Target], among: set[Target]) -> str:
     """Return few words that select these targets, and no other of `among`."""
-    words, left = [], set(targets)
+    words = []
+    left = set(targets)
     for word in (*RELEASES, *PLATFORMS, OTHER_PLATFORM, *map("/".join, sorted(targets))) if targets else ():
         if (selected := FACTS.select_targets(word) & among) <= targets and selected & left:
             words.append(word)

@@ -60,7 +60,9 @@ class Change:
 class Modules:
     """All files of one release of IOS-XE."""
 
-    prefix, patterns, required = MODULE_PREFIX, ("*.yang",), (f"{MODULE_PREFIX}native", "container", "native")
+    prefix = MODULE_PREFIX
+    patterns = ("*.yang",)
+    required = (f"{MODULE_PREFIX}native", "container", "native")
 
     def __init__(self, directory: Path) -> None:
         if not any(directory.glob("*.yang")):

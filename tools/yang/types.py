@@ -26,10 +26,12 @@ def resolve_type(node: SchemaNode, platform: str = "") -> tuple[YangType, ...]:
 def resolve_default(node: SchemaNode, platform: str = "") -> str | None:
     if node.kind != "leaf":
         return None
-    default, statement = node.get("default", platform), node.find("type", platform)
+    default = node.get("default", platform)
+    statement = node.find("type", platform)
     while default is None and statement and not _is_builtin(statement.argument):
         typedef = node.modules.find_definition("typedef", statement)
-        default, statement = typedef.get("default"), typedef.find_all("type")[0]
+        default = typedef.get("default")
+        statement = typedef.find_all("type")[0]
     return default
 
 

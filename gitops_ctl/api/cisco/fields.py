@@ -205,7 +205,8 @@ def is_in_order(first: str | None, second: str | None, *, strictly: bool = False
     """
     if first is None or second is None:
         return True
-    before, after = from_rfc3339(first), from_rfc3339(second)
+    before = from_rfc3339(first)
+    after = from_rfc3339(second)
     return before < after if strictly else before <= after
 
 

@@ -262,7 +262,8 @@ class UpgradeStatus(CiscoModel):
         message="preparedInvalidation needs its request, the phase PreparedInvalidated and the receipt's runningVersion",
     )
     def _invalidation_matches_request(self) -> bool:
-        observed, receipt = self.prepared_invalidation, self.prepared_receipt
+        observed = self.prepared_invalidation
+        receipt = self.prepared_receipt
         if observed is None:
             return True
         is_requested = self.manager_invalidation is not None and self.phase == "PreparedInvalidated"
@@ -278,7 +279,8 @@ class UpgradeStatus(CiscoModel):
         message="managerInvalidation must name the receipt, the plan and the campaign of preparedReceipt",
     )
     def _invalidation_matches_receipt(self) -> bool:
-        request, receipt = self.manager_invalidation, self.prepared_receipt
+        request = self.manager_invalidation
+        receipt = self.prepared_receipt
         if request is None:
             return True
         return receipt is not None and (request.receipt_hash, request.plan_hash, request.campaign_uid) == (
@@ -299,7 +301,9 @@ class UpgradeStatus(CiscoModel):
         message="managerInvalidation needs a settled admission under a cancelled control, or a settled drain",
     )
     def _is_settled_if_invalidating(self) -> bool:
-        request, control, drain = self.manager_invalidation, self.manager_control, self.manager_drain
+        request = self.manager_invalidation
+        control = self.manager_control
+        drain = self.manager_drain
         if request is None:
             return True
         if control is None:
@@ -317,7 +321,8 @@ class UpgradeStatus(CiscoModel):
         message="workerDrain must be of the session and the epoch of managerDrain",
     )
     def _worker_drain_matches_manager(self) -> bool:
-        observed, drain = self.worker_drain, self.manager_drain
+        observed = self.worker_drain
+        drain = self.manager_drain
         if observed is None:
             return True
         if drain is None:

@@ -56,6 +56,7 @@ def _find_missing_fields(served: JsonObject, needed: JsonObject, *, path: str) -
             yield field_path
         elif isinstance(field, Mapping):
             yield from _find_missing_fields(served_field, field, path=field_path)
-    items, served_items = get_object(needed, "items"), get_object(served, "items")
+    items = get_object(needed, "items")
+    served_items = get_object(served, "items")
     if items:
         yield from _find_missing_fields(served_items, items, path=f"{path}[]")

@@ -118,7 +118,8 @@ def _check_type(node: JsonObject, path: str) -> Iterator[str]:
 
 
 def _check_object(node: JsonObject, path: str) -> Iterator[str]:
-    properties, additional = node.get("properties"), node.get("additionalProperties")
+    properties = node.get("properties")
+    additional = node.get("additionalProperties")
     if properties is not None and additional is not None:
         yield f"{path}: additionalProperties and properties exclude each other"
     if isinstance(properties, Mapping):

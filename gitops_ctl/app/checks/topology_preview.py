@@ -26,8 +26,10 @@ def preview_topology(base: DocumentSet, head: DocumentSet) -> Iterator[PullPlan]
     A source that `head` declares but that cannot be loaded is skipped.
     """
     for name in sorted(item for item in base.by_id.keys() | head.by_id.keys() if item.group_kind == SOURCE):
-        old, new = _get_object(base, name), _get_object(head, name)
-        before, after = _get_snapshot_text(base, old), _get_snapshot_text(head, new)
+        old = _get_object(base, name)
+        new = _get_object(head, name)
+        before = _get_snapshot_text(base, old)
+        after = _get_snapshot_text(head, new)
         is_held = not new and name in head.declared
         if not is_held and (old.get("spec"), before) != (new.get("spec"), after):
             nodes = _format_nodes(_parse_nodes(old, before), _parse_nodes(new, after))

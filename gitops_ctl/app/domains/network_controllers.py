@@ -50,7 +50,8 @@ def assess_health(obj: JsonObject) -> ObjectHealth:
     """
     status = get_object(obj, "status")
     ready = get_condition(status, "Ready") or EMPTY
-    phase, message = get_str(status, "phase"), get_str(ready, "message")
+    phase = get_str(status, "phase")
+    message = get_str(ready, "message")
     is_compared = phase == "Drifted" or get_str(ready, "reason") == "Unsupported"
     if phase in ("Ready", "InSync", "Paused") or (is_compared and get_str(obj, "spec", "mode") != "apply"):
         return CURRENT

@@ -57,8 +57,11 @@ class ShardBalancer:
     """
 
     def __init__(self, client: KubeClient, held: HeldShards, *, namespace: str, identity: str, duration_s: float):
-        self._client, self._held = client, held
-        self._namespace, self._identity, self._duration_s = namespace, identity, duration_s
+        self._client = client
+        self._held = held
+        self._namespace = namespace
+        self._identity = identity
+        self._duration_s = duration_s
         self._listing = LeaseListing({}, {})
         self._shards: dict[int, JsonObject] = {}
         self._heartbeats: dict[str, Heartbeat] = {}
@@ -144,7 +147,8 @@ class ShardBalancer:
         unsent: set[NamespacedName] = set()
         # A shard without a Lease has no holder, and the next one polls every source.
         for shard in sorted(self._shards.keys() & map(self._held.get_shard, sources)):
-            lease, new = self._shards[shard], {item for item in sources if self._held.get_shard(item) == shard}
+            lease = self._shards[shard]
+            new = {item for item in sources if self._held.get_shard(item) == shard}
             stored = parse_polls(lease)
             if not new <= stored and not await self._write(shard, set_polls(lease, stored | new)):
                 unsent |= new
@@ -176,7 +180,8 @@ class ShardBalancer:
             log.info("shard released", shard=shard)
 
     async def _write_holder(self, shard: int, holder: str) -> bool:
-        stored, now = self._shards.get(shard, EMPTY), self._client.clock.wall()
+        stored = self._shards.get(shard, EMPTY)
+        now = self._client.clock.wall()
         return await self._write(shard, build_shard_lease(shard, stored, holder=holder, now=now))
 
     async def _write(self, shard: int, lease: JsonObject) -> bool:

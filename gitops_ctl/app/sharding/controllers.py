@@ -42,8 +42,12 @@ class ShardedControllers:
     """
 
     def __init__(self, controllers: Controllers, coordinator: ShardCoordinator) -> None:
-        self._controllers, self._coordinator, self._held = controllers, coordinator, coordinator.held
-        sources, syncs, checks = controllers.sources, controllers.syncs, controllers.checks
+        self._controllers = controllers
+        self._coordinator = coordinator
+        self._held = coordinator.held
+        sources = controllers.sources
+        syncs = controllers.syncs
+        checks = controllers.checks
         self._attempted: set[NamespacedName] = set()
         """The held sources that have been reconciled at least once."""
         self._neighbours = syncs.deps.shards = NeighbourView(syncs.deps, self)
@@ -63,7 +67,8 @@ class ShardedControllers:
 
     async def run(self, *, until: Iterable["asyncio.Task[Any]"]) -> None:
         """Run the controllers until one of them or of the `until` tasks ends, then let running reconciles finish."""
-        controllers, is_elected = self._controllers, self._coordinator.fleet.leading
+        controllers = self._controllers
+        is_elected = self._coordinator.fleet.leading
         devices = [] if controllers.domains.devices is None else [controllers.domains.devices]
         sharded: list[Runnable] = [controllers.sources, controllers.syncs, controllers.checks, *devices]
         sharded += filter(None, [controllers.deliveries])

@@ -56,10 +56,12 @@ class ShardCoordinator:
         timing: LeaseTiming,
         has_devices: bool = False,
     ) -> None:
-        self.identity, self.timing = identity, timing
+        self.identity = identity
+        self.timing = timing
         self.held = HeldShards(count)
         self.lost = asyncio.Event()
-        self._base, self._namespace = client, namespace
+        self._base = client
+        self._namespace = namespace
         limits = KubeClientLimits(attempts=1, timeout_s=timing.call_s, connect_s=timing.call_s, concurrency=1)
         self._client = client.create_dedicated(component="lease", limits=limits)
         self._balancer = ShardBalancer(
@@ -183,7 +185,8 @@ class ShardCoordinator:
             await self._pause()
 
     async def _take_step(self) -> None:
-        balancer, polls = self._balancer, self._polls
+        balancer = self._balancer
+        polls = self._polls
         self._polls = set()
         try:
             await balancer.observe()
@@ -200,6 +203,7 @@ class ShardCoordinator:
             await balancer.receive_polls(self.listener)
 
     async def _pause(self) -> None:
-        clock, retry_s = self._base.clock, self.timing.retry_s
+        clock = self._base.clock
+        retry_s = self.timing.retry_s
         await clock.sleep(retry_s * _MIN_PAUSE)
         await wait_for_event(self._wake, clock=clock, timeout_s=retry_s * (1 - _MIN_PAUSE))

@@ -42,7 +42,10 @@ class ShardGate:
     """
 
     def __init__(self, client: KubeClient, held: HeldShards, kind: ShardedKind, *, handover_s: float) -> None:
-        self._client, self._held, self._kind, self._handover_s = client, held, kind, handover_s
+        self._client = client
+        self._held = held
+        self._kind = kind
+        self._handover_s = handover_s
         self._started: dict[NamespacedName, int] = {}
         """The shard of each key that this replica has reconciled since it acquired the key."""
         self._moved_s: dict[NamespacedName, float] = {}

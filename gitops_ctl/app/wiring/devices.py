@@ -29,7 +29,8 @@ class ShardedDevices:
     """
 
     def __init__(self, topology: ManagedTopologyController, held: HeldShards) -> None:
-        self.topology, self._held = topology, held
+        self.topology = topology
+        self._held = held
         self._acquired = set(held.active)
         """The shards that wait for the next list."""
         self._listed: set[int] = set()
@@ -70,7 +71,8 @@ class ShardedDevices:
     async def _start_acquired(self) -> None:
         while True:
             self._wake.clear()
-            shards, self._acquired = self._acquired, set()
+            shards = self._acquired
+            self._acquired = set()
             if shards:
                 await self.topology.relist()
                 self._listed |= shards - self._acquired

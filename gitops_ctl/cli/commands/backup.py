@@ -158,7 +158,8 @@ def _require_writable(file: Path) -> None:
     try:
         tempfile.TemporaryFile(dir=directory).close()
     except OSError as error:
-        message, hint = f"cannot write to the directory: {error.strerror}", "create it, or choose another"
+        message = f"cannot write to the directory: {error.strerror}"
+        hint = "create it, or choose another"
         raise Refused(message, code=ErrorCode.USAGE, subject=str(directory), hint=hint) from None
 
 

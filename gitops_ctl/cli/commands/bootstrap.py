@@ -148,7 +148,8 @@ def _expand_local(options: Mapping[str, object]) -> Mapping[str, object]:
 
     A directory becomes a `file://` URL. KUBECONFIG is ignored, since it may name a real cluster.
     """
-    url, kubeconfig = _get_option(options, "url"), options["kubeconfig"]
+    url = _get_option(options, "url")
+    kubeconfig = options["kubeconfig"]
     if options["image"]:
         raise Refused("--image and --local are mutually exclusive", code=ErrorCode.USAGE, hint="pass only one of them")
     if kubeconfig is None:

@@ -102,7 +102,8 @@ def allow_outside_window(file: Path, *, name: str, no_check: bool) -> int:
     """
     document = find_document(file, kind=tuple(CONFIG_SPECS), name=name)
     if not (digest := digest_spec(CONFIG_SPECS[document.id.kind], document.obj)):
-        message, hint = f"the spec of {document.id} is invalid", "run `gitops-ctl check`"
+        message = f"the spec of {document.id} is invalid"
+        hint = "run `gitops-ctl check`"
         raise Refused(message, code=ErrorCode.SCHEMA, subject=str(document.file), hint=hint)
     meaning = f"This consents to writing the spec {digest} of {document.id} outside the windows of its Sync."
     return _annotate(document, ANNOTATION_ALLOW_OUTSIDE_WINDOW, digest, meaning, no_check=no_check)
@@ -332,7 +333,8 @@ def write_consent(root: Path, *, verb: str, path: str, blob: str, days: int) -> 
     require_new_content(root, path, blob=blob)
     target = choose_consent_file(root / CONSENT_DIRECTORY, verb=verb, path=path, blob=blob)
     before = read_regular_file(target) if target.exists() else b""
-    existing, now = parse_consent_file(before) if before else {}, SystemClock().wall()
+    existing = parse_consent_file(before) if before else {}
+    now = SystemClock().wall()
     is_same = (existing.get("verb"), existing.get("path"), existing.get("blob")) == (verb, path, blob)
     if is_same and (expiry := get_str(existing, "notAfter")) > to_rfc3339(now):
         echo(f"nothing to do: {shorten_path(target)} already consents to this change until {expiry}")

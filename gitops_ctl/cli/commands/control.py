@@ -215,7 +215,8 @@ def _is_writing(config: JsonObject) -> bool:
 
     A worker can acknowledge a request before the write has ended.
     """
-    phase, reason = get_str(config, "status", "phase"), get_str(get_ready_condition(config), "reason")
+    phase = get_str(config, "status", "phase")
+    reason = get_str(get_ready_condition(config), "reason")
     return phase in ("Applying", "Verifying") or reason in ("SlotPending", "Progressing", "TaskRunning")
 
 

@@ -80,10 +80,14 @@ async def run_operation(
     """
     async with suggest_existing_names(client, ref):
         await client.get(ref.path)
-    operation, clock = await _create_operation(client, ref, kind, command), client.clock
-    name, started_s, noted = get_str(operation, "metadata", "name"), clock.boot_s(), ""
+    operation = await _create_operation(client, ref, kind, command)
+    clock = client.clock
+    name = get_str(operation, "metadata", "name")
+    started_s = clock.boot_s()
+    noted = ""
     while not (status := view_as(DeviceOperation, operation).status).completion_time:
-        is_taken, waited_s = bool(get_json(status)), clock.boot_s() - started_s
+        is_taken = bool(get_json(status))
+        waited_s = clock.boot_s() - started_s
         cause = status.message if is_taken else _NO_WORKER
         if waited_s >= limit_s:
             raise TransientError(
@@ -122,7 +126,8 @@ async def _create_operation(client: "KubeClient", ref: ObjectRef, kind: str, com
 
 def _summarize(operation: JsonObject) -> JsonObject:
     view = view_as(DeviceOperation, operation)
-    spec, status = view.spec, view.status
+    spec = view.spec
+    status = view.status
     output = next(iter(status.outputs), view_as(OperationOutput, None))
     return {
         "operation": view.metadata.name,

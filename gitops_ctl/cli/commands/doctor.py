@@ -60,7 +60,8 @@ def doctor(
 
     Exit code: 0 if every check ran and found at most warnings, 1 otherwise.
     """
-    target, bundle = ClusterTarget(kubeconfig, context, validate_namespace(namespace)), None
+    target = ClusterTarget(kubeconfig, context, validate_namespace(namespace))
+    bundle = None
     if bundle_file is not None:
         require_writable(bundle_file)
         bundle = SupportBundle()

@@ -64,7 +64,8 @@ def history(devices: tuple[str, ...], since: str, limit: int, output: OutputForm
 
     Exit code: 0 if the list is complete, 2 if it may lack something, for example because a device is unreachable.
     """
-    names, start = _parse_devices(devices), parse_time(since, SystemClock().wall())
+    names = _parse_devices(devices)
+    start = parse_time(since, SystemClock().wall())
     answer = _ask(lambda reader: reader.list_changes(names, since=start, limit=limit), **source)
     subjects = _read_subjects(source["directory"], answer.changes)
     changes = [_format_change_json(change, subjects) for change in answer.changes]
@@ -72,10 +73,8 @@ def history(devices: tuple[str, ...], since: str, limit: int, output: OutputForm
     groups = _group(answer.changes) if output is OutputFormat.TABLE else [[change] for change in answer.changes]
     rows = tuple(row for group in groups for row in _format_rows(group, subjects))
     if rows or not output.is_table:
-        table, ids = (
-            Table(("READ AT", "DEVICE", "ID", "WHO", "CHANGE"), rows),
-            [c.entry.id[:12] for c in answer.changes],
-        )
+        table = Table(("READ AT", "DEVICE", "ID", "WHO", "CHANGE"), rows)
+        ids = [c.entry.id[:12] for c in answer.changes]
         write_result(CommandResult("History", data, table, tuple(ids)), form=output)
     else:
         echo(f"No change is recorded since {to_rfc3339(start)}.")
@@ -105,7 +104,8 @@ def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output:
     Exit code: 0 if the result is complete, even without a match; 2 if it may lack something, for example because a
     device is unreachable.
     """
-    names, text = _parse_devices(devices), " ".join(words)
+    names = _parse_devices(devices)
+    text = " ".join(words)
     require_search_text(text)
     answer = _ask(lambda reader: reader.search(text, names, limit=limit), **source)
     data: JsonObject = {
@@ -167,7 +167,8 @@ def _ask(
 
 def _read_subjects(directory: Path, changes: Sequence[DeviceChange]) -> dict[str, str]:
     """Return the subject line of each commit that caused one of `changes` and that the checkout has, by commit ID."""
-    commits, subjects = {change.entry.origin.commit for change in changes}, {}
+    commits = {change.entry.origin.commit for change in changes}
+    subjects = {}
     with suppress(GitopsError), open_checkout(directory) as checkout:  # without a checkout, the rows have only the ids
         for commit in commits:
             if _COMMIT_ID.fullmatch(commit) and checkout.store.contains(commit):
@@ -183,7 +184,8 @@ def _group(changes: Sequence[DeviceChange]) -> list[list[DeviceChange]]:
     """
     groups: dict[object, list[DeviceChange]] = {}
     for change in changes:
-        entry, origin = change.entry, change.entry.origin
+        entry = change.entry
+        origin = change.entry.origin
         is_shared = not (origin.users or entry.follows_loss) and (
             origin.trigger in ("Change", "Undo") or entry.is_first
         )
@@ -192,10 +194,14 @@ def _group(changes: Sequence[DeviceChange]) -> list[list[DeviceChange]]:
 
 
 def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> Iterator[tuple[str, ...]]:
-    change, entry, origin = group[0], group[0].entry, group[0].entry.origin
-    who, what = ", ".join(origin.users), entry.describe()
+    change = group[0]
+    entry = group[0].entry
+    origin = group[0].entry.origin
+    who = ", ".join(origin.users)
+    what = entry.describe()
     if entry.is_outside_change:
-        who, what = who or "unknown", "by hand"
+        who = who or "unknown"
+        what = "by hand"
     elif origin.trigger:
         commit = (
             f"{origin.commit[:12]} {subjects.get(origin.commit, '(not in this checkout)')}" if origin.commit else ""

@@ -72,7 +72,8 @@ async def _pause(
     client: "KubeClient", *, namespace: str, names: Sequence[str], duration: timedelta | None, reason: str
 ) -> None:
     scope, user = await asyncio.gather(read_scope(client, namespace), fetch_user_info(client))
-    selected, now = scope.select(names), client.clock.wall().replace(microsecond=0)
+    selected = scope.select(names)
+    now = client.clock.wall().replace(microsecond=0)
     person = get_str(user, "username")
     namespaces = {target.namespace for target in selected or scope.targets}
     pauses = [
@@ -136,7 +137,8 @@ async def _preview_sync(client: "KubeClient", *, ref: ObjectRef) -> ResumePrevie
 
 
 async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequence[str], yes: bool) -> None:
-    scope, now = await read_scope(client, namespace), client.clock.wall()
+    scope = await read_scope(client, namespace)
+    now = client.clock.wall()
     # A Sync keeps its pause after a device has left, or was renamed.
     keys = scope.syncs | set(map(NamespacedName.from_object, (await client.list_all(SYNC.path(namespace))).items))
     before = {key: SyncHolds.from_sync(sync) for key in keys if (sync := await client.find(SYNC.path(*key)))}

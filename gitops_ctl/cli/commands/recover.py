@@ -120,7 +120,8 @@ def _parse_choices(
 
 
 def _commit(checkout: Checkout, stall: RecoverableRange, plan: RevertPlan, *, action: str, is_confirmed: bool) -> None:
-    store, tip = checkout.store, stall.request.tip
+    store = checkout.store
+    tip = stall.request.tip
     lines = [_describe_commit(store, commit, plan) for commit in stall.ahead]
     echo(f"last accepted: {stall.base}", f"{stall.cause.reason} at {stall.cause.commit[:12]}: {stall.cause.message}")
     if stall.cause.is_pending:

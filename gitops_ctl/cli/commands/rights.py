@@ -236,7 +236,8 @@ async def _list_recorded_objects(client: KubeClient, sync: Sync, *, cluster: str
     These Syncs share the account's roles. Syncs that apply to another cluster are left out. `cluster` is this cluster's
     UID.
     """
-    namespace, result = sync.metadata.namespace, set[ObjectId]()
+    namespace = sync.metadata.namespace
+    result = set[ObjectId]()
     for item in map(parse_sync, (await client.list_all(SYNC.path(namespace))).items):
         if (
             item.spec.service_account_name == sync.spec.service_account_name

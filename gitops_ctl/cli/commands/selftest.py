@@ -117,7 +117,8 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
     finally:
         _write_report(report, output)
         if recorder is not None:
-            results, public = report.to_json(), report.list_public_texts()
+            results = report.to_json()
+            public = report.list_public_texts()
             write = recorder.write(device, endpoint, driver=report.driver, results=results, public_texts=public)
             echo(*asyncio.run(write), err=True)
     asked = [item for item, is_asked in ((AVAILABLE, request.write), (TABLES, request.tables)) if is_asked]

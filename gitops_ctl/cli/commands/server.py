@@ -152,11 +152,13 @@ async def wait_for_manager(system: SystemDirectory) -> str:
         TerminalError: LOCAL_SYSTEM, the manager did not take the Lease in time.
     """
     async with _connect(system) as client:
-        clock, since = client.clock, client.clock.wall()
+        clock = client.clock
+        since = client.clock.wall()
         deadline_s = clock.boot_s() + _LEAD_TIMEOUT_S
         while clock.boot_s() < deadline_s:
             lease = (await fetch_installation(client)).lease
-            holder, renewed = get_str(lease, "spec", "holderIdentity"), get_str(lease, "spec", "renewTime")
+            holder = get_str(lease, "spec", "holderIdentity")
+            renewed = get_str(lease, "spec", "renewTime")
             if holder == MOVED_HOLDER or holder.startswith(RESTORE_HOLDER):
                 return describe_manager_absence(lease, now=since)
             if holder and renewed and from_rfc3339(renewed) >= since:  # a killed manager leaves its name there
@@ -262,7 +264,8 @@ def people(*, system: SystemDirectory, output: OutputFormat) -> None:
     rows: list[tuple[str, ...]] = []
     items: list[JsonObject] = []
     for person in run_async(fetch()):
-        expires, is_expired = to_rfc3339(person.expires), person.expires <= now
+        expires = to_rfc3339(person.expires)
+        is_expired = person.expires <= now
         rows.append((person.name, person.role, f"{expires}{' (expired)' * is_expired}"))
         items.append({"name": person.name, "role": person.role, "expires": expires, "expired": is_expired})
     data: JsonObject = {"people": items}

@@ -299,7 +299,8 @@ def shorten_held_message(summary: JsonObject) -> str:
 
     Any other message is returned unchanged.
     """
-    message, held = get_str(summary, "message"), get_objects(summary, "held")
+    message = get_str(summary, "message")
+    held = get_objects(summary, "held")
     is_list = held and message.startswith(get_str(held[0], "object"))
     if not is_list or get_str(summary, "reason") != ErrorCode.OBJECTS_HELD.reason:
         return message

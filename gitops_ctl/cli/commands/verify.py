@@ -128,7 +128,8 @@ def _find_rejected_upstream(checkout: Checkout, request: RangeRequest) -> Commit
 
     Keys are checked at the commits' own dates, because a key may have expired after the controller first saw them.
     """
-    store, tip = checkout.store, request.accepted
+    store = checkout.store
+    tip = request.accepted
     if tip is None:
         return None
     base = checkout.find_ancestor(tip, steps=_PUSHED_COMMITS, root=request.root.commit)

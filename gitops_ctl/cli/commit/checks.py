@@ -113,7 +113,8 @@ class TrustCheck:
 
         Nothing is checked if `base` is empty, or is not in this branch's history.
         """
-        request, store = self.request, self.checkout.store
+        request = self.request
+        store = self.checkout.store
         if request is None or not base or not store.contains(base) or not is_ancestor(store, request.root.commit, base):
             return
         try:
@@ -147,7 +148,8 @@ class TrustCheck:
 
         It also warns of each document that will be held because the user lacks the authority.
         """
-        request, store = self.request, self.checkout.store
+        request = self.request
+        store = self.checkout.store
         if request is None:
             return
         require_authorized_data(store, request, updates)

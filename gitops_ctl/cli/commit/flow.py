@@ -197,7 +197,8 @@ def _propose(
 
     The main branch does not move.
     """
-    checkout, accepted = branches.checkout, _find_accepted(branches.checkout, view)
+    checkout = branches.checkout
+    accepted = _find_accepted(branches.checkout, view)
     require_signing_key(checkout)
     history = check_proposal(branches, draft, updates, policy_path=request.policy_path, accepted=accepted)
     if not request.yes:

@@ -27,7 +27,8 @@ def check_proposal(
     Args:
         accepted: a commit of the main branch that is known to be good, or "". The later ones are verified.
     """
-    checkout, tip = branches.checkout, branches.find_tip()
+    checkout = branches.checkout
+    tip = branches.find_tip()
     base = str(checkout.repository.merge_base(tip, draft.parent) or draft.parent)
     policy = checkout.load_policy(base, policy_path)
     if not policy.requires_review:
@@ -50,7 +51,8 @@ def store_proposal(
     On the main branch or a detached HEAD, it goes on a new branch, and the checkout then switches to the main branch,
     without the edits. On any other branch, the commit is added to that branch.
     """
-    checkout, current = branches.checkout, get_branch(branches.checkout)
+    checkout = branches.checkout
+    current = get_branch(branches.checkout)
     if current not in ("", branches.main):
         move_head(checkout, commit, draft, updates)
         return ProposedChange(current.removeprefix(PREFIX), commit)

@@ -30,7 +30,8 @@ class DeviceEdit(DeviceFiles):
     """
 
     def __init__(self, checkout: Checkout, request: CommitRequest, cluster: ClusterSession) -> None:
-        self.request, self.cluster = request, cluster
+        self.request = request
+        self.cluster = cluster
         self.parent = require_plain_head(checkout)
         super().__init__(checkout, request.target.namespace)
         report_problems(self.list_errors(), checkout.path)

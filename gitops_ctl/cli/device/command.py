@@ -74,7 +74,8 @@ def retire(change: DeviceEdit, names: tuple[str, ...]) -> None:
     for device in devices:
         _remove_files(change, device)
     _consent_to_removal(change, live)
-    listed, logins = format_list([device.name for device in devices]), list_unused_logins(live)
+    listed = format_list([device.name for device in devices])
+    logins = list_unused_logins(live)
     echo(f"Retiring {listed}. Nothing is sent, and `gitops-ctl history` keeps what was recorded.")
     for device, state in zip(devices, live, strict=True):
         login = get_login_name(state.device)
@@ -121,7 +122,8 @@ def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> No
         objects = [obj for item in own for obj in (item.device, *item.configs.values()) if obj]
         entries = (InventoryEntry(ObjectId.from_object(obj), "", get_str(obj, "metadata", "uid")) for obj in objects)
         view = view_as(Sync, sync)
-        limits, total = PruneSpec(max_percent=view.spec.prune.max_percent), view.status.counts.objects
+        limits = PruneSpec(max_percent=view.spec.prune.max_percent)
+        total = view.status.counts.objects
         guard = check_size_guard(tuple(map(Deletion, entries)), remaining=1, total=total, spec=limits)
         for document in change.list_documents("Sync") if guard.message else ():
             found = document.id
@@ -162,7 +164,8 @@ def rename(change: DeviceEdit, old: str, new: str, *, keep_hostname: bool) -> No
     It keeps its login, enforcing, opt-ins, secrets, pause and history, and what Git owns on it. If its hostname is the
     old name, the hostname changes too. Nothing else is sent to the switch.
     """
-    device, name = change.require_device(old), build_object_name(new)
+    device = change.require_device(old)
+    name = build_object_name(new)
     _, data = device.require_whole()
     _require_free_name(change, new)
     (live,) = change.fetch_live([device])
@@ -252,7 +255,8 @@ def _rename_documents(change: DeviceEdit, device: DeclaredDevice, live: LiveDevi
         path = document.file.as_posix()
         moved = rename_file(path, device.name, new)
         if len(list_documents(document.file, document.text)) == 1 and not change.tree.files.is_file(moved):
-            change.edits[moved], change.edits[path] = change.read(document), None
+            change.edits[moved] = change.read(document)
+            change.edits[path] = None
     return {document.file.as_posix() for document in documents}
 
 
@@ -270,7 +274,8 @@ def group(change: DeviceEdit, name: str, wanted: str, left: tuple[str, ...]) -> 
     declared = change.require_device(name)
     _, data = declared.require_whole()
     device = data.resolve_device(declared.entry)
-    wanted, before = data.find_group(device, wanted), data.list_groups(device)
+    wanted = data.find_group(device, wanted)
+    before = data.list_groups(device)
     for other in (data.find_group(device, other) for other in left):
         if other == wanted or other not in before:
             hint = f"it is in {format_list(before) or 'no group'}"

@@ -97,7 +97,8 @@ def _select_devices(store: LoginStore, names: Sequence[str]) -> tuple[list[Store
     if unknown := [given for name, given in wanted.items() if name not in store.logins]:
         hint = f"the devices are {format_list(sorted(store.logins)) or 'none'}"
         raise NotFound(f"there is no device {format_list(unknown)}", hint=hint)
-    selected, states = [], {}
+    selected = []
+    states = {}
     for item in (store.logins[name] for name in sorted(wanted)):
         if item.endpoint is None:
             states[item.device] = LoginState(LoginResult.BLOCKED, item.problem)
@@ -128,7 +129,8 @@ def _read_new_login(selected: Sequence[StoredLogin], username: str, file: Binary
     earlier = unfinished.pop() if len(unfinished) == 1 else None
     password = _read_password(file, has_default=earlier is not None)
     if earlier is not None and password in ("", earlier[1]):
-        username, password = username or earlier[0], earlier[1]
+        username = username or earlier[0]
+        password = earlier[1]
     if username and not _USERNAME.fullmatch(username):
         raise click.BadParameter("use up to 64 letters, digits and . _ - @ \\", param_hint="--username")
     fixed = [item.device for item in selected if item.has_fixed_username and item.login.username != username]

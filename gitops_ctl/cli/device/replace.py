@@ -125,11 +125,16 @@ class ChassisReplacement:
     """
 
     def __init__(self, change: DeviceEdit, device: DeclaredDevice, live: LiveDevice, request: ReplaceRequest) -> None:
-        self._change, self._device, self._live, self._request = change, device, live, request
-        self._name, self._target = device.name, change.request.target
+        self._change = change
+        self._device = device
+        self._live = live
+        self._request = request
+        self._name = device.name
+        self._target = change.request.target
         self._inventory, self._data = device.require_whole()
         self._old = view_as(CiscoDevice, self._inventory.obj)
-        self._old_login, self._old_address = get_login_name(self._inventory.obj), get_address(get_json(self._old.spec))
+        self._old_login = get_login_name(self._inventory.obj)
+        self._old_address = get_address(get_json(self._old.spec))
         self._old_serial = self._old.spec.physical_identity or ""
         self._resolved = self._data.resolve_device(device.entry)
         self._was_enforced = any(
@@ -228,7 +233,8 @@ class ChassisReplacement:
 
     def _find_old_key(self) -> str:
         stored = self._stored.get(self._old_login, {})
-        (host, port), text = self._old_address, stored.get("known_hosts", b"").decode(errors="replace")
+        host, port = self._old_address
+        text = stored.get("known_hosts", b"").decode(errors="replace")
         return next((key.fingerprint for key in find_pinned_keys(text, host=host, port=port, required=False)), "")
 
     def _is_done(self, needed: Sequence[KeptSecret]) -> bool:
@@ -287,7 +293,8 @@ class ChassisReplacement:
 
         The worker would be locked out, and the write would be rolled back.
         """
-        login, stored = self._endpoint.login, self._stored.get(self._old_login, {})
+        login = self._endpoint.login
+        stored = self._stored.get(self._old_login, {})
         is_other = login.password and stored.get("password", b"") not in (b"", login.password.encode())
         if self._is_written and is_other and sets_password(self._resolved, login.username):
             message = f"the data sets the password of {login.username}, and the new switch has another one"
@@ -295,7 +302,8 @@ class ChassisReplacement:
             raise Refused(f"{message}; nothing was changed", code=ErrorCode.USAGE, subject=self._name, hint=hint)
 
     def _compare_chassis(self) -> list[str]:
-        facts, (host, port) = self._facts, self._old_address
+        facts = self._facts
+        host, port = self._old_address
         old_model = self._old.metadata.annotations.get(ANNOTATION_MODEL, "")
         rows = (
             ("address", f"{host} port {port}", f"{self._endpoint.address} port {self._endpoint.port}"),
@@ -401,7 +409,9 @@ class ChassisReplacement:
 
         Returns that Secret, which is not stored yet.
         """
-        change, inventory, endpoint = self._change, self._inventory, self._endpoint
+        change = self._change
+        inventory = self._inventory
+        endpoint = self._endpoint
         taken = {*self._live.secret_users, *self._live.secrets}
         login = choose_login_name(self._name, taken)
         if not self._has_same_serial:

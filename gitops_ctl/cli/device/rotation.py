@@ -70,7 +70,10 @@ class LoginRotation:
     def __init__(
         self, checkout: Checkout, store: LoginStore, selected: Sequence[StoredLogin], options: RotationOptions
     ) -> None:
-        self._checkout, self._store, self._options, self._new = checkout, store, options, options.new
+        self._checkout = checkout
+        self._store = store
+        self._options = options
+        self._new = options.new
         self._selected = {item.device: item for item in selected}
         self._configs: dict[str, RotationConfigSummary] = {}
         self._plan = RotationPlan()
@@ -146,7 +149,8 @@ class LoginRotation:
                 await self._replace_login(client, item, item.login.next.username, item.login.next.password)
 
     def _may_get_next(self, stored: StoredLogin) -> bool:
-        config, earlier = self._configs.get(stored.device), stored.login.next
+        config = self._configs.get(stored.device)
+        earlier = stored.login.next
         secret = self._store.secrets.get(config.secret) if config else None
         if not (config and secret and earlier and config.may_be_written):
             return False
@@ -176,7 +180,8 @@ class LoginRotation:
 
         Returns False if the commit still needs a push or a colleague's approval, and True otherwise.
         """
-        plan, configs = self._plan, self._configs
+        plan = self._plan
+        configs = self._configs
         tree = open_work_tree(self._checkout.path)
         edits = plan.files | plan_opt_ins(tree, self._options.unconfirmed)
         enforced = [configs[name].name for name in plan.written if configs[name].drift_policy != "revert"]
@@ -190,9 +195,12 @@ class LoginRotation:
 
         Returns False if the commit still needs a push or a colleague's approval, and True otherwise.
         """
-        names, files, edits = self._list_devices(LoginResult.NEEDS_CONSENT), self._read_resolved_files(), {}
+        names = self._list_devices(LoginResult.NEEDS_CONSENT)
+        files = self._read_resolved_files()
+        edits = {}
         for name in names:
-            document, plan = files[name], self._configs[name].status.plan
+            document = files[name]
+            plan = self._configs[name].status.plan
             assert plan is not None
             change = build_annotation_edits(document, name=ANNOTATION_ALLOW_MANAGEMENT_CHANGE, value=plan.digest)
             edits[document.file.as_posix()] = splice(document.text, change)
@@ -202,7 +210,8 @@ class LoginRotation:
     def _commit(
         self, message: str, edits: Mapping[str, bytes], enforced: Sequence[str], *, waiting: Collection[str]
     ) -> bool:
-        checkout, request = self._checkout, replace(self._options.commit, message=message)
+        checkout = self._checkout
+        request = replace(self._options.commit, message=message)
         signed = commit_change(checkout, request, edits=edits, enforced=enforced or None)
         if signed and signed != checkout.commit("HEAD"):
             detail = "a colleague has to approve the change"
@@ -223,12 +232,14 @@ class LoginRotation:
         That is when no device is still being planned, and either one needs a consent or none is being written. It also
         returns if no device has made progress within the timeout.
         """
-        clock, consents = client.clock, self._read_consents()
+        clock = client.clock
+        consents = self._read_consents()
         progress_s = clock.boot_s()
         while clock.boot_s() - progress_s <= self._options.timeout_s:
             await self._read_configs(client)
             for name in self._plan.written:
-                before, state = self._states.get(name), self._judge_device(name, consents.get(name, ""))
+                before = self._states.get(name)
+                state = self._judge_device(name, consents.get(name, ""))
                 self._states[name] = state
                 if before is None or before.result != state.result:
                     progress_s = clock.boot_s()
@@ -242,7 +253,8 @@ class LoginRotation:
             await clock.sleep(_POLL_S + _POLL_PER_DEVICE_S * len(self._configs))
 
     def _judge_device(self, name: str, consented: str) -> LoginState:
-        config, stored = self._configs[name], self._selected[name]
+        config = self._configs[name]
+        stored = self._selected[name]
         user = self._new.apply_to(stored).username
         state = judge_write(
             config,

@@ -61,7 +61,8 @@ def _adopt_change(
     now = SystemClock().wall()
     start = parse_time(since, now) if since else None
     with open_history(**source, refresh=not when) as history:
-        name, by_hand = history.device.name, (entry for entry in history.entries if entry.is_outside_change)
+        name = history.device.name
+        by_hand = (entry for entry in history.entries if entry.is_outside_change)
         last = history.select(when, now=now) if when else next(by_hand, None)
         if last is None or history.find_previous(last) is None:
             message = "the first entry is no change" if last else f"the history of {name} has no change by hand"

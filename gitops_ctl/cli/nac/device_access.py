@@ -53,7 +53,8 @@ def build_direct_endpoint(device: str, access: DirectAccess) -> SshEndpoint:
         raise click.UsageError("--address needs --username")
     if access.jump_private_key and access.jump_host is None:
         raise click.UsageError("--jump-private-key needs --jump-host")
-    file, port = access.known_hosts or Path.home() / ".ssh/known_hosts", access.port or NETCONF_PORT
+    file = access.known_hosts or Path.home() / ".ssh/known_hosts"
+    port = access.port or NETCONF_PORT
     data = _read_known_hosts(file, access.address, port, "`show ip ssh` on the device's console")
     jump_host = None
     if access.jump_host is not None:
@@ -121,7 +122,8 @@ async def fetch_endpoint(device: str, target: ClusterTarget) -> SshEndpoint:
             if obj is None:
                 hint = "`kubectl get ciscodevices -A` lists the devices; without one, give --address"
                 raise NotFound(f"there is no CiscoDevice {name} in {target.namespace}", subject=subject, hint=hint)
-            spec, reader = get_object(obj, "spec"), SecretReader(client, namespace=target.namespace)
+            spec = get_object(obj, "spec")
+            reader = SecretReader(client, namespace=target.namespace)
             data = await _fetch_secret(reader, get_str(spec, "credentialSecretRef", "name"), subject)
             jump_data = await _fetch_secret(reader, get_jump_secret(spec), subject) if get_jump_secret(spec) else {}
     return parse_device_endpoint(spec, data, jump_data, name=name)

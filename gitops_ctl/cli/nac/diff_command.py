@@ -48,7 +48,10 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
     that turns on enforcing, the cluster is asked what differs on the device.
     Exit code 0: no difference; 2: differences, or stale resolved files; 1: something could not be compared.
     """
-    target, directory, old, new = options["target"], options["directory"], options["old"], options["new"]
+    target = options["target"]
+    directory = options["directory"]
+    old = options["old"]
+    new = options["new"]
     if observed and (old or new):
         raise click.UsageError("--observed cannot be combined with --from and --to")
     if observed:

@@ -52,7 +52,8 @@ def command(path: Path, pointer: str, device: str, output: str | None) -> None:
 
 
 def _find_node(device: ResolvedDevice, pointer: str) -> tuple[str, Node]:
-    node, current_pointer = device.tree, ""
+    node = device.tree
+    current_pointer = ""
     # /vlan/vlans/0 is the standard form; vlan.vlans[id=10] is how a diff names it.
     is_pointer = "/" in pointer.partition("[")[0]
     steps = parse_pointer("/" + pointer.strip("/")) if is_pointer else [a or b for a, b in _KEY_STEP.findall(pointer)]
@@ -62,7 +63,8 @@ def _find_node(device: ResolvedDevice, pointer: str) -> tuple[str, Node]:
         if child is None or child.value is None:
             message = f"the configuration of {device.name} has no {current_pointer}{format_pointer([written])}"
             raise NotFound(message, hint=_suggest_step(node, written))
-        node, current_pointer = child, current_pointer + format_pointer([step])
+        node = child
+        current_pointer = current_pointer + format_pointer([step])
     return current_pointer, node
 
 

@@ -41,7 +41,8 @@ def command(show: str | None, start: str | None, end: str | None, output: Output
                 **_name_device(history),
                 "entries": [format_entry_json(entry) for entry in history.entries],
             }
-            table, ids = Table(("ID", "READ AT", "CAUSE"), rows), tuple(row[0] for row in rows)
+            table = Table(("ID", "READ AT", "CAUSE"), rows)
+            ids = tuple(row[0] for row in rows)
             write_result(CommandResult("NacHistory", data, table, ids), form=output)
 
 

@@ -145,7 +145,8 @@ def open_history(  # noqa: PLR0913 - one for each option
         NotFound: there is no history, or none of this device.
         Refused: USAGE, the fetch failed, or several namespaces have the device.
     """
-    name, recorded = build_object_name(device), read_checkout_cluster(directory)
+    name = build_object_name(device)
+    recorded = read_checkout_cluster(directory)
     target = ClusterTarget(kubeconfig, context, validate_namespace(namespace))
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
         repositories, has_gap = (
@@ -163,7 +164,8 @@ def open_history(  # noqa: PLR0913 - one for each option
         if len(spaces) > 1:
             message = f"the namespaces {format_list(spaces)} have a device {device}"
             raise Refused(message, code=ErrorCode.USAGE, hint="choose one with --namespace")
-        repository, key = found[spaces[0]], NamespacedName(spaces[0], name)
+        repository = found[spaces[0]]
+        key = NamespacedName(spaces[0], name)
         yield DeviceHistory(repository, key, repository.list_entries(key), has_gap)
 
 

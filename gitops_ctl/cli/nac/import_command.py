@@ -78,7 +78,8 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     read = _read_source(device, source)
     profile = override_profile(read.profile, release, source["platform"])
     imported, coverage = convert_read(read, profile, _find_origins(device, source), env_secrets=source["env_secrets"])
-    text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
+    text = format_raw_data(device, imported, profile)
+    keys = name_secret_keys(device, imported)
     if file is not None:
         if file.exists():
             require_no_deletion(file, build_object_name(device), read, profile, imported)
@@ -138,7 +139,8 @@ def _find_origins(device: str, source: dict[str, Any]) -> SecretOrigins:
 
     The checkout is always asked, and the cluster too if the device is read through it.
     """
-    name, target = build_object_name(device), source["target"]
+    name = build_object_name(device)
+    target = source["target"]
     origins = SecretOrigins()
     if not (source["from_xml"] or source["address"]):
         origins = run_async(_fetch_origins(name, target))

@@ -28,10 +28,12 @@ def locate_value(obj: JsonObject, pointer: str, directory: Path) -> str:
     If the object was generated from Network as Code data that still matches it, the place is in that data. Otherwise it
     is in the object's own file. Returns "" if no document in the checkout has this name and inline configuration.
     """
-    root, name = find_repository_root(directory), get_str(obj, "metadata", "name")
+    root = find_repository_root(directory)
+    name = get_str(obj, "metadata", "name")
     if not is_root(root):
         return ""
-    inline, documents = get_object(obj, "spec", "source", "inline"), _load_documents(root)
+    inline = get_object(obj, "spec", "source", "inline")
+    documents = _load_documents(root)
     for document in (*documents.documents, *documents.duplicates):
         is_same = document.id.kind in DRIVER_BY_CONFIG_KIND and document.id.name == name
         if not is_same or get_object(document.tree, "spec", "source", "inline") != inline:

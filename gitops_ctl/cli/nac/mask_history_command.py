@@ -74,7 +74,8 @@ def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, *
 
     A device with a damaged history is left out, and the exit code is then 1.
     """
-    target, directory = options["target"], options["directory"]
+    target = options["target"]
+    directory = options["directory"]
     values = [line.strip() for line in values_file or ()]
     wanted = NamespacedName(target.namespace or "*", build_object_name(device) if device else "")
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
@@ -137,7 +138,8 @@ def _plan_rewrites(
         for device in repository.list_devices()
         if wanted.namespace in ("*", device.namespace) and wanted.name in ("", device.name)
     ]
-    places, rewrites = _load_applied_places(repository, devices, directory), []
+    places = _load_applied_places(repository, devices, directory)
+    rewrites = []
     for namespace in sorted({device.namespace for device in devices}):
         key, origins = run_async(_fetch_secrets(target, namespace, wanted.name))
         for device in (device for device in devices if device.namespace == namespace):

@@ -158,7 +158,9 @@ def _detect_product(path: Path, options: Mapping[str, object]) -> str:
 
 
 def _resolve_devices(request: _ResolveRequest) -> None:
-    path, output, directory = request.path, request.output, request.directory
+    path = request.path
+    output = request.output
+    directory = request.directory
     project = load_project(path, validate=request.device is None)
     if request.device is not None:
         configuration = sort_keys(select_device(project, request.device).configuration)

@@ -122,7 +122,8 @@ def _describe_server(
     If the repository has a CiscoDevice for it, that decides whether the jump host is used. Raises Refused if the device
     needs a jump host that was not given.
     """
-    spec, host = device.spec, device.listed.host
+    spec = device.spec
+    host = device.listed.host
     if device.declared:
         wanted = spec.jump_host.address if spec.jump_host else ""
         if wanted and (jump_host is None or jump_host.address != wanted):
@@ -187,7 +188,8 @@ def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]]
     """
     unknown = [(server, key, pinned) for server, key, pinned in servers if key not in pinned.keys]
     if changed := [(server, key, pinned) for server, key, pinned in unknown if pinned.keys and pinned.is_binding]:
-        (server, key, pinned), others = changed[0], [server.name for server, _, _ in changed[1:]]
+        server, key, pinned = changed[0]
+        others = [other.name for other, _, _ in changed[1:]]
         is_managed = pinned.source == STORED_LOGIN and server.name != JUMP_HOST
         replaced = f"if the switch was replaced or erased, run `gitops-ctl device replace {server.name}`. Otherwise "
         raise BlockedError(
@@ -248,6 +250,7 @@ def _read_password_file(name: str) -> str:
     except UnicodeDecodeError:
         password = ""
     if not password or "\n" in password:
-        message, hint = "the password file does not hold one line of text", "save the password alone, as UTF-8"
+        message = "the password file does not hold one line of text"
+        hint = "save the password alone, as UTF-8"
         raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
     return password

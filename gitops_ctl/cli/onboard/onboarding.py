@@ -87,7 +87,8 @@ class Onboarding:
     """
 
     def __init__(self, repository: DraftRepository, request: OnboardRequest) -> None:
-        self._repository, self._request = repository, request
+        self._repository = repository
+        self._request = request
         self._system = choose_system(repository.checkout, kubeconfig=request.kubeconfig, context=request.context)
         running = self._system.get_running_state()
         fallback = (running.devices if running else "") or DEFAULT_NAMESPACE
@@ -106,7 +107,8 @@ class Onboarding:
         self.devices = self._list_devices()
 
     def _build_tenant(self) -> Tenant:
-        layout, request = self.layout, self._request
+        layout = self.layout
+        request = self._request
         is_here = self._system.local is not None and not request.url
         url = self._repository.checkout.as_uri() if is_here else request.url
         if request.url:
@@ -117,7 +119,8 @@ class Onboarding:
         return replace(tenant, interval=_LOCAL_INTERVAL) if is_here else tenant
 
     def _list_devices(self) -> list[OnboardedDevice]:
-        repository, lists = self._repository, self._request.lists
+        repository = self._repository
+        lists = self._request.lists
         contents = repository.contents
         if not lists and contents.roots:
             # A CiscoDevice is more exact than the host in the data, which may be a RESTCONF URL.
@@ -231,7 +234,8 @@ class Onboarding:
         return self._repository.list_changes()
 
     def _plan_secrets(self, devices: Sequence[OnboardedDevice]) -> list[JsonObject]:
-        namespace, live = self.layout.namespace, self._live.secrets
+        namespace = self.layout.namespace
+        live = self._live.secrets
         configs = self._repository.list_secret_users(self.layout.configs)
         values = plan_value_secrets(configs, live, os.environ, namespace=namespace)
         return [*plan_login_secrets(devices, live, namespace=namespace), *values]
@@ -249,7 +253,8 @@ class Onboarding:
             echo(f"note: {schemas.note}", err=True)
 
     def _describe_steps(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> Iterator[str]:
-        repository, live = self._repository, self._live
+        repository = self._repository
+        live = self._live
         where = "the local system" if self._system.local else f"the cluster {live.host}"
         yield from self._commits.describe()
         if files:

@@ -49,7 +49,9 @@ def write_report(devices: Sequence[OnboardedDevice], *, commit: str, namespace: 
 
 
 def _build_entry(device: OnboardedDevice) -> JsonObject:
-    facts, comparison, error = device.facts, device.comparison, device.error
+    facts = device.facts
+    comparison = device.comparison
+    error = device.error
     coverage = facts.coverage if facts and device.is_imported else None
     return {
         "name": device.name,
@@ -69,7 +71,8 @@ def _build_entry(device: OnboardedDevice) -> JsonObject:
 
 
 def _build_row(device: OnboardedDevice) -> tuple[str, ...]:
-    facts, missing = device.facts, "; ".join(list_missing_commands(device)) or "-"
+    facts = device.facts
+    missing = "; ".join(list_missing_commands(device)) or "-"
     if facts is None:
         assert device.error is not None
         return device.name, "-", "-", "-", "-", _FAILURES.get(device.error.code, ("not read",))[0], missing

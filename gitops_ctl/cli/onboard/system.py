@@ -127,7 +127,8 @@ def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout
     An external cluster is also refused if its gitops-ctl runs no device workers for the namespace, or if it lacks
     gitops-ctl and there is no `image` to install.
     """
-    source, sync = live.existing.source, live.existing.sync
+    source = live.existing.source
+    sync = live.existing.sync
     followed = view_as(GitSource, source).spec
     if source and (followed.url, followed.ref.branch or "") != (tenant.url, tenant.branch):
         hint = _suggest_for_other_source(system, followed.url, tenant.url)
@@ -135,7 +136,8 @@ def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout
         raise Refused(message, code=ErrorCode.USAGE, subject=f"GitSource/{tenant.namespace}/{tenant.source}", hint=hint)
     path = view_as(Sync, sync).spec.path
     if sync and (not is_within(layout.configs, path) or (path != layout.path and not layout.has_sync)):
-        subject, hint = f"Sync/{tenant.namespace}/{tenant.sync}", f"pass --path {path or '.'}"
+        subject = f"Sync/{tenant.namespace}/{tenant.sync}"
+        hint = f"pass --path {path or '.'}"
         raise Refused(
             f"the system applies the directory {path or '.'}", code=ErrorCode.USAGE, subject=subject, hint=hint
         )

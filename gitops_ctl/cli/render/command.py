@@ -100,7 +100,8 @@ def _select_sync(syncs: list[DeclaredSync], name: str) -> Sync:
 def _print_pins(renderer: CheckoutRenderer, sync: Sync, *, revision: str) -> int:
     settings = sync.spec.render
     assert settings is not None
-    helm, pins = settings.helm, dict[str, object]()
+    helm = settings.helm
+    pins = dict[str, object]()
     if settings.remote is not None and (remote := renderer.pin_directory(settings.remote)) != settings.remote:
         pins["remote"] = remote.to_dict(minimal=True)
         spec = sync.spec.model_copy(update={"render": settings.model_copy(update={"remote": remote})})

@@ -80,7 +80,8 @@ def plan_approval(
     Args:
         accepted: a commit of the main branch that is known to be good. The later ones are verified.
     """
-    checkout, tip = branches.checkout, branches.find_tip()
+    checkout = branches.checkout
+    tip = branches.find_tip()
     again = f"its author runs `gitops-ctl review propose --again {proposal.argument}`"
     index = checkout.repository.merge_commits(tip, proposal.head, flags=MergeFlag(0))
     if index.conflicts is not None:
@@ -139,7 +140,9 @@ def _require_resolved(checkout: Checkout, commit: str, *, hint: str) -> list[Dir
 def show_proposal(branches: ReviewBranches, planned: PlannedApproval, target: ClusterTarget) -> None:
     """Print a proposal: its commits with their verified signers, the changed lines, and each device's diff."""
     checkout = branches.checkout
-    store, request, draft = checkout.store, planned.request, planned.draft
+    store = checkout.store
+    request = planned.request
+    draft = planned.draft
     echo(f"{planned.proposal.branch} at {planned.proposal.head[:12]}")
     cache = checkout.build_verdict_cache()
     view = follow_recoveries(store, root=request.root.commit, accepted=draft.commit, cache=cache.recoveries)
@@ -192,7 +195,8 @@ def require_approver(checkout: Checkout, planned: PlannedApproval) -> None:
     presence is checked.
     """
     require_signing_key(checkout)
-    request, merge = planned.request, planned.draft.commit
+    request = planned.request
+    merge = planned.draft.commit
     signer = find_local_signer(checkout, checkout.load_policy(planned.draft.parent, request.policy_path))
     if signer is not None:
         _verify(checkout, planned, merge, drafts={merge: signer})
@@ -205,7 +209,8 @@ def sign_approval(branches: ReviewBranches, planned: PlannedApproval, *, is_conf
     It asks first, unless `is_confirmed`. The merge is pushed if there is a remote, and the proposal's branch is
     deleted.
     """
-    checkout, proposal = branches.checkout, planned.proposal
+    checkout = branches.checkout
+    proposal = planned.proposal
     if not is_confirmed:
         # The whole ID, since an author can make two commits whose IDs start alike.
         hint = f"review the change above, then run `gitops-ctl review approve {proposal.head} --yes`"

@@ -131,7 +131,8 @@ def on(context: _ReviewContext, *, colleague: str, keys: Sequence[str], account:
         raise click.UsageError("--key needs the name of the colleague, as in `review on NAME --key FILE`")
     if account and not colleague:
         raise click.UsageError("--forge-account needs the name of the colleague")
-    checkout, path = context.checkout, context.policy_path
+    checkout = context.checkout
+    path = context.policy_path
     before = editing.read_working_policy(checkout, path)
     text = _add_colleague(context, before, colleague, keys) if colleague else before
     if account:
@@ -198,7 +199,8 @@ def propose(context: _ReviewContext, *, name: str, again: bool, yes: bool) -> No
 
     For edits that are not committed yet, use `gitops-ctl commit`, which proposes them itself.
     """
-    checkout, branches = context.checkout, context.branches
+    checkout = context.checkout
+    branches = context.branches
     if again:
         _propose_again(context, context.find_proposal(name), yes=yes)
         return
@@ -219,7 +221,8 @@ def propose(context: _ReviewContext, *, name: str, again: bool, yes: bool) -> No
 
 def _propose_again(context: _ReviewContext, old: ProposedChange, *, yes: bool) -> None:
     """Propose the edits of an old proposal as one commit on the newest main branch, and then delete the old one."""
-    store, branches = context.checkout.store, context.branches
+    store = context.checkout.store
+    branches = context.branches
     require_review(context.policy)
     branches.update_main()
     tip = branches.find_tip()
@@ -249,7 +252,8 @@ def list_proposals(context: _ReviewContext, *, output: OutputFormat) -> None:
     rows = tuple(
         (str(item["name"]), str(item["commit"])[:12], str(item["time"]), str(item["subject"])) for item in items
     )
-    table, names = Table(("NAME", "COMMIT", "TIME", "SUBJECT"), rows), tuple(row[0] for row in rows)
+    table = Table(("NAME", "COMMIT", "TIME", "SUBJECT"), rows)
+    names = tuple(row[0] for row in rows)
     write_result(CommandResult("ReviewList", {"items": items}, table, names), form=output)
 
 
@@ -258,7 +262,8 @@ def list_proposals(context: _ReviewContext, *, output: OutputFormat) -> None:
 @_pass_context
 def show(context: _ReviewContext, *, name: str) -> None:
     """Check a proposal, and show what it changes on each device. NAME can also be its commit."""
-    branches, proposal = context.branches, context.find_proposal(name)
+    branches = context.branches
+    proposal = context.find_proposal(name)
     with plan_approval(branches, proposal, policy_path=context.policy_path, accepted=context.accepted) as planned:
         show_proposal(branches, planned, context.target)
         command = f"gitops-ctl review approve {proposal.head}"
@@ -280,9 +285,11 @@ def approve(context: _ReviewContext, *, name: str, key: Path | None, yes: bool) 
     The approval is a merge into the followed branch, which is pushed if there is a remote. NAME can also be the commit
     of the proposal; use its whole ID with --yes, so that a later change of the branch is not approved unseen.
     """
-    checkout, branches = context.checkout, context.branches
+    checkout = context.checkout
+    branches = context.branches
     branches.require_known_main()
-    proposal, policy = context.find_proposal(name), context.policy
+    proposal = context.find_proposal(name)
+    policy = context.policy
     with (
         sign_with(checkout, key, policy),
         plan_approval(branches, proposal, policy_path=context.policy_path, accepted=context.accepted) as planned,

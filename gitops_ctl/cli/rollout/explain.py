@@ -67,7 +67,8 @@ def _write(
 
 
 def _format_headline(inputs: ExplainInputs, first: UnmetCondition | None) -> tuple[str, ...]:
-    meta, phase = get_object(inputs.rollout, "metadata"), get_str(inputs.rollout, "status", "phase")
+    meta = get_object(inputs.rollout, "metadata")
+    phase = get_str(inputs.rollout, "status", "phase")
     name = "/".join(part for part in (get_str(meta, "namespace"), get_str(meta, "name")) if part)
     if first is None:
         return (f"{name} has finished: {phase}.",)

@@ -109,7 +109,8 @@ def _shorten(text: str) -> str:
 
 def _summarize(checks: Iterable[HashCheck]) -> str:
     states = [check.state for check in checks]
-    same, wrong = states.count(HashVerdict.SAME), states.count(HashVerdict.DIFFERS)
+    same = states.count(HashVerdict.SAME)
+    wrong = states.count(HashVerdict.DIFFERS)
     unknown = states.count(HashVerdict.UNKNOWN)
     summary = f"{same} of {same + wrong} published values match"
     return f"{summary}; {unknown} cannot be recomputed." if unknown else f"{summary}."

@@ -43,7 +43,8 @@ def format_summary(forecast: Forecast) -> str:
         return "\nNothing would change."
     preview = forecast.preview
     drained = [change.queue for change in preview.drained]
-    failing, moved = sum(source.fails for source in forecast.sources), len(_label_moves(forecast))
+    failing = sum(source.fails for source in forecast.sources)
+    moved = len(_label_moves(forecast))
     parts = (
         *([f"{pluralize(failing, 'source')} would not be Ready"] if failing else []),
         *([f"{pluralize(moved, 'Node')} would be relabelled"] if moved else []),
@@ -163,7 +164,8 @@ def _queue_text(queue: QueueChange) -> str:
 
 
 def _format_quotas(before: Mapping[str, object], after: Mapping[str, object]) -> str:
-    added, removed = len(after.keys() - before.keys()), len(before.keys() - after.keys())
+    added = len(after.keys() - before.keys())
+    removed = len(before.keys() - after.keys())
     same = "" if added or removed or before == after else "quotas change"
     return same or f"{len(before)} -> {len(after)} flavors"
 

@@ -117,7 +117,8 @@ class CommitPlan:
             raise
 
     def _commit(self, files: dict[str, bytes], message: str, target: ClusterTarget) -> None:
-        checkout, policy = self._repository.checkout, self._extend_rules()
+        checkout = self._repository.checkout
+        policy = self._extend_rules()
         if not policy:
             person = configure_signing(checkout, key=self._key)
             people = [(person, entry) for entry in read_keys(person)]

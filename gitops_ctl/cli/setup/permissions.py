@@ -35,7 +35,8 @@ def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources
     warning names what is left out. It may render charts, so do not call it in an event loop.
     """
     sets: list[tuple[DocumentSet, str]] = []
-    pending, seen = [first], set[str]()
+    pending = [first]
+    seen = set[str]()
     with ObjectStore.open(directory) as store:
         load = partial(_load_documents, store, tree, DocumentCache())
         while pending and len(sets) < _MAX_SYNCS:
@@ -55,7 +56,8 @@ def _shares_account(sync: Sync, first: Sync, *, namespace: str) -> bool:
     `namespace` is used if `sync` names none. Another account or source gets a warning. Nothing is granted to another
     account, because the authors of a Sync choose it.
     """
-    spec, own = sync.spec, (first.metadata.namespace, first.spec.service_account_name, first.spec.source_ref)
+    spec = sync.spec
+    own = (first.metadata.namespace, first.spec.service_account_name, first.spec.source_ref)
     if spec.kube_config_secret_ref is not None:
         return False
     if (sync.metadata.namespace or namespace, spec.service_account_name, spec.source_ref) == own:

@@ -69,7 +69,8 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
     @directory_option
     @wraps(edit)
     def run(*, policy_path: str, directory: Path, **options: Any) -> int:
-        root, policy_path = find_checkout_root(directory), normalize_repository_path(policy_path)
+        root = find_checkout_root(directory)
+        policy_path = normalize_repository_path(policy_path)
         file = root / policy_path
         if not file.exists():
             hint = "create one with `gitops-ctl trust init`"
@@ -80,7 +81,8 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
         if changed == text:
             echo("nothing to do: the policy already has this")
             return EXIT_UNCHANGED
-        after, now = load_policy(changed, path=policy_path), SystemClock().wall()
+        after = load_policy(changed, path=policy_path)
+        now = SystemClock().wall()
         if (lockout := find_lockout(after, now=now)) and not find_lockout(before, now=now):
             raise Refused(f"the policy could never be changed again: {lockout}", code=ErrorCode.USAGE, hint=HINT)
         replace_file(file, changed, before=text)

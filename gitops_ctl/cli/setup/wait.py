@@ -41,12 +41,14 @@ async def wait_until_ready(client: KubeClient, tenant: Tenant, *, deadline_s: fl
     Raises:
         BlockedError: one of them stays stalled, or the time is up. The status is printed first.
     """
-    clock, end_s = client.clock, deadline_s
+    clock = client.clock
+    end_s = deadline_s
     echo(f"waiting for Sync {tenant.namespace}/{tenant.sync} to become Ready", "", err=True)
     while True:
         source = await client.get(GIT_SOURCE.path(tenant.namespace, tenant.source))
         sync = await client.get(SYNC.path(tenant.namespace, tenant.sync))
-        accepted, applied = view_as(GitSource, source).status.accepted, view_as(Sync, sync).status.last_applied_revision
+        accepted = view_as(GitSource, source).status.accepted
+        applied = view_as(Sync, sync).status.last_applied_revision
         is_applied = (applied or "") == (accepted.revision if accepted else "")
         is_ready = is_applied and revision in ("", applied) and _is_ready(source) and _is_ready(sync)
         end_s = min(end_s, clock.boot_s() + _SETTLE_S) if _is_stalled(source) or _is_stalled(sync) else deadline_s

@@ -64,7 +64,8 @@ class AuthorizationReader:
             return ClusterAuthorization(unavailable_reason=declared.message)
         if hold := SyncHolds.from_sync(declared.sync).find(NamespacedName.from_object(obj), self._clock.wall()):
             return ClusterAuthorization(unavailable_reason=hold.message)
-        live, held = parse_cluster(obj), get_hold_message(declared.sync, obj)
+        live = parse_cluster(obj)
+        held = get_hold_message(declared.sync, obj)
         default_namespace = get_str(declared.sync, "spec", "targetNamespace")
         patches = [
             patch
@@ -127,7 +128,8 @@ def _split_maintenance(
 
     Both mappings are by kind. A request is authorized if all its parts were introduced with the verb `install`.
     """
-    signed, void_reasons = {}, {}
+    signed = {}
+    void_reasons = {}
     for kind, request in add_config_patches(declared.maintenance, (patch.tree for patch in patches)).items():
         results = [_find_origin(document, request, revision=revision)] if kind in declared.maintenance else []
         if kind == ConfigRollout.kind:
@@ -174,7 +176,8 @@ def _find_patch_origin(
 
 def _hash_authorized_helm(document: Document, *, revision: AcceptedRevision) -> str:
     """Return the hash of `spec.cni.helm` if it was introduced with the verb `install`, or an empty string."""
-    helm, introduced = parse_helm_spec(document.tree), revision.provenance.get(document.place, CILIUM_HELM)
+    helm = parse_helm_spec(document.tree)
+    introduced = revision.provenance.get(document.place, CILIUM_HELM)
     return helm.hash if helm is not None and introduced is not None and introduced.verb == "install" else ""
 
 

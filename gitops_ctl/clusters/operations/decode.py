@@ -59,7 +59,8 @@ _REASON_PREFIX: Final = re.compile(r"([A-Z][A-Za-z0-9]{1,62}): ")
 def parse_cluster(obj: JsonObject) -> Cluster:
     """Parse a TalosCluster."""
     cni = get_object(obj, "spec", "cni")
-    values, report = get_object(cni, "values"), get_object(obj, "status", "cni", "helm")
+    values = get_object(cni, "values")
+    report = get_object(obj, "status", "cni", "helm")
     helm = parse_helm_spec(obj)
     is_reported = helm is not None and get_str(report, "specHash") == helm.hash
     return Cluster(
@@ -117,7 +118,8 @@ def parse_machine(obj: JsonObject) -> Machine:
 
 def parse_operation(obj: JsonObject) -> ClusterOperation | None:
     """Parse a TalosOperation. Return None if its kind or target is unknown, or it lacks the request of its kind."""
-    kind, target = get_str(obj, "spec", "kind"), parse_mode(get_str(obj, "spec", "target"))
+    kind = get_str(obj, "spec", "kind")
+    target = parse_mode(get_str(obj, "spec", "target"))
     maintenance = parse_requests(obj).get(kind)
     if (kind != KIND and maintenance is None) or target is None:
         return None
@@ -170,7 +172,8 @@ def parse_mode(text: str) -> Mode | None:
 
 
 def _parse_request(obj: JsonObject) -> WorkerRequest | None:
-    action, mode = _parse_enum(Action, get_str(obj, "action")), parse_mode(get_str(obj, "mode"))
+    action = _parse_enum(Action, get_str(obj, "action"))
+    mode = parse_mode(get_str(obj, "mode"))
     if action is None or mode is None:
         return None
     return WorkerRequest(
@@ -187,14 +190,16 @@ def _parse_receipt(obj: JsonObject) -> Receipt | None:
     result = _parse_enum(RequestResult, get_str(obj, "result"))
     if result is None:
         return None
-    message, reason = get_str(obj, "message"), get_str(obj, "reason")
+    message = get_str(obj, "message")
+    reason = get_str(obj, "reason")
     if not reason and result is RequestResult.REFUSED and (prefix := _REASON_PREFIX.match(message)):
         reason = prefix[1]
     return Receipt(get_str(obj, "id"), result, get_str(obj, "at"), message, get_str(obj, "hashApplied"), reason)
 
 
 def _parse_timer(obj: JsonObject) -> Timer | None:
-    started, deadline = get_time(obj, "startedAt"), get_time(obj, "deadline")
+    started = get_time(obj, "startedAt")
+    deadline = get_time(obj, "deadline")
     if started is None or deadline is None:
         return None
     return Timer(get_str(obj, "name"), started, deadline)

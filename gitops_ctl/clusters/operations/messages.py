@@ -120,7 +120,8 @@ def describe_both_dataplanes(observed: ClusterObservation, missing: Iterable[str
 
     It adds that Cilium still serves Services if Cilium is configured to replace kube-proxy.
     """
-    proxy, cilium = observed.proxy, observed.cilium
+    proxy = observed.proxy
+    cilium = observed.cilium
     parts = list(missing)
     if proxy is not None:
         parts.append(describe_roll_out("kube-proxy", proxy.roll_out, proxy.lagging))

@@ -92,7 +92,8 @@ def needs_cleanup(cluster: Cluster, operation: ClusterOperation, authorization: 
     The operation must have succeeded, the cluster must enable `consentCleanup`, and the same consent must still be in
     Git, in a file that can be edited.
     """
-    consumed, introduced = cluster.record.consumed, authorization.introduced
+    consumed = cluster.record.consumed
+    introduced = authorization.introduced
     return (
         cluster.cleanup
         and operation.state.phase is Phase.SUCCEEDED

@@ -234,9 +234,11 @@ class TalosClusterReconciler:
         except AlreadyExists:
             log.info("operation already exists", cluster=str(cluster.key))
         else:
-            reason, act = "SwitchRequested", f"consented to {cluster.mode}"
+            reason = "SwitchRequested"
+            act = f"consented to {cluster.mode}"
             if maintenance is not None:
-                reason, act = "MaintenanceRequested", f"changed spec.{maintenance.field}"
+                reason = "MaintenanceRequested"
+                act = f"changed spec.{maintenance.field}"
             self._deps.emit(created, "Normal", reason, f"{introduced.person} {act} in {introduced.commit[:12]}")
         self._created.setdefault(cluster.key, set()).add(operation_name(cluster, introduced, maintenance))
 

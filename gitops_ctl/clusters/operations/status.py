@@ -66,7 +66,8 @@ def build_operation_status(state: OperationState, *, obj: JsonObject, now: datet
 
 def build_conditions(state: OperationState) -> list[Condition]:
     """Return the conditions AwaitingCNIChange, VerifyingNewSide, Paused and Succeeded of a TalosOperation."""
-    phase, current = state.phase, state.status
+    phase = state.phase
+    current = state.status
     parts = [current.message, "" if state.note in current.message else state.note]
     text = "; ".join(part for part in parts if part)
 
@@ -146,7 +147,8 @@ def build_ready_condition(
     if drift is not None:
         return Condition("Ready", "False", drift.reason, drift.message)
     if running is not None:
-        request, is_paused = running.maintenance, running.state.phase is Phase.PAUSED
+        request = running.maintenance
+        is_paused = running.state.phase is Phase.PAUSED
         activity = f"migrating to {running.target}" if request is None else f"applying spec.{request.field}"
         message = f"TalosOperation {running.key.name} is {activity}"
         if is_paused:

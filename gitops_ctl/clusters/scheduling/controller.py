@@ -58,7 +58,8 @@ class SchedulingController(ManagedController):
         pace = pace or RetryIntervals(blocked_s=60.0)
         # Retry terminal errors too: the objects are generated, so a rejection ends only when an admission rule changes,
         # and no event signals that.
-        self._emit, self._intervals = emit, replace(pace, terminal_s=pace.blocked_s)
+        self._emit = emit
+        self._intervals = replace(pace, terminal_s=pace.blocked_s)
         self._clock = client.clock
         self._reported_problem: str | None = None
         self._informers = InformerManager(
@@ -74,7 +75,8 @@ class SchedulingController(ManagedController):
             require_leader=require,
             options=self.options,
         )
-        self._topologies, self._flavors = TopologyReconciler(deps), FlavorReconciler(deps)
+        self._topologies = TopologyReconciler(deps)
+        self._flavors = FlavorReconciler(deps)
         self._profiles = ProfileReconciler(deps, self._topologies)
         self._queues = QueueReconciler(deps)
         self._sources = TopologySourceReconciler(self._build_source_deps(client, emit, require))
@@ -112,7 +114,9 @@ class SchedulingController(ManagedController):
 
     def _build_optional(self, deps: SchedulingDependencies, timing: InformerTiming | None) -> Iterator[WiredController]:
         """Yield the controllers that options enable: the mirror of the devices' profile, and ModelDeployments."""
-        client, require_leader, intervals = deps.client, deps.require_leader, self._intervals
+        client = deps.client
+        require_leader = deps.require_leader
+        intervals = self._intervals
         if self.options.mirror_devices_profile:
             yield build_mirror_controller(
                 client, self.caches.nodes, require_leader=require_leader, intervals=intervals, timing=timing
@@ -147,7 +151,8 @@ class SchedulingController(ManagedController):
     # Availability of the caches.
 
     def _on_ready(self, gained: set[str]) -> None:
-        work, caches = self.work, self.caches
+        work = self.work
+        caches = self.caches
         flavors = (cluster_key(name) for name in self._flavors.managed_names())
         for needed, queue, keys in (
             ({"sources", "features"}, work.sources, caches.sources.cache),
@@ -161,7 +166,8 @@ class SchedulingController(ManagedController):
                     queue.add(key)
 
     def _report_availability(self) -> None:
-        kueue, nfd = self.caches.kueue, self.caches.nfd
+        kueue = self.caches.kueue
+        nfd = self.caches.nfd
         log.info("scheduling APIs discovered", kueue=kueue.state or "served", nfd=nfd.state or "served")
         if (kueue.problem and kueue.state) == self._reported_problem:
             return

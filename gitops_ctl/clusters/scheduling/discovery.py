@@ -53,7 +53,8 @@ class OptionalApi:
             return False
         plurals = {get_str(entry, "name") for entry in get_objects(served, "resources")}
         is_complete = {informer.resource.plural for informer in self.informers} <= plurals
-        self.state, self.problem = UNKNOWN if is_complete else NOT_INSTALLED, None
+        self.state = UNKNOWN if is_complete else NOT_INSTALLED
+        self.problem = None
         return is_complete
 
     def refresh_state(self) -> None:
@@ -70,7 +71,8 @@ class OptionalApi:
 
     async def _discover_other_versions(self) -> None:
         """Mark the group as not installed or, for a Kueue that is served only at other versions, as unsupported."""
-        self.state, self.problem = NOT_INSTALLED, None
+        self.state = NOT_INSTALLED
+        self.problem = None
         if self._group != KUEUE_GROUP:
             return
         try:

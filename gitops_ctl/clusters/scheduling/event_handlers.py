@@ -67,7 +67,8 @@ class EventHandlers:
 
     def register(self) -> None:
         """Register the handlers with the informers."""
-        caches, work = self._caches, self._work
+        caches = self._caches
+        work = self._work
         caches.nodes.add_handler(self.on_node, on_error=work.nodes.add)
         caches.sources.add_handler(self.on_source, on_error=work.sources.add)
         caches.features.add_handler(self.on_feature)

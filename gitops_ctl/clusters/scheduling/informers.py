@@ -53,7 +53,8 @@ class InformerManager:
 
     async def run(self) -> None:
         """Manage the informers until cancelled."""
-        was_ready, reported = self._ready_areas(), self._states()
+        was_ready = self._ready_areas()
+        reported = self._states()
         try:
             while True:
                 self._triggered.clear()

@@ -345,7 +345,8 @@ class TalosClient:
                     request, timeout=APPLY_TIMEOUT_S, metadata=self._metadata
                 )
             except grpc.aio.AioRpcError as error:
-                failure, known = self._tunnel.failure, secret_values(request.data)
+                failure = self._tunnel.failure
+                known = secret_values(request.data)
                 mapped = map_apply_error(error, subject=self._address, failure=failure, known=known)
                 if request.dry_run and isinstance(mapped, ApplyUnknown):
                     # A dry run changes nothing, whatever its outcome.

@@ -134,7 +134,8 @@ def list_changed_paths(active: bytes, desired: bytes) -> list[str]:
     """
     if active == desired:
         return []
-    before, after = _index_documents(active), _index_documents(desired)
+    before = _index_documents(active)
+    after = _index_documents(desired)
     paths = (
         path
         for label in sorted({*before, *after})
@@ -188,7 +189,8 @@ def redacted_diff(active: bytes, desired: bytes) -> str:
     Raises:
         ConfigRefused: one of the configurations cannot be parsed.
     """
-    before, after = parse_kube_proxy_settings(active), parse_kube_proxy_settings(desired)
+    before = parse_kube_proxy_settings(active)
+    after = parse_kube_proxy_settings(desired)
     lines = [
         f"kube-proxy {field_name}: {old or 'none'} -> {new or 'none'}"
         for field_name, old, new in (

@@ -61,7 +61,8 @@ def split_documents(text: bytes) -> tuple[ConfigDocument, ...]:
     starts = [match.start() for match in _MARKER.finditer(text)]
     cuts = sorted({0, *starts, len(text)})
     parts = [text[start:end] for start, end in pairwise(cuts)]
-    documents, line = [], 1
+    documents = []
+    line = 1
     for part in parts:
         documents.append(_parse_document(part, line=line))
         line += part.count(b"\n")

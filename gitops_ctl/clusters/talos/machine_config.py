@@ -121,7 +121,8 @@ def secret_values(text: bytes) -> tuple[str, ...]:
 
 
 def _parse_settings(documents: tuple[ConfigDocument, ...]) -> KubeProxySettings:
-    index, block = find_single_document(documents, DOCUMENT), _get_legacy_block(documents)
+    index = find_single_document(documents, DOCUMENT)
+    block = _get_legacy_block(documents)
     if index is not None:
         content = documents[index].content
         enabled = _get_flag(content, "enabled", default=True)
@@ -152,7 +153,8 @@ def _get_flag(content: JsonObject, name: str, *, default: bool) -> bool:
 
 
 def _edit_document_form(documents: tuple[ConfigDocument, ...], *, enabled: bool, image: str) -> bytes:
-    settings, block = _parse_settings(documents), _get_legacy_block(documents) or EMPTY
+    settings = _parse_settings(documents)
+    block = _get_legacy_block(documents) or EMPTY
     image = settings.image or get_str(block, "image") or image
     if enabled and not image:
         raise ProxyImageUnknown(_NO_IMAGE)
@@ -174,7 +176,8 @@ def _edit_document_form(documents: tuple[ConfigDocument, ...], *, enabled: bool,
 
 def _edit_legacy_form(documents: tuple[ConfigDocument, ...], *, enabled: bool) -> bytes:
     texts = [document.text for document in documents]
-    legacy, index = find_single_document(documents, LEGACY), find_single_document(documents, DOCUMENT)
+    legacy = find_single_document(documents, LEGACY)
+    index = find_single_document(documents, DOCUMENT)
     assert legacy is not None
     desired: dict[str, JsonValue] = {"disabled": not enabled}
     if index is not None:

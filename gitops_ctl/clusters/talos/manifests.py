@@ -34,7 +34,8 @@ def is_kube_proxy_object(obj: JsonObject) -> bool:
     A ConfigMap whose name is not exactly `kube-proxy` must also have the Talos labels or inventory annotation.
     """
     kind = get_str(obj, "apiVersion"), get_str(obj, "kind")
-    name, namespace = get_str(obj, "metadata", "name"), get_str(obj, "metadata", "namespace")
+    name = get_str(obj, "metadata", "name")
+    namespace = get_str(obj, "metadata", "namespace")
     if kind in _FIXED:
         return (name, namespace) == (_NAME, _FIXED[kind])
     if kind != ("v1", "ConfigMap") or namespace != NAMESPACE or not _CONFIG_NAME.fullmatch(name):

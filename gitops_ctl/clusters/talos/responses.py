@@ -46,7 +46,8 @@ def map_read_error(
 
     `failure` is why the connection ended, if it did. It tells a rejected certificate from an unreachable machine.
     """
-    code, details = error.code(), error.details() or ""
+    code = error.code()
+    details = error.details() or ""
     if code in _UNREACHABLE:
         if failure is not None and failure.kind == "tls":
             return TlsRefused(failure.message, subject=subject)
@@ -68,7 +69,8 @@ def map_apply_error(
         failure: why the connection ended, if it did.
         known: secret values of the configuration, to be redacted.
     """
-    code, details = error.code(), error.details() or ""
+    code = error.code()
+    details = error.details() or ""
     if code in _INVALID_REQUEST:
         # Before 1.14, a change that needs a reboot is rejected with a diff, which may contain secrets of the old
         # configuration.

@@ -50,7 +50,8 @@ def split_address(address: str) -> tuple[str, int]:
         host, _, rest = address[1:].partition("]")
         port = rest.removeprefix(":")
     elif address.count(":") > 1:
-        host, port = address, ""
+        host = address
+        port = ""
     else:
         host, _, port = address.partition(":")
     number = int(port) if port else DEFAULT_PORT

@@ -121,16 +121,20 @@ def diff_trees(
 def _compare(
     store: TreeReader, old_id: str | None, new_id: str | None, prefix: str, changes: list[PathChange], budget: _Budget
 ) -> None:
-    before, after = store.tree(old_id or EMPTY_TREE), store.tree(new_id or EMPTY_TREE)
+    before = store.tree(old_id or EMPTY_TREE)
+    after = store.tree(new_id or EMPTY_TREE)
     if len(before) == len(after):  # usually the same names, so drop equal pairs before building sets
         unequal = [both for both in zip(before, after, strict=True) if both[0] != both[1]]
-        before, after = tuple(item for item, _ in unequal), tuple(item for _, item in unequal)
-    removed, added = set(before).difference(after), set(after).difference(before)
+        before = tuple(item for item, _ in unequal)
+        after = tuple(item for _, item in unequal)
+    removed = set(before).difference(after)
+    added = set(after).difference(before)
     budget.enter(prefix, prefix.count("/"), len(removed) + len(added))
     old = {name: to_entry((mode, name, oid)) for mode, name, oid in removed}
     new = {name: to_entry((mode, name, oid)) for mode, name, oid in added}
     for name in old.keys() | new.keys():
-        left, right = old.get(name), new.get(name)
+        left = old.get(name)
+        right = new.get(name)
         path = prefix + to_name(name)
         left_tree = left.id if left is not None and left.mode == DIRECTORY else None
         right_tree = right.id if right is not None and right.mode == DIRECTORY else None

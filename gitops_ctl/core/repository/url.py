@@ -67,7 +67,9 @@ def parse_url(text: str, *, allow_file: bool = False) -> GitUrl:
     scheme = match["scheme"].lower() if match else ""
     if match is None or scheme not in _PORTS or (scheme == "file" and not allow_file):
         raise _url_error("only https://host/path and ssh://user@host/path are allowed")
-    user, host, path = match["user"] or "", match["host"].lower(), (match["path"] or "").rstrip("/")
+    user = match["user"] or ""
+    host = match["host"].lower()
+    path = (match["path"] or "").rstrip("/")
     _require_path(path)
     if scheme == "file":
         if user or host or match["port"]:

@@ -59,7 +59,8 @@ def run_commands(
         if not next(samples) % _SAMPLES_PER_DISK_CHECK:
             _check_disk(root, limits.disk_bytes)
 
-    launcher, arguments = Path(sys.executable), ("-I", "-m", __name__, str(limits.disk_bytes))
+    launcher = Path(sys.executable)
+    arguments = ("-I", "-m", __name__, str(limits.disk_bytes))
     return run_program(
         launcher, arguments, directory=root, environment={}, limits=limits, report_memory=report, has_children=True
     )
@@ -70,7 +71,8 @@ def _check_disk(root: Path, limit: int) -> None:
 
     A full volume would get the manager's Pod evicted. A directory that cannot be listed counts as too large.
     """
-    pending, used = [str(root)], 0
+    pending = [str(root)]
+    used = 0
     while pending:
         try:
             with suppress(FileNotFoundError, NotADirectoryError), os.scandir(pending.pop()) as entries:

@@ -16,11 +16,18 @@ from typing import Final, NamedTuple
 
 _LIBC: Final = ctypes.CDLL(None, use_errno=True)
 
-_SYS_LANDLOCK_CREATE_RULESET, _SYS_LANDLOCK_ADD_RULE, _SYS_LANDLOCK_RESTRICT_SELF = 444, 445, 446
+_SYS_LANDLOCK_CREATE_RULESET = 444
+_SYS_LANDLOCK_ADD_RULE = 445
+_SYS_LANDLOCK_RESTRICT_SELF = 446
 _LANDLOCK_VERSION_FLAG: Final = 1
 _LANDLOCK_PATH_BENEATH: Final = 1
-_EXECUTE, _WRITE_FILE, _READ_FILE, _READ_DIRECTORY, _ALL_RIGHTS = 1, 2, 4, 8, 2**15 - 1
-_SCOPED_VERSION, _SCOPE_SOCKETS_AND_SIGNALS = 6, 3
+_EXECUTE = 1
+_WRITE_FILE = 2
+_READ_FILE = 4
+_READ_DIRECTORY = 8
+_ALL_RIGHTS = 2**15 - 1
+_SCOPED_VERSION = 6
+_SCOPE_SOCKETS_AND_SIGNALS = 3
 _RIGHTS_BY_VERSION: Final = {1: 13, 2: 14}
 """The number of file access rights that a Landlock version knows. Later versions have at least 15."""
 _LOADERS: Final = (Path("/lib64/ld-linux-x86-64.so.2"), Path("/lib/ld-linux-aarch64.so.1"))
@@ -31,12 +38,20 @@ _SYSTEM: Final = (
 """What ordinary programs need. It excludes `/proc`, which has the environment of other processes."""
 _CAPABILITY_VERSION: Final = 0x20080522
 
-_PR_GET_SECCOMP, _PR_SET_SECCOMP, _PR_SET_NO_NEW_PRIVS = 21, 22, 38
+_PR_GET_SECCOMP = 21
+_PR_SET_SECCOMP = 22
+_PR_SET_NO_NEW_PRIVS = 38
 _SECCOMP_MODE_FILTER: Final = 2
 _ARCHITECTURES: Final = {"x86_64": 0xC000003E, "aarch64": 0xC00000B7}
-_LOAD, _JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _JUMP_IF_ANY_BIT, _RETURN = 0x20, 0x15, 0x35, 0x45, 0x06
-_ALLOW, _SKIP = 0x7FFF0000, 0x00050000
-_DENY, _UNKNOWN = _SKIP | errno.EPERM, _SKIP | errno.ENOSYS
+_LOAD = 0x20
+_JUMP_IF_EQUAL = 0x15
+_JUMP_IF_AT_LEAST = 0x35
+_JUMP_IF_ANY_BIT = 0x45
+_RETURN = 0x06
+_ALLOW = 0x7FFF0000
+_SKIP = 0x00050000
+_DENY = _SKIP | errno.EPERM
+_UNKNOWN = _SKIP | errno.ENOSYS
 _FIRST_UNKNOWN_CALL: Final = 453
 """System calls from this number on, and x32 calls, fail as on an older kernel, so that none gets around a rule."""
 

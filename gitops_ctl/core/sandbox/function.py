@@ -36,7 +36,8 @@ class Sandbox:
         `factory` must be a module-level function. The child calls it with `argument` to build the request handler.
         """
         self.deadline_s = deadline_s
-        self._factory, self._argument = factory, argument
+        self._factory = factory
+        self._argument = argument
         self._pipe: Connection | None = None
         self._finalizer: Callable[[], object] = lambda: None
 

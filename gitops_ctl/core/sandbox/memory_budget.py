@@ -30,7 +30,8 @@ class MemoryBudget:
 
     def __init__(self, total_bytes: float = BUDGET_BYTES) -> None:
         self._total_bytes = total_bytes
-        self._lock, self._priority = Lock(), Lock()
+        self._lock = Lock()
+        self._priority = Lock()
         self._used: dict[object, tuple[bool, int]] = {}
 
     @contextmanager

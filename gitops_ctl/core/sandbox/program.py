@@ -145,7 +145,8 @@ def _read_output(
     assert process.stderr is not None
     process.stdin.close()
     deadline = time.monotonic() + limits.timeout_s
-    stdout, stderr = bytearray(), bytearray()
+    stdout = bytearray()
+    stderr = bytearray()
     with selectors.PollSelector() as selector:
         selector.register(process.stdout, selectors.EVENT_READ, stdout)
         selector.register(process.stderr, selectors.EVENT_READ, stderr)

@@ -55,10 +55,12 @@ class CommandClient:
             Unavailable: the connection failed, or the server refused the `exec` request.
             BlockedError: the host key does not match, the login was rejected, or the device needs SHA-1.
         """
-        endpoint, limits = self._route(endpoint), NetconfLimits()
+        endpoint = self._route(endpoint)
+        limits = NetconfLimits()
         connection = SshConnection(endpoint, tcp_s=limits.tcp_s, step_s=limits.hello_s)
         # Commands avoid the default thread pool, which is small and which configuration writes need.
-        thread, loop = ThreadPoolExecutor(max_workers=1, thread_name_prefix="command"), asyncio.get_running_loop()
+        thread = ThreadPoolExecutor(max_workers=1, thread_name_prefix="command")
+        loop = asyncio.get_running_loop()
         data = bytearray()
         try:
             async with asyncio.timeout(2 * limits.open_s) as timeout:

@@ -103,7 +103,8 @@ def parse_device_endpoint(
     Raises:
         TerminalError: DEVICE_CREDENTIAL_INVALID or HOST_KEYS_INVALID.
     """
-    address, port = get_str(spec, "address"), get_int(spec, "netconfPort") or NETCONF_PORT
+    address = get_str(spec, "address")
+    port = get_int(spec, "netconfPort") or NETCONF_PORT
     endpoint = parse_ssh_endpoint(data, name=name, address=address, port=port, username=get_str(spec, "username"))
     jump_host = None
     if spec.get("jumpHost") is not None:

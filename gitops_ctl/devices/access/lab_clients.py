@@ -39,7 +39,8 @@ class LabNetconfClient(NetconfClient):
         if endpoint.name not in self._ports:
             message = "the lab has no switch of this name, because the device was added after the lab started"
             raise Unavailable(message, code=ErrorCode.NETCONF_UNAVAILABLE, subject=endpoint.name)
-        login, port = replace(endpoint.login, username=LAB_USERNAME), self._ports[endpoint.name]
+        login = replace(endpoint.login, username=LAB_USERNAME)
+        port = self._ports[endpoint.name]
         return replace(endpoint, address=LAB_ADDRESS, port=port, jump_host=None, login=login)
 
 

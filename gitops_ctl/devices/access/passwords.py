@@ -46,7 +46,8 @@ def is_form_of(value: str, encryption: str, password: str) -> bool:
     if encryption in ("8", "9") and (parts := re.fullmatch(r"\$[89]\$([^$]+)\$[^$]+", value)):
         expected = encode_password(password, encryption, parts[1])
     elif encryption == "7" and re.fullmatch(r"[0-9]{2}[0-9A-Fa-f]+", value):
-        value, expected = value.upper(), _encrypt_type_7(password, offset=int(value[:2]))
+        expected = _encrypt_type_7(password, offset=int(value[:2]))
+        value = value.upper()
     elif encryption == "0":
         expected = mark_clear_text(password)
     else:

@@ -16,7 +16,8 @@ async def run_with_timeout(coroutine: Coroutine[Any, Any, T], *, seconds: float,
     Raises:
         TimeoutError: it did not finish within `seconds`, and was cancelled.
     """
-    task, timer = asyncio.create_task(coroutine), asyncio.create_task(clock.sleep(seconds))
+    task = asyncio.create_task(coroutine)
+    timer = asyncio.create_task(clock.sleep(seconds))
     try:
         await asyncio.wait((task, timer), return_when=asyncio.FIRST_COMPLETED)
         if not task.done():

@@ -102,7 +102,8 @@ def _iter_variables(pod: JsonObject, data: SourceData) -> Iterator[tuple[str, st
             for key, value in sorted(_select(reference, data).items()):
                 yield get_str(entry, "prefix") + key, value.decode(errors="replace")
     for item in get_objects(container, "env"):
-        name, value_from = get_str(item, "name"), get_object(item, "valueFrom")
+        name = get_str(item, "name")
+        value_from = get_object(item, "valueFrom")
         if reference := find_reference(value_from):
             for value in _select(reference, data, get_str(reference.fields, "key")).values():
                 yield name, value.decode(errors="replace")
@@ -115,7 +116,8 @@ def _iter_files(pod: JsonObject, data: SourceData) -> Iterator[tuple[str, bytes]
         items = get_objects(reference.fields, "items")
         values = _select(reference, data, *(get_str(item, "key") for item in items))
         keys = {get_str(item, "path"): get_str(item, "key") for item in items} or {key: key for key in sorted(values)}
-        root, part = get_str(mount, "mountPath"), get_str(mount, "subPath").rstrip("/")
+        root = get_str(mount, "mountPath")
+        part = get_str(mount, "subPath").rstrip("/")
         prefix = f"/{part}/" if part else "/"
         chosen = {path: key for path, key in keys.items() if key in values and f"/{path}/".startswith(prefix)}
         if part and not chosen and not get_bool(reference.fields, "optional"):
@@ -129,7 +131,8 @@ def _select(reference: InputReference, data: SourceData, *keys: str) -> Mapping[
 
     If the object or a key is missing, raise _InputMissing, unless the reference is optional.
     """
-    values, subject = data[reference.source], " ".join(reference.source)
+    values = data[reference.source]
+    subject = " ".join(reference.source)
     if not get_bool(reference.fields, "optional"):
         if values is None:
             raise _InputMissing(f"{subject} does not exist")

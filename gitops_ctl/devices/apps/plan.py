@@ -99,7 +99,8 @@ def plan_app(workload: AppWorkload, inventory: AppInventory, *, now: datetime) -
 
     The result is a step to send, a reason to wait or to give up, or the finding that it is running or removed.
     """
-    app, record = inventory.apps.get(workload.name, DeviceApp()), workload.record
+    app = inventory.apps.get(workload.name, DeviceApp())
+    record = workload.record
     if record is not None and record.outcome is not AppStepOutcome.DONE:
         age_s = (now - record.at).total_seconds()
         if not _has_effect(record.step, app):
@@ -185,11 +186,13 @@ def _plan_running(workload: AppWorkload, app: DeviceApp, *, now: datetime) -> Ap
 
     A Pod with a readiness probe becomes Ready once that passed, and stays so until the device counts it as failed.
     """
-    probe, record = workload.spec.probe if isinstance(workload.spec, AppSpec) else None, workload.record
+    probe = workload.spec.probe if isinstance(workload.spec, AppSpec) else None
+    record = workload.record
     if probe is None:
         return AppRunning(app.address)
     age_s = (now - record.at).total_seconds() if record is not None and record.is_start else 0.0
-    restart_s, has_failed = probe.restart_after_s, app.is_healthy is False
+    restart_s = probe.restart_after_s
+    has_failed = app.is_healthy is False
     if has_failed and restart_s is not None and age_s >= max(restart_s, _compute_restart_backoff_s(workload)):
         return AppStep.STOP
     if probe.ready_after_s is None:
@@ -205,7 +208,8 @@ def _plan_running(workload: AppWorkload, app: DeviceApp, *, now: datetime) -> Ap
 
 
 def _plan_start(workload: AppWorkload, app: DeviceApp, inventory: AppInventory, *, now: datetime) -> AppAction:
-    record, spec = workload.record, workload.spec if isinstance(workload.spec, AppSpec) else None
+    record = workload.record
+    spec = workload.spec if isinstance(workload.spec, AppSpec) else None
     if inventory.quota is None:
         return AppWait(AppProblem("IOxUnavailable", "IOx is not running on the device"))
     if record is not None and record.is_start:

@@ -74,7 +74,8 @@ def read_workload(pod: JsonObject, spec: AppSpec | AppProblem | None) -> AppWork
 
 
 def _parse_record(condition: JsonObject) -> StepRecord | None:
-    at, step = get_time(condition, "lastTransitionTime"), get_str(condition, "reason")
+    at = get_time(condition, "lastTransitionTime")
+    step = get_str(condition, "reason")
     if at is None or step not in tuple(AppStep):
         return None
     return StepRecord(AppStep(step), AppStepOutcome(get_str(condition, "status")), at, get_str(condition, "message"))
@@ -132,7 +133,8 @@ def _build_conditions(
 def _build_container_status(
     workload: AppWorkload, state: AppProblem | AppRunning | AppRemoved, *, now: datetime
 ) -> JsonObject:
-    old, container = _get_container_status(workload.pod), get_container(workload.pod)
+    old = _get_container_status(workload.pod)
+    container = get_container(workload.pod)
     details: JsonObject
     if isinstance(state, AppRunning):
         details = {"running": {"startedAt": to_rfc3339(workload.record.at if workload.record else now)}}

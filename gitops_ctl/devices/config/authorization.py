@@ -73,7 +73,8 @@ class ConfigAuthorizer:
 
     def invalidate(self) -> None:
         """Drop all cached results."""
-        self._declarations, self._opt_ins = {}, {}
+        self._declarations = {}
+        self._opt_ins = {}
         self.epoch += 1
 
     async def read_declarations(
@@ -130,7 +131,8 @@ class ConfigAuthorizer:
 
         The result has a `problem` if the object is not declared, or if its live spec is not the declared one.
         """
-        document, revision = declared.document, declared.revision
+        document = declared.document
+        revision = declared.revision
         if document is None or revision is None:
             if not declared.message:
                 return None

@@ -57,7 +57,8 @@ class CachedConfig:
 def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> CachedConfig:
     """Reduce a live object to its informer entry. `previous`, its last entry, saves digesting the same spec."""
     config = view_config(obj)
-    uid, generation = config.metadata.uid, config.metadata.generation
+    uid = config.metadata.uid
+    generation = config.metadata.generation
     if previous is not None and (previous.marked.uid, previous.state.generation) != (uid, generation):
         previous = None  # it is about another spec
     return CachedConfig(
@@ -75,9 +76,13 @@ def _read_state(config: IOSXEConfig, same_spec: ConfigState | None) -> ConfigSta
     They are parsed, so that the JSON can be freed. `same_spec` is an earlier result for the same generation, whose
     values from the spec are reused.
     """
-    key, generation = NamespacedName.from_object(get_json(config)), config.metadata.generation
-    spec, status, inline = config.spec, config.status, get_inline(config)
-    checks, outcome = spec.checks, status.outcome
+    key = NamespacedName.from_object(get_json(config))
+    generation = config.metadata.generation
+    spec = config.spec
+    status = config.status
+    inline = get_inline(config)
+    checks = spec.checks
+    outcome = status.outcome
     mode = checks.mode if checks else None
     group = same_spec.group if same_spec else parse_or_none(ChangeGroup, get_json(checks.group if checks else None))
     plan = parse_or_none(PublishedPlan, get_json(status.plan))
@@ -162,5 +167,6 @@ def _is_checked_since_grant(status: IOSXEConfigStatus) -> bool:
     grant = status.grant
     if grant is None or grant.reason != GrantReason.NOT_STARTED:
         return False
-    checked, since = get_time(get_json(status), "lastDeviceCheck"), get_time(get_json(grant), "since")
+    checked = get_time(get_json(status), "lastDeviceCheck")
+    since = get_time(get_json(grant), "since")
     return checked is not None and since is not None and checked >= since

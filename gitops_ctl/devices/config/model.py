@@ -190,7 +190,8 @@ class ConfigState:
     @property
     def has_spent_slot(self) -> bool:
         """True if the current grant is for a single write, and the worker has completed that and wants no other."""
-        grant, outcome = self.current_grant, self.outcome
+        grant = self.current_grant
+        outcome = self.outcome
         if grant is None or not grant.single_use or outcome is None or self.is_writing or self.wants_slot:
             return False
         return self.is_settled and outcome.spent_generation == self.generation

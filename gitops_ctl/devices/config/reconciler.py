@@ -100,7 +100,8 @@ class GrantReconciler:
         try:
             return await self._reconcile(key)
         except Exception:
-            self.reserved, self.last_plan = frozenset(), None  # a failure that lasts must not hold up rollouts
+            self.reserved = frozenset()
+            self.last_plan = None  # a failure that lasts must not hold up rollouts
             raise
 
     async def _reconcile(self, key: NamespacedName) -> float:
@@ -120,11 +121,13 @@ class GrantReconciler:
         if now_s - self._authorized_at_s >= (_BUSY_RESYNC_S if self._has_denials else _RESYNC_S):
             self.authorizer.invalidate()
             self._authorized_at_s = now_s
-        epoch, entries = self.authorizer.epoch, dict(self._informer.cache.entries())
+        epoch = self.authorizer.epoch
+        entries = dict(self._informer.cache.entries())
         fleet = await self._read_fleet(entries, now_s)
         self._has_denials = any(declaration.problem for declaration in fleet.declarations.values())
         grants = plan_grants(fleet)
-        self.reserved, self.last_plan = list_reserved_devices(fleet, grants), (fleet, grants)
+        self.reserved = list_reserved_devices(fleet, grants)
+        self.last_plan = (fleet, grants)
         due = self._notices.select(grants, {config.key: config for config in fleet.configs}, now_s)
         if epoch == self.authorizer.epoch:  # Git has not moved during the reads
             self._has_new_revision = False
@@ -166,7 +169,8 @@ class GrantReconciler:
             key: since.get(key, now_s) for key, config in configs.items() if config.state.is_writing
         }
         deleted = tuple(self._deleted)  # before any await, so that it matches `entries`
-        declarations, devices = await self.authorizer.read_declarations(configs), await self._read_devices()
+        declarations = await self.authorizer.read_declarations(configs)
+        devices = await self._read_devices()
         windows, paces = await self._windows.read(configs.values(), self._deps.inventory)
         return FleetState(
             deleted=deleted,
@@ -231,8 +235,10 @@ class GrantReconciler:
 
     async def _write_grant(self, fleet_key: NamespacedName, entry: CacheEntry[CachedConfig], grant: Grant) -> bool:
         """Write one grant, and return False if the object has changed or gone since the plan was made."""
-        client, state = self._deps.client, entry.value.state
-        path, read = DEVICE_CONFIGS[state.kind].path(*state.key), Precondition(entry.uid, entry.version)
+        client = self._deps.client
+        state = entry.value.state
+        path = DEVICE_CONFIGS[state.kind].path(*state.key)
+        read = Precondition(entry.uid, entry.version)
         # Absent fields are sent as null, because a merge patch would keep their old values.
         patch: JsonObject = {"grant": grant.model_dump(mode="json", by_alias=True)}
         try:

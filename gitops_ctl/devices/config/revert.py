@@ -87,7 +87,9 @@ class RevertProposer:
         revision = self._deps.revisions.get(NamespacedName(owner.namespace, owner.source))
         if not proposer or revision is None:
             return None
-        commit, key, gvk = halt.commit, config.state.key, DEVICE_CONFIGS[config.state.kind].gvk
+        commit = halt.commit
+        key = config.state.key
+        gvk = DEVICE_CONFIGS[config.state.kind].gvk
         subject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "name": key.name, "uid": config.marked.uid}
         # The merge of such a pull request would be rejected, and would hold up the branch in the middle of an incident.
         if files := await asyncio.to_thread(self._deps.list_unproposable, revision, commit, proposer):

@@ -70,6 +70,7 @@ class SecretOrigins:
 
         What is masked already stays as it is. `origin` names its driver and release, and `key` is the mask's key.
         """
-        driver, profile = load_driver(origin.driver), build_profile(origin.driver, origin.release, origin.platform)
+        driver = load_driver(origin.driver)
+        profile = build_profile(origin.driver, origin.release, origin.platform)
         running = driver.decode(content)
         return driver.format_masked(running, self.build_mask(key, running, origin.driver, profile), profile)

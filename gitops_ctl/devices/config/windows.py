@@ -77,7 +77,8 @@ class WindowReader:
         busy = {NamespacedName(owner.namespace, owner.sync) for owner in owners if owner is not None}
         for key in {sync for _, sync in syncs}.union(device_syncs.values(), busy) - known.keys():
             known[key] = await self._fetch_settings(key, now_s)
-        now, result = self._client.clock.wall(), {}
+        now = self._client.clock.wall()
+        result = {}
         for config, sync in syncs:
             device_holds = known[device_syncs.get(config.device, sync)].holds
             hold = known[sync].holds.find(config.device, now) or device_holds.find(config.device, now)

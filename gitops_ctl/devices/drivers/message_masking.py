@@ -60,7 +60,8 @@ class MessageMasker:
             return "", bool(message)
         for child in root.iterchildren("*"):
             if child.tag in _CONTAINERS:
-                child.text, child[:] = None, [masked for top in list(child) for masked in self._mask_tree(top)]
+                child.text = None
+                child[:] = [masked for top in list(child) for masked in self._mask_tree(top)]
             else:
                 self._mask_leaves(child)
         for element in root.iter():
@@ -107,10 +108,13 @@ def _has_keys(attribute: str) -> bool:
 
 def _shorten(root: etree._Element) -> bool:
     """Cut long texts, and remove the elements after the first MAX_SHOWN_CHARACTERS. Returns True if it did."""
-    size, is_cut, late = 0, False, []
+    size = 0
+    is_cut = False
+    late = []
     for element in root.iter():
         if len(element.text or "") > _MAX_TEXT_LENGTH:
-            element.text, is_cut = (element.text or "")[:_MAX_TEXT_LENGTH], True
+            element.text = (element.text or "")[:_MAX_TEXT_LENGTH]
+            is_cut = True
         size += 2 * len(etree.QName(element).localname) + len(element.text or "") + 20  # with brackets and indent
         if size > MAX_SHOWN_CHARACTERS:
             late.append(element)

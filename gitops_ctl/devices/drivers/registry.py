@@ -71,7 +71,8 @@ def _find_entry_points(enabled: str) -> Mapping[str, str]:
     """
     from importlib.metadata import entry_points  # noqa: PLC0415 - it takes 15 ms to import
 
-    points, paths = entry_points(group=ENTRY_POINT_GROUP), {}
+    points = entry_points(group=ENTRY_POINT_GROUP)
+    paths = {}
     for name in filter(None, (item.strip().upper() for item in enabled.split(","))):
         found = {point.value for point in points if point.name.upper() == name}
         if name in DRIVERS:

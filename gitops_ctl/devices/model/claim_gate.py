@@ -180,7 +180,8 @@ def _check_identity(upgrade: Upgrade, device: Device, node: DeviceNode | None, r
 
 
 def _check_node(upgrade: Upgrade, device: Device, node: DeviceNode | None) -> Iterator[str]:
-    bound, recorded = upgrade.binding, device.node_identity
+    bound = upgrade.binding
+    recorded = device.node_identity
     if node is None or node.uid != bound.node_uid or node.name != bound.node_name:
         yield f"Node {bound.node_name} is not the one that the upgrade is bound to"
         return
@@ -230,7 +231,8 @@ def _check_admission(upgrade: Upgrade, admission: UpgradeAdmission | None) -> It
 
 
 def _check_runtime(upgrade: Upgrade, device: Device, runtime: WorkerRuntime) -> Iterator[str]:
-    bound, revision = upgrade.binding, device.network_worker_revision
+    bound = upgrade.binding
+    revision = device.network_worker_revision
     if revision is None or not revision.is_proven or revision.desired != runtime.loaded_revision:
         yield "the manager has not confirmed the revision that this worker loaded"
     if revision is not None and revision.pod_uid != runtime.pod_uid:

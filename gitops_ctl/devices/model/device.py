@@ -282,7 +282,9 @@ class Device(Struct, frozen=True):
 
 def decode_device(obj: JsonObject) -> Device:
     """Decode a CiscoDevice object."""
-    meta, spec, status = get_object(obj, "metadata"), get_object(obj, "spec"), get_object(obj, "status")
+    meta = get_object(obj, "metadata")
+    spec = get_object(obj, "spec")
+    status = get_object(obj, "status")
     name = get_str_field(meta, "name")
     return Device(
         namespace=get_str_field(meta, "namespace"),

@@ -80,7 +80,8 @@ def parse_graph(text: str) -> DeclaredGraph:
     try:
         return _read_graph(StrictReader(decode_object(text, max_bytes=_MAX_BYTES), "", nulls=True))
     except MalformedError as error:
-        subject, hint = f"{GRAPH_KEY}{error.pointer}", f"correct {GRAPH_KEY} in the policy ConfigMap"
+        subject = f"{GRAPH_KEY}{error.pointer}"
+        hint = f"correct {GRAPH_KEY} in the policy ConfigMap"
         raise Refused(error.message, code=ErrorCode.FLEET_POLICY_INVALID, subject=subject, hint=hint) from error
 
 
@@ -103,7 +104,8 @@ def _read_graph(reader: StrictReader) -> DeclaredGraph:
 
 def _read_mapping(entry: JsonValue, pointer: str) -> PeerMapping:
     reader = StrictReader(entry, pointer)
-    (source, domain), name = _read_source(reader, required=True), _read_text(reader, "observedPeer")
+    source, domain = _read_source(reader, required=True)
+    name = _read_text(reader, "observedPeer")
     mapping = PeerMapping(
         source, name, _read_identity(reader, "physicalID"), reader.read_bool("external", default=False), domain
     )
@@ -114,7 +116,8 @@ def _read_mapping(entry: JsonValue, pointer: str) -> PeerMapping:
 def _read_link(entry: JsonValue, pointer: str) -> tuple[DeclaredLink, str]:
     """Parse a declared link, and return it with its `source`, which tells two entries for one cable apart."""
     reader = StrictReader(entry, pointer)
-    local, peer = _read_identity(reader, "local"), _read_identity(reader, "peer")
+    local = _read_identity(reader, "local")
+    peer = _read_identity(reader, "peer")
     source, domain = _read_source(reader, required=False)
     if source in _ROUTING_SOURCES:  # a BGP session has no interface
         near, far = (

@@ -69,7 +69,8 @@ class MemberHealth:
 
         It is unavailable if it is in maintenance, its health is unproven, or the evidence is older than `freshness_s`.
         """
-        observed, fresh = self.health_time, self.fresh_member
+        observed = self.health_time
+        fresh = self.fresh_member
         is_stale = observed is None or min(observed, now) < now - timedelta(seconds=freshness_s)
         return self.stale_member if is_stale or fresh is None else fresh
 
@@ -159,7 +160,8 @@ def _check_node_ready(node: DeviceNode | None, heartbeat: datetime) -> HealthPro
 def _iter_observation_times(device: Device, snapshot: HealthObservation) -> Iterator[datetime | HealthProblem]:
     observed = {item.type: item for item in snapshot.observations}
     for kind in names.REQUIRED_CONDITIONS:
-        observation, condition = observed.get(kind), device.condition(kind)
+        observation = observed.get(kind)
+        condition = device.condition(kind)
         if observation is None or observation.observed_at is None or condition is None:
             yield HealthProblem("ConditionNotObserved", f"condition {kind} has not been observed yet")
         elif (observation.status, observation.observed_generation) != (condition.status, condition.observed_generation):
@@ -240,7 +242,8 @@ def evaluate_health(device: Device, node: DeviceNode | None, policy: FleetPolicy
     if problem is not None:
         return problem
     assert device.node_identity is not None
-    unhealthy, observed = check_health(device, node) or _check_chassis(device, node), get_evidence_time(device, node)
+    unhealthy = check_health(device, node) or _check_chassis(device, node)
+    observed = get_evidence_time(device, node)
     if unhealthy is None and isinstance(observed, HealthProblem):
         unhealthy = observed
     return MemberHealth(
@@ -256,7 +259,8 @@ def evaluate_health(device: Device, node: DeviceNode | None, policy: FleetPolicy
 
 
 def _check_well_formed(device: Device, node: DeviceNode | None, policy: FleetPolicy) -> Iterator[HealthProblem]:
-    name, bound = f"{device.namespace}/{device.name}", device.node_identity
+    name = f"{device.namespace}/{device.name}"
+    bound = device.node_identity
     if bound is None or not bound.physical_identity or not device.uid:
         yield HealthProblem("IdentityMissing", f"CiscoDevice {name} has no recorded identity")
         return
@@ -286,7 +290,8 @@ def _check_well_formed(device: Device, node: DeviceNode | None, policy: FleetPol
 
 
 def _check_projection(device: Device, node: DeviceNode, policy: FleetPolicy) -> Iterator[HealthProblem]:
-    name, projection = f"{device.namespace}/{device.name}", projected_labels(device, policy)
+    name = f"{device.namespace}/{device.name}"
+    projection = projected_labels(device, policy)
     if isinstance(projection, ProjectionProblem):
         yield HealthProblem(projection.reason, f"CiscoDevice {name}: {projection.message}")
         return

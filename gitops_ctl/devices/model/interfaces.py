@@ -14,7 +14,8 @@ def split_interface(name: str) -> tuple[str, str]:
 
 def is_same_interface(left: str, right: str) -> bool:
     """Return True if two names are equal, or one abbreviates the other as `Gi1/0/1` does."""
-    first, second = split_interface(left), split_interface(right)
+    first = split_interface(left)
+    second = split_interface(right)
     short, long = sorted((first[0], second[0]), key=len)
     return first == second or (first[1] == second[1] and len(short) >= 2 and long.startswith(short))
 

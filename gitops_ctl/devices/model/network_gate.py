@@ -118,7 +118,8 @@ class ExpectedProducer:
     @classmethod
     def from_device(cls, device: Device) -> "ExpectedProducer":
         """Use the device's proven network worker and recorded chassis. Unknown values are empty."""
-        worker, bound = device.network_worker_revision, device.node_identity
+        worker = device.network_worker_revision
+        bound = device.node_identity
         is_proven = worker is not None and worker.is_proven
         return cls(
             producer_revision=worker.observed if worker is not None and is_proven else "",

@@ -70,7 +70,9 @@ class DeviceNode(Struct, frozen=True):
 
 def decode_node(obj: JsonObject) -> DeviceNode:
     """Decode a Node object."""
-    meta, spec, status = get_object(obj, "metadata"), get_object(obj, "spec"), get_object(obj, "status")
+    meta = get_object(obj, "metadata")
+    spec = get_object(obj, "spec")
+    status = get_object(obj, "status")
     info = get_object(status, "nodeInfo")
     conditions = {get_str_field(item, "type"): item for item in get_objects(status, "conditions")}
     return DeviceNode(

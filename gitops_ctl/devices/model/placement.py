@@ -19,7 +19,8 @@ def accepts_pod(node: JsonObject, spec: JsonObject) -> bool:
 
     A Node that offers zero Pods admits none. Any other question of capacity is left to the scheduler.
     """
-    labels, tolerations = get_object(node, "metadata", "labels"), get_objects(spec, "tolerations")
+    labels = get_object(node, "metadata", "labels")
+    tolerations = get_objects(spec, "tolerations")
     taints = [item for item in get_objects(node, "spec", "taints") if get_str(item, "effect") != "PreferNoSchedule"]
     terms = get_objects(spec, "affinity", "nodeAffinity", REQUIRED, "nodeSelectorTerms")
     return (
@@ -34,7 +35,8 @@ def accepts_pod(node: JsonObject, spec: JsonObject) -> bool:
 
 def matches_term(term: JsonObject, node: JsonObject) -> bool:
     """Return True if the Node meets all requirements of a node selector term."""
-    labels, fields = get_object(node, "metadata", "labels"), {"metadata.name": get_str(node, "metadata", "name")}
+    labels = get_object(node, "metadata", "labels")
+    fields = {"metadata.name": get_str(node, "metadata", "name")}
     return all(_matches_requirement(item, labels) for item in get_objects(term, "matchExpressions")) and all(
         _matches_requirement(item, fields) for item in get_objects(term, "matchFields")
     )
@@ -42,7 +44,8 @@ def matches_term(term: JsonObject, node: JsonObject) -> bool:
 
 def _matches_requirement(requirement: JsonObject, labels: JsonObject) -> bool:
     """Return True if the labels meet a node selector requirement. Besides the label operators, it has Gt and Lt."""
-    key, operator = get_str(requirement, "key"), get_str(requirement, "operator")
+    key = get_str(requirement, "key")
+    operator = get_str(requirement, "operator")
     values = get_list(requirement, "values")
     if operator in OPERATORS:
         return matches_expression(key, operator, values, labels)

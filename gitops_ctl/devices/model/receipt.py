@@ -153,10 +153,12 @@ def _iter_problems(receipt: JsonObject) -> Iterator[str]:
         yield "the receipt uses an unsupported protocol"
     if not is_hash(get_str(receipt, "receiptHash")) or get_str(receipt, "receiptHash") != receipt_hash(receipt):
         yield "the receipt was modified: its hash does not match"
-    started, prepared = get_time(receipt, "installStartedAt"), get_time(receipt, "preparedAt")
+    started = get_time(receipt, "installStartedAt")
+    prepared = get_time(receipt, "preparedAt")
     if started is None or prepared is None or prepared < started:
         yield "the receipt is dated before the installation started"
-    target, validated = get_str(receipt, "targetVersion"), get_str(receipt, "validatedVersion")
+    target = get_str(receipt, "targetVersion")
+    validated = get_str(receipt, "validatedVersion")
     if not matches_target(validated, target):
         yield f"{validated or 'nothing'} was validated, but the target is {target}"
     if matches_target(get_str(receipt, "runningVersion"), target):

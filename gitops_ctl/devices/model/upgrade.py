@@ -393,7 +393,9 @@ def find_unused(upgrades: Collection[Upgrade]) -> list[Upgrade]:
 
 def decode_upgrade(obj: JsonObject) -> Upgrade:
     """Decode an IOSXESoftwareUpgrade object."""
-    meta, spec, status = get_object(obj, "metadata"), get_object(obj, "spec"), get_object(obj, "status")
+    meta = get_object(obj, "metadata")
+    spec = get_object(obj, "spec")
+    status = get_object(obj, "status")
     annotations = get_str_map(meta, "annotations")
     return Upgrade(
         namespace=get_str(meta, "namespace"),

@@ -65,7 +65,9 @@ class _Packer:
         return PackedObject(compressor.compress(text) + compressor.flush(), self._zdict)
 
 
-_pack_device, _pack_node, _pack_lease = _Packer(), _Packer(), _Packer()
+_pack_device = _Packer()
+_pack_node = _Packer()
+_pack_lease = _Packer()
 
 
 def _fingerprint(value: JsonValue) -> int:
@@ -114,7 +116,8 @@ class CachedDevice(NamedTuple):
 
 def trim_device(obj: JsonObject) -> CachedDevice:
     """Build the informer entry for a device."""
-    metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
+    metadata = get_object(obj, "metadata")
+    status = get_object(obj, "status")
     health = get_object(status, "healthObservation")
     own: JsonObject = {key: value for key, value in metadata.items() if key not in ("resourceVersion", "managedFields")}
     rest: JsonObject = {key: value for key, value in status.items() if key != "healthObservation"}
@@ -159,7 +162,8 @@ class CachedDeviceNode(NamedTuple):
 
 def trim_node(obj: JsonObject) -> CachedDeviceNode:
     """Build the informer entry for a Node."""
-    metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
+    metadata = get_object(obj, "metadata")
+    status = get_object(obj, "status")
     conditions = get_objects(status, "conditions")
     parts: list[JsonValue] = [
         *map(metadata.get, ("labels", "annotations", "deletionTimestamp")),
@@ -255,7 +259,8 @@ class SecretVersions(Mapping[str, str]):
     """Live view of the resourceVersions of a namespace's Secrets, by name."""
 
     def __init__(self, namespace: str, cache: Cache[str]) -> None:
-        self._namespace, self._cache = namespace, cache
+        self._namespace = namespace
+        self._cache = cache
 
     def __getitem__(self, name: str) -> str:
         result = self._cache.get(NamespacedName(self._namespace, name))

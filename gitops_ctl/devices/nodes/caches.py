@@ -68,7 +68,8 @@ class TopologyCaches:
     def __init__(
         self, client: KubeClient, *, options: ManagedTopologyOptions, timing: InformerTiming | None = None
     ) -> None:
-        self._client, self._timing = client, timing
+        self._client = client
+        self._timing = timing
 
         def whole(resource: Resource, selector: str | None = None, namespace: str = "") -> Informer[JsonObject]:
             return Informer(
@@ -231,7 +232,8 @@ class TopologyCaches:
 
 def _trim_daemon_set(obj: JsonObject) -> JsonObject:
     """Return a DaemonSet with only its Pod placement and its Pod count, which changes when a Node starts to match."""
-    metadata, pod = get_object(obj, "metadata"), get_object(obj, "spec", "template", "spec")
+    metadata = get_object(obj, "metadata")
+    pod = get_object(obj, "spec", "template", "spec")
     placement = {name: pod[name] for name in ("nodeName", "nodeSelector", "affinity", "tolerations") if name in pod}
     return {
         "apiVersion": DAEMON_SET.gvk.api_version,
@@ -252,7 +254,8 @@ class TopologyInformers:
 
     def __init__(self, caches: TopologyCaches, *, on_synced: Callable[[], None]) -> None:
         """Prepare the informers without starting them. `on_synced` is called whenever the needed ones have synced."""
-        self._caches, self._on_synced = caches, on_synced
+        self._caches = caches
+        self._on_synced = on_synced
         self._running: dict[Informer[Any], asyncio.Task[None]] = {}
         self._dirty = asyncio.Event()
         self._must_relist = False
@@ -284,7 +287,9 @@ class TopologyInformers:
             informer.relist()
             informer.synced.clear()
             informer.settled.clear()
-        stopped, self._running, self._must_relist = self._running, {}, False
+        stopped = self._running
+        self._running = {}
+        self._must_relist = False
         self._start(stopped)
 
     async def run(self) -> None:

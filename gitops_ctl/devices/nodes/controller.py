@@ -68,13 +68,18 @@ class ManagedTopologyController(ManagedController):
         prove: VerifyAdmission = verify_policies,
     ) -> None:
         """Build the caches and reconcilers. `require` raises LeadershipLost once the manager may not write."""
-        self.options, self.timing = options or ManagedTopologyOptions(), timing
+        self.options = options or ManagedTopologyOptions()
+        self.timing = timing
         self.policy: FleetPolicy | None = None
         self.caches = TopologyCaches(client, options=self.options, timing=timing)
-        self._client, self._bind, self._emit = client, bind, emit
+        self._client = client
+        self._bind = bind
+        self._emit = emit
         self._retry = pace or RetryIntervals(blocked_s=self.options.resync_s)
-        self._may_write, self._epoch = False, ""
-        self._require_leader, self.verify_admission = require, prove
+        self._may_write = False
+        self._epoch = ""
+        self._require_leader = require
+        self.verify_admission = prove
         self._deployments = WorkerDeployments(self.caches, self.options)
         deps = TopologyDependencies(
             client=client,
@@ -87,7 +92,8 @@ class ManagedTopologyController(ManagedController):
             require_leader=self.require_writable,
             options=self.options,
         )
-        self._devices, self.workers = DeviceReconciler(deps), WorkersReconciler(deps)
+        self._devices = DeviceReconciler(deps)
+        self.workers = WorkersReconciler(deps)
         self._daemon_sets = DaemonSetReconciler(deps)
         self._informers = TopologyInformers(self.caches, on_synced=self._enqueue_all)
         controllers = (
@@ -128,7 +134,8 @@ class ManagedTopologyController(ManagedController):
 
         They check for another fleet manager and for the admission policies, which may have been edited since.
         """
-        self.policy, self._may_write = None, False
+        self.policy = None
+        self._may_write = False
         self._enqueue_all()
         for key in list(self.caches.daemon_sets.cache):
             self.queues["daemonset"].add(key)
@@ -197,7 +204,8 @@ class ManagedTopologyController(ManagedController):
     # ---- event handlers ----
 
     def _add_handlers(self) -> None:
-        caches, devices = self.caches, self.queues["ciscodevice"]
+        caches = self.caches
+        devices = self.queues["ciscodevice"]
         caches.policies.add_handler(self._on_policy)
         caches.devices.add_handler(self._on_device, on_error=devices.add)
         caches.nodes.add_handler(self._on_node)
@@ -259,7 +267,8 @@ class ManagedTopologyController(ManagedController):
         device = self.caches.devices.cache.get(key)
         if device is None or self.policy is None or not device.is_settled or self.caches.upgraded_at(key):
             return True
-        observed, claim = {"observedAt": device.observed_at}, device.claim
+        observed = {"observedAt": device.observed_at}
+        claim = device.claim
         limit_s = get_freshness_limit(
             claim, policy_s=self.policy.health_freshness_s, rollouts=self.caches.list_evidence_needs()
         )

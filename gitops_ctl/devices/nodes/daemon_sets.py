@@ -51,7 +51,8 @@ class DaemonSetReconciler:
 
 def targets_node(pod: JsonObject, node: JsonObject) -> bool:
     """Return True if a DaemonSet with this Pod spec creates a Pod for the Node once the Node is healthy."""
-    name, labels = get_str(node, "metadata", "name"), get_str_map(node, "metadata", "labels")
+    name = get_str(node, "metadata", "name")
+    labels = get_str_map(node, "metadata", "labels")
     if get_str(pod, "nodeName") not in ("", name) or not get_str_map(pod, "nodeSelector").items() <= labels.items():
         return False
     required = get_object(pod, "affinity", "nodeAffinity", REQUIRED)

@@ -130,7 +130,8 @@ def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
     """Build the CiscoDevice of a device that was read. The user name is in the Secret, with the password."""
     assert device.endpoint is not None
     assert device.facts is not None
-    name, endpoint = device.listed.object_name, device.endpoint
+    name = device.listed.object_name
+    endpoint = device.endpoint
     spec: dict[str, JsonValue] = {"driver": device.facts.driver, "address": endpoint.address}
     if endpoint.port != NETCONF_PORT:
         spec["netconfPort"] = endpoint.port

@@ -68,7 +68,9 @@ class ProjectEditor:
     """
 
     def __init__(self, files: ProjectFiles, root: str, edits: FileEdits) -> None:
-        self._files, self._root, self._edits = files, root, edits
+        self._files = files
+        self._root = root
+        self._edits = edits
         self.project = self._resolve(())
         """The project before the edits, without its devices."""
 
@@ -104,7 +106,8 @@ class ProjectEditor:
                 with _explain_refusal(entry.file):
                     self._edits[entry.file] = _keep_comments(self._read(entry.file), entry.path[0])
         if entries and self._resolve(()).has_errors:  # a project must say that it has no device left
-            file, product = entries[0].file, entries[0].path[0]
+            file = entries[0].file
+            product = entries[0].path[0]
             if self._edits[file] is None:
                 self._edits[file] = format_yaml({product: {"devices": []}}).encode()
             else:
@@ -121,7 +124,8 @@ class ProjectEditor:
         """Rename the files that are named after a renamed device. Call it last: the new files are not read."""
         for file in {entry.file for entry in self._list_device_entries(new)}:
             if (path := rename_file(file, name, new)) != file and not self._files.is_file(path):
-                self._edits[path], self._edits[file] = self._read(file), None
+                self._edits[path] = self._read(file)
+                self._edits[file] = None
 
     def set_profile(self, name: str, profile: Mapping[str, str]) -> None:
         """Write each non-empty value of `profile` into the device's `yang_profile`, unless it is there already."""
@@ -132,9 +136,12 @@ class ProjectEditor:
 
     def set_value(self, device: ResolvedDevice, pointer: str, value: object) -> None:
         """Set the value at a pointer into the resolved configuration. Only the device's own entry is edited."""
-        tree, steps, current = build_device_tree(device), list[_Step](), device.tree
+        tree = build_device_tree(device)
+        steps = list[_Step]()
+        current = device.tree
         for step in parse_pointer(pointer):
-            is_item, current = type(current.value) is list, current.find_child(step) or current
+            is_item = type(current.value) is list
+            current = current.find_child(step) or current
             members = tree.find_by_pointer(format_pointer(parse_pointer(pointer)[: len(steps) + 1])).members
             names = {item.name: current.value[item.name].value for item in members.values() if is_item and item.is_name}
             steps.append(names or (int(step) if is_item else step))
@@ -185,7 +192,8 @@ class ProjectEditor:
             )
             return any(layer.partition(", ")[0] == f"group {group}" for layer in _list_layers(found))
 
-        count, tables = 0, build_profile(device.driver).dialect.tables
+        count = 0
+        tables = build_profile(device.driver).dialect.tables
         for entry in self._list_device_entries(name):
             own = build_data_tree(tables, get_object(entry.value, "configuration"))
             # From the end, so that the positions of the remaining items hold.
@@ -318,7 +326,8 @@ def _keep_comments(text: bytes, product: str) -> bytes | None:
     if b"#" not in text:
         return None
     # The editor leaves no mapping empty, so another key holds the place of the list.
-    devices, placeholder = f"/{product}/devices", f"/{product}/templates"
+    devices = f"/{product}/devices"
+    placeholder = f"/{product}/templates"
     text = splice_addition(text, YamlEdit(0, placeholder, "add", after=[]))
     text = splice_removal(text, YamlEdit(0, devices, "remove"))
     text = splice_addition(text, YamlEdit(0, devices, "add", after=[]))
@@ -334,7 +343,8 @@ def build_device_tree(device: ResolvedDevice) -> DataNode:
 def rename_file(path: str, name: str, new: str) -> str:
     """Return `path` with the file renamed to `new` if it is a YAML file named after the device `name`; else `path`."""
     directory, file = posixpath.split(path)
-    stem, suffix = file[: len(name)], file[len(name) :]
+    stem = file[: len(name)]
+    suffix = file[len(name) :]
     is_own = build_object_name(stem) == name and re.fullmatch(r"(\.nac)?\.ya?ml", suffix)
     return posixpath.join(directory, new + suffix) if is_own else path
 

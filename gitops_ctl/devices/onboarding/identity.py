@@ -52,7 +52,8 @@ def match_devices(listed: Sequence[ListedDevice], declared: Mapping[str, Documen
     known = {device.name: device for device in list_declared_devices(declared).devices}
     owners = {(device.host.lower(), device.port): device for device in known.values()}
     for device in listed:
-        same, owner = known.get(device.object_name), owners.get((device.host.lower(), device.port))
+        same = known.get(device.object_name)
+        owner = owners.get((device.host.lower(), device.port))
         if same is not None and (same.host.lower(), same.port) != (device.host.lower(), device.port):
             message = f"{device.name} is already onboarded, at {same.host} port {same.port}"
             host = f"[{device.host}]" if ":" in device.host else device.host
@@ -88,7 +89,8 @@ def require_distinct_chassis(devices: Sequence[OnboardedDevice], declared: Mappi
     for device in devices:
         if device.facts is None or not (serial := device.facts.serial):
             continue
-        own, shown = device.listed.object_name, f"{device.name} ({device.address})"
+        own = device.listed.object_name
+        shown = f"{device.name} ({device.address})"
         name, other = owners.setdefault(serial.lower(), (own, shown))
         if name != own:
             raise Refused(

@@ -63,7 +63,8 @@ def _open_converter(devices: int) -> Iterator[Executor]:
 async def _read_all(
     waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: Executor, progress: ProgressDisplay
 ) -> None:
-    total, done = len(waiting), 0
+    total = len(waiting)
+    done = 0
 
     async def read(device: OnboardedDevice) -> None:
         nonlocal done

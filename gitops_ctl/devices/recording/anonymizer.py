@@ -140,7 +140,8 @@ class Anonymizer:
 
         The types of its values are unknown, so each counts as a name, or as a secret after a tag that suggests one.
         """
-        parts, done = list[str](), 0
+        parts = list[str]()
+        done = 0
         for found in _MARKUP.finditer(text):
             is_public = found["uri"] and _PUBLIC_URI.fullmatch(found["uri"][1:-1])
             markup = found[0] if is_public else self._replace_keyword(found[0])
@@ -162,7 +163,8 @@ class Anonymizer:
         namespace, _, name = element.tag.lstrip("{").rpartition("}")
         is_below_word = is_below_word or _is_sensitive(name)
         name = name if node or _PUBLIC_URI.fullmatch(namespace) else self._replace_keyword(name)
-        indent, start = " " * depth, f"<{name}{self._format_attributes(element, namespace)}"
+        indent = " " * depth
+        start = f"<{name}{self._format_attributes(element, namespace)}"
         if not len(element):
             text = _escape(self._replace_value(element, node, is_below_word=is_below_word))
             yield f"{indent}{start}>{text}</{name}>" if text else f"{indent}{start}/>"
@@ -176,7 +178,8 @@ class Anonymizer:
 
     def _format_attributes(self, element: etree._Element, namespace: str) -> str:
         """Return an element's anonymized attributes as text, with the namespace declarations that it needs."""
-        parent, attributes = element.getparent(), {}
+        parent = element.getparent()
+        attributes = {}
         if parent is None or namespace != parent.tag.lstrip("{").rpartition("}")[0]:
             attributes["xmlns"] = self._replace_uri(namespace)
         for prefix, uri in element.nsmap.items() if ":" in (element.text or "") else ():
@@ -192,7 +195,8 @@ class Anonymizer:
         return "".join(f" {name}='{escape(value, {chr(39): '&apos;'})}'" for name, value in attributes.items())
 
     def _replace_value(self, leaf: etree._Element, node: YangNode | None, *, is_below_word: bool) -> str:
-        text, parent = leaf.text or "", leaf.getparent()
+        text = leaf.text or ""
+        parent = leaf.getparent()
         if not (value := text.strip()):
             return text
         place = "/".join(item.tag.rpartition("}")[2] for item in (parent, leaf) if item is not None)

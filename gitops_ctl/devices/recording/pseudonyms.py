@@ -106,7 +106,8 @@ class Pseudonyms:
 
         Call it before any address is replaced.
         """
-        value, width = int(address), address.max_prefixlen
+        value = int(address)
+        width = address.max_prefixlen
         for position in range(width):
             is_in_zero_byte = width == 128 and address.packed[position // 8] == 0
             if is_in_zero_byte or value % 2 ** (width - position) == 0:
@@ -117,7 +118,8 @@ class Pseudonyms:
 
         Masks and well-known addresses are returned unchanged.
         """
-        value, first = int(address), address.packed[0]
+        value = int(address)
+        first = address.packed[0]
         is_mask = any(bits & (bits + 1) == 0 for bits in (value, value ^ 0xFFFFFFFF))
         if is_mask or first in (0, 127) or first >= 240 or address.packed[:2] in (b"\xe0\x00", b"\xa9\xfe"):
             return address

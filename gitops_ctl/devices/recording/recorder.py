@@ -82,7 +82,9 @@ class DeviceRecorder:
     def __init__(self, path: Path, *, clock: Clock | None = None, random: Random | None = None) -> None:
         """Prepare a recording to `path`. Raises Refused if the file cannot be written."""
         require_writable(path)
-        self._path, self._clock, self._random = path, clock or SystemClock(), random
+        self._path = path
+        self._clock = clock or SystemClock()
+        self._random = random
         self._start_s = self._clock.boot_s()
         self._hello: frozenset[str] = frozenset()
         self._exchanges: list[_RawExchange] = []
@@ -100,7 +102,8 @@ class DeviceRecorder:
             yield
 
     def _add_exchange(self, exchange: NetconfExchange) -> None:
-        heard, self._hello = self._convert(exchange), exchange.capabilities
+        heard = self._convert(exchange)
+        self._hello = exchange.capabilities
         self._size += sum(len(text) for text in (heard.request, heard.reply) if text not in self._texts)
         if self._size > MAX_RECORDED_CHARACTERS:
             self._dropped += 1
@@ -112,7 +115,8 @@ class DeviceRecorder:
         self._add_exchange(NetconfExchange(session_id, capabilities, "", ""))
 
     def _convert(self, exchange: NetconfExchange) -> _RawExchange:
-        at_s, reply = round(self._clock.boot_s() - self._start_s, 2), _MESSAGE_ID.sub("", exchange.reply, count=1)
+        at_s = round(self._clock.boot_s() - self._start_s, 2)
+        reply = _MESSAGE_ID.sub("", exchange.reply, count=1)
         return _RawExchange(at_s, exchange.session_id, exchange.request, reply, exchange.error)
 
     async def write(
@@ -176,7 +180,8 @@ class DeviceRecorder:
         heard: list[NetconfExchange] = []
         with listen_to_exchanges(heard.append):
             _, profile = await load_importer(driver).read(session)
-        self._release, self._platform = profile.release, profile.platform
+        self._release = profile.release
+        self._platform = profile.platform
         reply = next(item.reply for item in reversed(heard) if parse_xml(item.request).tag == f"{BASE}get-config")
         if (data := parse_xml(reply).find(f"{BASE}data")) is None or not len(data):
             raise UnusableResponse("the device shows none")
@@ -195,19 +200,22 @@ class DeviceRecorder:
         public_texts: Container[str],
         anonymizer: Anonymizer,
     ) -> tuple[Recording, dict[str, int]]:
-        texts, replace_xml = anonymizer.texts, cache(anonymizer.replace_xml)
+        texts = anonymizer.texts
+        replace_xml = cache(anonymizer.replace_xml)
         for hop in filter(None, (endpoint, endpoint.jump_host)):
             for name in (hop.name, hop.address, hop.login.username):
                 texts.replace(name, TextKind.NAME)
             for secret in hop.login.secrets:
                 texts.replace(secret, TextKind.SECRET)
-        exchanges, first_numbers = [], dict[str, int]()
+        exchanges = []
+        first_numbers = dict[str, int]()
         for number, heard in enumerate((*self._state, *self._exchanges), start=1):
             item = RecordedExchange(
                 number, heard.at_s, heard.session, replace_xml(heard.request), replace_xml(heard.reply)
             )
             if len(item.reply) > 10 and first_numbers.setdefault(heard.reply, number) != number:
-                item.reply, item.same_reply_as = [], first_numbers[heard.reply]
+                item.reply = []
+                item.same_reply_as = first_numbers[heard.reply]
             item.error = texts.replace(heard.error, TextKind.MESSAGE)
             item.ends_session = not (heard.request or heard.reply)
             exchanges.append(item)

@@ -93,7 +93,8 @@ def load_vocabulary() -> frozenset[str]:
 
     They are those of this program's own sources, tables and YANG facts, which are public, and some that devices use.
     """
-    root, words = Path(gitops_ctl.__file__).parent, set(_DEVICE_WORDS.encode().split())
+    root = Path(gitops_ctl.__file__).parent
+    words = set(_DEVICE_WORDS.encode().split())
     files = [*root.rglob("*.py"), *root.glob("devices/drivers/**/*.json"), *root.glob("devices/drivers/**/*.yaml")]
     separators = bytes(code if code < 128 and chr(code).isalnum() else 32 for code in range(256))
     for file in files:
@@ -216,7 +217,8 @@ class TextAnonymizer:
             for length in self._lengths.get(word, ()):
                 phrase = tuple(words[index : index + length])
                 if len(phrase) == length and (secret := self._learned.get(phrase)) is not None:
-                    start, end = found[index].start(), found[index + length - 1].end()
+                    start = found[index].start()
+                    end = found[index + length - 1].end()
                     exact = value.find(secret, max(0, end - len(secret)), start + len(secret)) if secret else -1
                     if not secret.isalpha() or not _is_harmless(secret):
                         yield ((start, end) if exact < 0 else (exact, exact + len(secret))), secret
@@ -236,7 +238,8 @@ class TextAnonymizer:
             length = suffix[0] if (suffix := _PREFIX_LENGTH.match(value, found.end())) else ""
             places[found.start(), found.end() + len(length)] = self._replace_address(found) + length
         places |= {span: next(self.pseudonyms.list_placeholders(secret)) for span, secret in (secrets or {}).items()}
-        parts, done = [], 0
+        parts = []
+        done = 0
         for start, end in sorted(places, key=lambda span: (span[0], -span[1])):
             if start >= done:
                 parts += [replace_rest(done, start), places[start, end]]

@@ -76,7 +76,8 @@ class DeviceUnderTest:
     async def _open(self, stack: AsyncExitStack, endpoint: SshEndpoint) -> NetconfSession:
         if self._rejection is not None:
             raise self._rejection  # AAA servers lock an account after a few failures
-        waits_s, failure = list(_CONNECT_WAITS_S), ""
+        waits_s = list(_CONNECT_WAITS_S)
+        failure = ""
         while True:
             try:
                 session = await stack.enter_async_context(self.client.session(endpoint))

@@ -36,7 +36,8 @@ async def check_reads(device: DeviceUnderTest, *, driver: str = "", allows_uncon
     Without a `driver`, the device's hello selects one. With `allows_unconfirmed`, a missing rollback timer is a
     difference instead of a failure.
     """
-    report, current = device.report, model.LOGIN
+    report = device.report
+    current = model.LOGIN
     try:
         device.progress.update("logging in")
         async with device.session(device.endpoint) as session:
@@ -67,9 +68,11 @@ def describe_error(error: GitopsError) -> str:
 
 
 def _check_mode(device: DeviceUnderTest, mode: TransactionMode, *, allows_unconfirmed: bool) -> None:
-    report, driver = device.report, find_driver(device.report.driver)
+    report = device.report
+    driver = find_driver(device.report.driver)
     assert driver is not None
-    device.mode, report.mode = mode, mode.value
+    device.mode = mode
+    report.mode = mode.value
     if mode.has_rollback_timer:
         report.add(model.TIMER_OFFERED, SelftestVerdict.HOLDS, f"mode {mode}")
     elif mode is TransactionMode.READ_ONLY:
@@ -80,7 +83,8 @@ def _check_mode(device: DeviceUnderTest, mode: TransactionMode, *, allows_unconf
 
 
 async def _check_configuration(device: DeviceUnderTest, session: ConfigSession) -> None:
-    report, started_s = device.report, device.clock.boot_s()
+    report = device.report
+    started_s = device.clock.boot_s()
     device.progress.update("reading the configuration")
     running = device.running = await device.read_all(session)
     took = f"{device.clock.boot_s() - started_s:.1f} s"
@@ -93,7 +97,8 @@ async def _check_configuration(device: DeviceUnderTest, session: ConfigSession) 
         paths = device.driver.list_differences(running, device.driver.drop_unreadable(running))
         seen = f"other bytes at {format_list(paths, limit=3)}" if paths else ""
         report.add(model.TEXT, SelftestVerdict.DIFFERS if paths else SelftestVerdict.HOLDS, seen, paths)
-        report.release, report.platform = (await session.read_release(running)).strip(), session.platform
+        report.release = (await session.read_release(running)).strip()
+        report.platform = session.platform
         profile = device.profile
         doubt = profile.release_note if profile.release else "the device names no release"
         report.add(model.RELEASE, SelftestVerdict.DIFFERS if doubt else SelftestVerdict.HOLDS, doubt or str(profile))
@@ -126,7 +131,8 @@ async def _check_import(device: DeviceUnderTest, session: ConfigSession, running
 
     It imports as `onboard` does, and plans as the worker does, from a read with the filter of that data.
     """
-    report, profile = device.report, device.profile
+    report = device.report
+    profile = device.profile
     if not supports(report.driver, IMPORT.name) and not isinstance(device.driver, NetconfDriver):
         report.skip((model.IMPORT, model.IMPORT_PLAN), "the driver has no import")
         return
@@ -178,7 +184,8 @@ async def _check_state(device: DeviceUnderTest, session: NetconfSession) -> None
 
     After a reader loses the session, a new one is opened for the others.
     """
-    report, readers = device.report, _list_readers(device.report.driver)
+    report = device.report
+    readers = _list_readers(device.report.driver)
     report.skip((item for item in model.STATE_READS if item not in readers), "the driver has no such reader")
     slowest_s: float | None = None
     async with AsyncExitStack() as stack:

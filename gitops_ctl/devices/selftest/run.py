@@ -52,7 +52,8 @@ def _find_obstacle(device: DeviceUnderTest, *, allows_unconfirmed: bool) -> str:
 
 def describe_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> list[str]:
     """Return the lines that tell the user what the selftest will write, for the confirmation prompt."""
-    device, timer_s = writer.device, writer.timers.timer_s
+    device = writer.device
+    timer_s = writer.timers.timer_s
     leftovers = [loopback.name for loopback in find_marked(device, writer.guide, device.running)]
     duration = "for about four minutes" + (" and then several commits for each table" if tables else "")
     after_kill = (
@@ -94,7 +95,8 @@ async def check_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> None:
 
 async def restore_device(writer: TrialWriter) -> None:
     """Remove what the selftest has left on the device, and report whether the configuration is as it was found."""
-    device, report = writer.device, writer.device.report
+    device = writer.device
+    report = writer.device.report
     if writer.found is None:
         report.skip((model.RESTORED,), "the checks that write did not start")
         return

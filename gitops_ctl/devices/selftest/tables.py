@@ -69,7 +69,8 @@ class RowSelector:
         self._mask = SecretMask(secrets.token_bytes(32))
         self._observed = device.driver.parse(writer.found, self._mask, device.profile)
         self._prerequisites = read_prerequisites(guide.prerequisites) if guide.prerequisites else {}
-        address, username = device.endpoint.address, device.endpoint.login.username
+        address = device.endpoint.address
+        username = device.endpoint.login.username
         self._management = device.driver.find_management_path(writer.found, address, username)
         text = "\n".join((address, *list_lines(device, writer.found))).lower()
         self._used_networks = [network for network in _SAMPLE_NETWORKS if network in text]
@@ -98,7 +99,8 @@ class RowSelector:
 
     def plan(self, case: RowCase) -> ConfigPlan | None:
         """Return the plan that writes a case, or None if it is invalid, changes nothing, or is not safe to send."""
-        data, driver = case.build_configuration(), self._device.driver
+        data = case.build_configuration()
+        driver = self._device.driver
         if self._takes_used_address(data):
             return None
         try:
@@ -149,7 +151,8 @@ class TableChecks:
     """Writes each mapping table's test values under the rollback timer, reads them back, cancels, and reports."""
 
     def __init__(self, writer: TrialWriter) -> None:
-        self._writer, self._device = writer, writer.device
+        self._writer = writer
+        self._device = writer.device
         self._selector = RowSelector(writer)
         self._forces_sync = writer.device.has_sync
 
@@ -196,7 +199,9 @@ class TableChecks:
 
     async def _write(self, plan: ConfigPlan, findings: _TableFindings) -> str:
         """Commit a plan under the timer, review the read-back, and cancel. Return the device's refusal, or ""."""
-        writer, device, refused = self._writer, self._device, ""
+        writer = self._writer
+        device = self._device
+        refused = ""
         async with device.connect() as session:
             self._require_unchanged(await writer.lock(session), "someone else has changed the device")
             try:
@@ -206,7 +211,8 @@ class TableChecks:
             except NetconfRefused as refusal:
                 if device.driver.is_busy_refusal(refusal):
                     raise
-                findings.refusals, refused = findings.refusals + 1, refusal.message
+                findings.refusals = findings.refusals + 1
+                refused = refusal.message
             else:
                 await session.unlock()
                 findings.is_synced &= await self._synchronize(session)
@@ -227,7 +233,9 @@ class TableChecks:
             return await session.read_sync_state() is DeviceSyncState.DONE
 
         if self._forces_sync:
-            self._forces_sync, clock, timers = False, self._device.clock, self._writer.timers
+            self._forces_sync = False
+            clock = self._device.clock
+            timers = self._writer.timers
             with self._device.allow_refusal("sync"):
                 await session.start_sync()
                 await clock.sleep(timers.poll_s)
@@ -259,7 +267,8 @@ class TableChecks:
             findings.rewritten |= set(map(name_value, missing)) - lost
 
     def _report_table(self, table: str, findings: _TableFindings) -> None:
-        lost, rewritten = sorted(findings.lost), sorted(findings.rewritten)
+        lost = sorted(findings.lost)
+        rewritten = sorted(findings.rewritten)
         parts = {
             f"{findings.written} rows written": findings.written,
             f"not shown: {format_list(lost, limit=2)}": lost,

@@ -80,7 +80,10 @@ class TrialWriter:
     def __init__(
         self, device: DeviceUnderTest, guide: SelftestGuide, loopback: ScratchLoopback, timers: SelftestTimers
     ) -> None:
-        self.device, self.guide, self.loopback, self.timers = device, guide, loopback, timers
+        self.device = device
+        self.guide = guide
+        self.loopback = loopback
+        self.timers = timers
         self.found: Payload | None = None
         self.running_locked = False
         self.slowest_commit_s: float | None = None
@@ -136,7 +139,8 @@ class TrialWriter:
         `follows` adds it to our pending commit. Without `has_marker`, the edit has no marked loopback, so the candidate
         is saved to recognize it later as ours.
         """
-        clock, has_token = self.device.clock, session.mode is TransactionMode.CONFIRMED_COMMIT
+        clock = self.device.clock
+        has_token = session.mode is TransactionMode.CONFIRMED_COMMIT
         token = self._pending.token if follows and self._pending else secrets.token_hex() if has_token else ""
         self.device.mask.remember(token)
         try:
@@ -166,7 +170,8 @@ class TrialWriter:
 
     async def run_transaction(self, prepare: Prepare) -> TransactionOutcome:
         """Run the worker's transaction on the loopback, and its recovery until that ends."""
-        context, clock = self._build_state().context, self.device.clock
+        context = self._build_state().context
+        clock = self.device.clock
         outcome = await run_transaction(context, prepare)
         while outcome.result is TransactionResult.PENDING and outcome.attempt and outcome.check_at:
             await clock.sleep((outcome.check_at - clock.wall()).total_seconds())
@@ -176,7 +181,8 @@ class TrialWriter:
         return outcome
 
     def _build_state(self) -> TransactionState:
-        device, timers = self.device, self.timers
+        device = self.device
+        timers = self.timers
 
         async def note_attempt(attempt: Attempt) -> None:
             left_s = (attempt.deadline - device.clock.wall()).total_seconds()
@@ -239,7 +245,8 @@ class TrialWriter:
         Raises:
             DeviceBusy: someone else has changed the candidate, or has the device for longer than a selftest waits.
         """
-        device, timers = self.device, self.timers
+        device = self.device
+        timers = self.timers
         async with device.connect() as session:
             with self.device.allow_refusal("cancel-commit"):
                 await self.cancel(session)
@@ -292,7 +299,8 @@ class TrialWriter:
         Some servers, Clixon among them, keep that edit after a rollback.
         """
         driver = self.device.driver
-        running, candidate = await self.read_all(session), await session.read("candidate", driver.select_all())
+        running = await self.read_all(session)
+        candidate = await session.read("candidate", driver.select_all())
         is_as_sent = self._own_candidate is not None and not driver.list_differences(self._own_candidate, candidate)
         if not is_as_sent and not self._differ_only_in_marked(running, candidate):
             return False
@@ -316,7 +324,8 @@ class TrialWriter:
 
     async def _remove(self, session: ConfigSession, loopback: ScratchLoopback) -> None:
         """Remove a loopback in this one session, so that it works also where the worker's transaction does not."""
-        edit, mode = loopback.build_removal(), session.mode
+        edit = loopback.build_removal()
+        mode = session.mode
         try:
             if mode.has_rollback_timer and not self.running_locked:
                 # Without that lock, a plain commit could confirm the pending commit of someone else.

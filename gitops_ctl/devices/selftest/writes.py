@@ -59,8 +59,11 @@ class WriteChecks:
 
     def __init__(self, writer: TrialWriter) -> None:
         self._writer = writer
-        self._device, self._loopback, self._timers = writer.device, writer.loopback, writer.timers
-        self._report, self._clock = writer.device.report, writer.device.clock
+        self._device = writer.device
+        self._loopback = writer.loopback
+        self._timers = writer.timers
+        self._report = writer.device.report
+        self._clock = writer.device.clock
         self._current = model.AVAILABLE
         self._lateness_s = 0.0
 
@@ -311,7 +314,8 @@ class WriteChecks:
         For EXPIRY_LOCKED the locks stay held, as on a device that was cut off and did not notice the end of a session.
         """
         self._begin(assumption)
-        timers, took_s = self._timers, self._writer.slowest_commit_s or 0.0
+        timers = self._timers
+        took_s = self._writer.slowest_commit_s or 0.0
         timer_s = max(timers.short_timer_s, round(3 * took_s))
         async with self._writer.open_locked() as session:
             deadline_s = await self._commit(session, self._loopback.created, timer_s)

@@ -40,7 +40,8 @@ class CachedRollout(NamedTuple):
 
 def trim_rollout(obj: JsonObject) -> CachedRollout:
     """Build the informer entry for a rollout."""
-    status, owner = get_object(obj, "status"), parse_owner(obj)
+    status = get_object(obj, "status")
+    owner = parse_owner(obj)
     targets = get_objects(status, "frozenPlan", "targets")
     is_gated = any(get_str(item, "reason") == HEALTH_GATE for item in get_objects(status, "targets"))
     return CachedRollout(

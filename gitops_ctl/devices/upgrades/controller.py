@@ -99,7 +99,9 @@ class RolloutController(ManagedController):
         `read` loads a revision's documents under a directory, and `read_file` one file. Both may be called from any
         thread.
         """
-        self._client, self._options, self._fleet_source = client, options, fleet_source
+        self._client = client
+        self._options = options
+        self._fleet_source = fleet_source
         self.rollouts: Informer[CachedRollout] = Informer(client, ROLLOUT, trim=trim_rollout, timing=options.timing)
         self.rollouts.cache.add_index(BY_DEVICE, _index_by_device)
         self.rollouts.cache.add_index(BY_SECRET, _index_by_secret)

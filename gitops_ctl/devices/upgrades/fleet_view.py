@@ -73,7 +73,9 @@ class FleetView:
         self, source: FleetSource, *, clock: Clock, on_ready: Callable[[], None], list_busy: ListBusy = frozenset
     ) -> None:
         """Create an empty view. `on_ready` is called when a scan that returned None can be repeated."""
-        self._source, self._clock, self._on_ready = source, clock, on_ready
+        self._source = source
+        self._clock = clock
+        self._on_ready = on_ready
         self._list_busy = list_busy
         self._scanner = FleetScanner()
         self._planned: dict[NamespacedName, tuple[VersionKey, tuple[Device, DeviceNode | None] | None]] = {}
@@ -144,7 +146,8 @@ class FleetView:
             return CachedFleet((), {}, scan)
         keys = self._scanner.find_matching(get_str(rollout, "metadata", "namespace"), plan.selector.matches)
         keys = [key for key in keys if not names or key.name in names]
-        devices, nodes = [], {}
+        devices = []
+        nodes = {}
         for number, key in enumerate(keys, start=1):
             pair = self._read(key)
             if pair is not None:

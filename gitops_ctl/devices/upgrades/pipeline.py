@@ -147,7 +147,8 @@ class RolloutPipeline:
 
         It stops the whole rollout, so that the order of the targets is kept.
         """
-        now, namespace = self._deps.clock.wall(), self._rollout.namespace
+        now = self._deps.clock.wall()
+        namespace = self._rollout.namespace
         for target in self._rollout.targets:
             before = self._before.get(target.device_uid)
             hold = self._auth.holds.find(NamespacedName(namespace, target.device_name), now)
@@ -296,7 +297,8 @@ class RolloutPipeline:
                 await self._fence_all(RevocationCause.APPROVAL)
             results = await self._observe_upgrades()
         reason = REVOKED if decision.reason == REVOKED else ""
-        rollout, get_device = self._rollout, self._deps.get_cached_device
+        rollout = self._rollout
+        get_device = self._deps.get_cached_device
         targets = [
             add_preflight_result(item, get_device(NamespacedName(rollout.namespace, item.device_name)), rollout)
             for item in self._merge_stored(results)
@@ -362,7 +364,8 @@ class RolloutPipeline:
         settled = {uid for uid, item in results.items() if item.progress.phase is TargetPhase.SUCCEEDED}
         reloads_follow = bool(self._rollout.plan.activation_window) and not self._stage.activations
         if len(settled) == len(self._rollout.targets) and not reloads_follow:
-            targets, message = merge_waiting(self._rollout, results), "every device succeeded"
+            targets = merge_waiting(self._rollout, results)
+            message = "every device succeeded"
             return self._build_result(RolloutProgress(RolloutPhase.SUCCEEDED, targets, message, approved=True))
         resume = evaluate_canary_pause(
             self._rollout.obj,
@@ -484,7 +487,8 @@ class RolloutPipeline:
     def _build_result(
         self, progress: RolloutProgress, steps: Iterable[TargetStepResult] = (), *, requeue: bool = False
     ) -> ReconcileResult:
-        now, unfenced = self._deps.clock.wall(), next(filter(None, self._unfenced.values()), "")
+        now = self._deps.clock.wall()
+        unfenced = next(filter(None, self._unfenced.values()), "")
         if unfenced:
             progress = replace(progress, message=f"{progress.message}{NOT_FENCED}{unfenced}".removeprefix("; "))
         if self._resumes and progress.canary_resume is None:

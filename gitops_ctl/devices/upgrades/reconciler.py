@@ -149,7 +149,9 @@ class RolloutReconciler:
 
         A manager that lost its Lease during an admission may lock a finished target, and exit without noticing.
         """
-        steps, namespace, uid = self._deps.steps, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
+        steps = self._deps.steps
+        namespace = get_str(obj, "metadata", "namespace")
+        uid = get_str(obj, "metadata", "uid")
         for target in (item for item in parse_target_progress(obj).values() if item.phase in _TARGET_ENDED):
             device = steps.get_cached_device(NamespacedName(namespace, target.device_name))
             is_locked = device is not None and device.lock is not None and device.lock.campaign_uid == uid
@@ -267,7 +269,8 @@ class RolloutReconciler:
 
     async def _has_retained_receipts(self, obj: JsonObject) -> bool:
         """Return True if an existing device has an image that this rollout prepared, neither used nor invalidated."""
-        namespace, uid = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
+        namespace = get_str(obj, "metadata", "namespace")
+        uid = get_str(obj, "metadata", "uid")
         page = await self._client.list_all(UPGRADE.path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
         for upgrade in find_retained(tuple(map(decode_upgrade, page.items))):
             # Without the device, no worker could respond to an invalidation.

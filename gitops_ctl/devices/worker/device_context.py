@@ -95,7 +95,8 @@ class DeviceWorkerDependencies:
 
     async def patch_device_status(self, device: Device, patch: JsonObject) -> None:
         """Patch a CiscoDevice's status even if it changed since it was read. Only for fields with no other writer."""
-        path, read = DEVICE.path(device.namespace, device.name), Precondition(device.uid, None)
+        path = DEVICE.path(device.namespace, device.name)
+        read = Precondition(device.uid, None)
         await patch_status(self.client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
 
     def get_device_path(self, key: NamespacedName) -> str:
@@ -274,7 +275,9 @@ class DeviceContext:
     def _set_credentials(
         self, credentials: DeviceCredentials, *, input_key: tuple[str, int, tuple[str, ...]] | None
     ) -> DeviceCredentials:
-        old, self.credentials, self._input_key = self.credentials, credentials, input_key
+        old = self.credentials
+        self.credentials = credentials
+        self._input_key = input_key
         if (
             old
             and old.device_version == credentials.device_version

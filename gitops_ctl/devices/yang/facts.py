@@ -76,8 +76,10 @@ class YangFacts:
         find_namespace: Callable[[str], str],
         find_rules: Callable[[YangNode], NodeRules] = lambda node: node.rules,
     ) -> None:
-        self._file, self._converters = file, converters
-        self._find_namespace, self._find_rules = find_namespace, find_rules
+        self._file = file
+        self._converters = converters
+        self._find_namespace = find_namespace
+        self._find_rules = find_rules
         platforms = (OTHER_PLATFORM, *platforms)
         self.targets = tuple((release, name) for release in reversed(releases) for name in platforms)
         self._shared: dict[tuple[object, ...], YangNode] = {}

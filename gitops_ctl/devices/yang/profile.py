@@ -113,7 +113,9 @@ class Dialect:
     modes = CommandModes()
 
     def __init__(self, data_key: str, tables: TableSet, facts: YangFacts) -> None:
-        self.data_key, self.tables, self.facts = data_key, tables, facts
+        self.data_key = data_key
+        self.tables = tables
+        self.facts = facts
 
     # Rendering and planning
 

@@ -220,7 +220,8 @@ def _compile_variables(obj: JsonObject) -> tuple[tuple[tuple[str, CelExpression]
     bound: list[tuple[str, CelExpression]] = []
     inlined: dict[str, str] = {}
     for entry in get_objects(obj, "spec", "variables"):
-        name, text = get_str(entry, "name"), inline_variables(get_str(entry, "expression"), definitions=inlined)
+        name = get_str(entry, "name")
+        text = inline_variables(get_str(entry, "expression"), definitions=inlined)
         expression = compile_expression(text, variables=_VARIABLES)
         if expression.returns_json:
             bound.append((name, expression))
@@ -230,10 +231,8 @@ def _compile_variables(obj: JsonObject) -> tuple[tuple[tuple[str, CelExpression]
 
 
 def _compile_validation(entry: JsonObject, inlined: Mapping[str, str]) -> _Validation:
-    text, computed = (
-        get_str(entry, "expression"),
-        inline_variables(get_str(entry, "messageExpression"), definitions=inlined),
-    )
+    text = get_str(entry, "expression")
+    computed = inline_variables(get_str(entry, "messageExpression"), definitions=inlined)
     return _Validation(
         compile_condition(inline_variables(text, definitions=inlined), variables=_VARIABLES),
         get_str(entry, "message") or f"failed expression: {text}",

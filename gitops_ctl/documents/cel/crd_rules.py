@@ -120,7 +120,8 @@ def _to_cel(value: JsonValue, schema: JsonObject) -> JsonValue:
         return [_to_cel(item, get_object(schema, "items")) for item in value]
     if not isinstance(value, Mapping):
         return value
-    fields, others = get_object(schema, "properties"), get_object(schema, "additionalProperties")
+    fields = get_object(schema, "properties")
+    others = get_object(schema, "additionalProperties")
     result = {name: _to_cel(item, get_object(fields, name) or others) for name, item in value.items()}
     return result | {_escape(name): item for name, item in result.items() if name in fields}
 

@@ -32,7 +32,8 @@ class PolicySandbox:
         params: Mapping[str, JsonObject] | None = None,
         deadline_s: float = DEADLINE_S,
     ) -> None:
-        objects, known = list(policies), dict(params or {})
+        objects = list(policies)
+        known = dict(params or {})
         self._engine = compile_policies(objects, params=known)
         self._sandbox = Sandbox(_make_evaluator, (objects, known), deadline_s=deadline_s)
         self.timeouts = 0

@@ -74,7 +74,8 @@ class DocumentChecker:
     def _build_subjects(
         self, document: Document, *, before: JsonObject | None, namespaces: Sequence[str]
     ) -> list[AdmissionSubject]:
-        gvk, is_namespaced = document.gvk, self.catalog.is_namespaced(document.gvk)
+        gvk = document.gvk
+        is_namespaced = self.catalog.is_namespaced(document.gvk)
         subject = AdmissionSubject(
             document.tree, before, gvk.group, gvk.version, self.catalog.get_plural(gvk), is_namespaced
         )

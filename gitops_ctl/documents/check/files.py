@@ -163,7 +163,8 @@ def to_crd_document(obj: JsonObject) -> Document:
         "metadata": {"name": get_str(obj, "metadata", "name")},
         "spec": get_object(obj, "spec"),
     }
-    name, gvk = ObjectId.from_object(declared), GroupVersionKind.from_object(declared)
+    name = ObjectId.from_object(declared)
+    gvk = GroupVersionKind.from_object(declared)
     return Document(file="", index=1, line=1, blob="", tree=declared, id=name, gvk=gvk)
 
 

@@ -32,7 +32,8 @@ class PerSyncChecker:
         fallback_crds: Sequence[Document] = (),
         policies: PolicyEvaluator | None = None,
     ) -> None:
-        self._sync_paths, self._policies = sync_paths, policies
+        self._sync_paths = sync_paths
+        self._policies = policies
         self._fallback = {crd.id: crd for crd in reversed([*crds, *fallback_crds])}
         self._own: dict[str, list[Document]] = {}
         for crd in crds:
@@ -86,7 +87,8 @@ class PerSyncChecker:
         try:
             diagnostics, is_complete = self._evaluator.evaluate(schema.fill_defaults(document.tree), schema.defaults)
         except SchemaRefusedError:
-            diagnostics, is_complete = [], False
+            diagnostics = []
+            is_complete = False
         if not is_complete:
             self.server_only.add(f"some CEL rules of {document.gvk.kind}")
         return diagnostics

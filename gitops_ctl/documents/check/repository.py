@@ -149,7 +149,8 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
         Refused: a policy cannot be read or compiled.
     """
     now_ns = cache.now_ns() if cache is not None else 0
-    program, stored = compute_program_key(), cache.load() if cache is not None else StoredRun()
+    program = compute_program_key()
+    stored = cache.load() if cache is not None else StoredRun()
     if stored.program != program:
         stored = StoredRun()
     files = _scan_files(request, stored)
@@ -232,8 +233,10 @@ def _add_sync_hint(problem: Diagnostic, sync_paths: SyncPathIndex) -> Diagnostic
 
 
 def _scan_files(request: CheckRequest, stored: StoredRun) -> _Files:
-    files, root = _Files(), request.root
-    read, index_file = partial(read_entry, root=root), partial(_index_file, files, root, stored)
+    files = _Files()
+    root = request.root
+    read = partial(read_entry, root=root)
+    index_file = partial(_index_file, files, root, stored)
     entries = {
         item.path: item
         for directory in request.directories
@@ -242,11 +245,10 @@ def _scan_files(request: CheckRequest, stored: StoredRun) -> _Files:
     selection, files.sync_paths = select_per_sync(
         entries.values(), paths=request.directories, read=read, syncs_in=index_file
     )
-    files.visible, files.problems = list(selection.files), list(selection.problems)
-    files.hidden, files.unrendered = (
-        [*selection.hidden, *selection.unrendered],
-        frozenset(item.path for item in selection.unrendered),
-    )
+    files.visible = list(selection.files)
+    files.problems = list(selection.problems)
+    files.hidden = [*selection.hidden, *selection.unrendered]
+    files.unrendered = frozenset(item.path for item in selection.unrendered)
     if "" in request.directories:
         files.visible.extend(item for item in list_control_files(root) if item.path not in files.digests)
         files.problems.extend(filter(None, (check_path(link, read=read) for link in list_control_links(root))))
@@ -257,11 +259,14 @@ def _scan_files(request: CheckRequest, stored: StoredRun) -> _Files:
 
 def _index_file(files: _Files, root: Path, stored: StoredRun, file: WorkFile) -> tuple[SyncPath, ...]:
     """Record a file's digest and whether it contains CRDs or Syncs, and return its Sync paths."""
-    path, digest = file.path, stored.get_digest(file.path, file.stamp)
-    holds_crds, syncs = path in stored.crds, stored.syncs.get(path)
+    path = file.path
+    digest = stored.get_digest(file.path, file.stamp)
+    holds_crds = path in stored.crds
+    syncs = stored.syncs.get(path)
     if not digest:
         data = read_entry(file, root=root)
-        digest, holds_crds = digest_file(data), _CRD_MARKER in data
+        digest = digest_file(data)
+        holds_crds = _CRD_MARKER in data
         if path not in stored.rows or stored.rows[path][1].digest != digest:
             syncs = (
                 find_sync_paths(_load_documents(root, [path]))
@@ -442,7 +447,8 @@ def _load_documents(root: Path, paths: Iterable[str]) -> list["Document"]:
 def _locate_diagnostic(
     report: FileReport, index: int, diagnostic: ObjectDiagnostic, documents: Sequence["Document"]
 ) -> Diagnostic:
-    name, line = report.nodes[index].id, report.lines[index]
+    name = report.nodes[index].id
+    line = report.lines[index]
     if index < len(documents) and documents[index].id == name:
         return documents[index].to_diagnostic(diagnostic)
     return Diagnostic(

@@ -318,7 +318,8 @@ def _has_expected_value(level: YamlLevel, document: int, planned: _PlannedEdit) 
 
     An added field must have exactly that value. A replaced one may keep the old value's quoting.
     """
-    current, desired = _read(level, document, planned.step.path), planned.edit.after
+    current = _read(level, document, planned.step.path)
+    desired = planned.edit.after
     if isinstance(current, Absent) or isinstance(desired, Absent):
         return False
     if planned.edit.op == "add":
@@ -347,7 +348,8 @@ def _are_independent(one: YamlEdit, other: YamlEdit) -> bool:
 
     They must be in the same document, and neither path may contain the other. Removals and new list items never are.
     """
-    first_address, second_address = _get_address(one), _get_address(other)
+    first_address = _get_address(one)
+    second_address = _get_address(other)
     if (
         one.removes
         or other.removes

@@ -52,7 +52,8 @@ def replace(level: YamlLevel, document: int, steps: tuple[str, ...], after: Json
     if not is_scalar(after):
         raise level.error("NotAScalar", "a scalar can only be replaced by a scalar", at=node.start.line)
     line = level.text.lines[node.start.line]
-    head, tail = line[: node.start.column], line[node.end.column :]
+    head = line[: node.start.column]
+    tail = line[node.end.column :]
     gap = " " if head and not head.endswith((" ", "\t")) and node.start == node.end else ""
     new = head + gap + format_scalar(after, style=node.style) + tail
     return EditPlan((LineChange(node.start.line, node.start.line + 1, (new,)),), steps)
@@ -97,7 +98,8 @@ def remove(level: YamlLevel, document: int, steps: tuple[str, ...]) -> EditPlan:
     changes: list[LineChange] = []
     notes: list[str] = []
     for depth in range(top, len(steps)):
-        parent, name = nodes[depth], steps[depth]
+        parent = nodes[depth]
+        name = steps[depth]
         key, value = _get_entry(parent, name)
         first = key.start.line
         inner = depth < len(steps) - 1
@@ -150,7 +152,8 @@ def _require_replaceable(level: YamlLevel, node: YamlNode) -> None:
 def _add_field(
     level: YamlLevel, nodes: tuple[YamlNode, ...], steps: tuple[str, ...], after: JsonValue, *, added: Collection[str]
 ) -> EditPlan:
-    parent, name = nodes[-1], steps[-1]
+    parent = nodes[-1]
+    name = steps[-1]
     _require_block(level, parent)
     names = [key.value for key, _ in parent.entries]
     index = next((names.index(sibling) for sibling in PREFERRED_SIBLINGS if sibling in names), len(names) - 1)
@@ -171,7 +174,9 @@ def _add_item(level: YamlLevel, parent: YamlNode, steps: tuple[str, ...], after:
     index = len(parent.items) if steps[-1] == "-" else int(steps[-1])
     if index == 0:
         raise level.error("ListItem", "cannot insert before the first item of a list", at=parent.start.line)
-    before, column, lines = parent.items[index - 1], parent.start.column, level.text.lines
+    before = parent.items[index - 1]
+    column = parent.start.column
+    lines = level.text.lines
     if lines[parent.start.line][column] != "-":
         raise level.error("ListItem", "cannot locate the dashes of the list", at=parent.start.line)
     start = get_column(before) if before.kind == "mapping" else before.start.column
@@ -226,7 +231,8 @@ def _require_removable(
 ) -> None:
     for depth in range(top, len(steps)):
         _require_own_lines(level, nodes[depth], steps[depth])
-    parent, name = nodes[top], steps[top]
+    parent = nodes[top]
+    name = steps[top]
     if NodeReader(root).get_merged_child(parent, name) is not None:
         raise level.error("MergeKey", f'a merge key (<<) also sets "{name}"', at=parent.start.line)
     _require_unshared(level, *_get_entry(parent, name))

@@ -98,7 +98,8 @@ class YamlLevel:
     def lift_changes(self, changes: Iterable[LineChange]) -> tuple[LineChange, ...]:
         """Translate line changes in this embedded YAML to changes in the enclosing text, by shifting and indenting."""
         assert self.block_range is not None
-        first, pad = self.block_range.first, " " * self.block_range.indent
+        first = self.block_range.first
+        pad = " " * self.block_range.indent
         return tuple(
             LineChange(
                 first + change.first, first + change.last, tuple(pad + line if line else line for line in change.lines)

@@ -61,7 +61,8 @@ def splice_removal(text: bytes, edit: YamlEdit) -> bytes:
 
 def _remove_and_compare(text: bytes, edit: YamlEdit) -> bytes:
     """Cut out a field with the parents that it leaves empty, and verify that all other values are the same."""
-    level, steps = open_level(read_text(text)), parse_pointer(edit.pointer)
+    level = open_level(read_text(text))
+    steps = parse_pointer(edit.pointer)
     *parents, _ = level.resolve_path(edit.document, steps)
     while parents and len(parents[-1].children) == 1:
         parents.pop()
@@ -84,8 +85,11 @@ def _remove_and_compare(text: bytes, edit: YamlEdit) -> bytes:
 def _cut_from_flow(level: YamlLevel, parent: YamlNode, position: int) -> list[LineChange]:
     """Return the line changes that remove one child and one comma from a flow collection. An emptied line goes too."""
     _, key, value = parent.children[position]
-    start, end, lines = (key or value).start, value.end, level.text.lines
-    head, tail = lines[start.line][: start.column], lines[end.line][end.column :]
+    start = (key or value).start
+    end = value.end
+    lines = level.text.lines
+    head = lines[start.line][: start.column]
+    tail = lines[end.line][end.column :]
     if comma := re.match(r"\s*,(?: *(?=[^\s#]))?", tail):
         tail = tail[comma.end() :]
     elif head.strip():
@@ -100,7 +104,9 @@ def _cut_from_block(level: YamlLevel, parent: YamlNode, position: int) -> list[L
     If it is the first key of a list item, the dash moves to the next key.
     """
     _, key, value = parent.children[position]
-    first, column, lines = (key or value).start.line, get_column(parent), level.text.lines
+    first = (key or value).start.line
+    column = get_column(parent)
+    lines = level.text.lines
     while key is None and first > parent.start.line and not lines[first].lstrip().startswith("-"):
         first -= 1
     changes = [LineChange(first, level.find_last_line(value, column=column) + 1, ())]

@@ -59,7 +59,8 @@ def find_document(file: Path, *, kind: str | tuple[str, ...], name: str) -> Docu
         return matches[0]
     description = " ".join(part for part in (" or ".join(kinds) or "document", name) if part)
     names = ", ".join(str(document.id) for document in matches)
-    message, hint = f"the file contains no {description}", "pass the file that declares it"
+    message = f"the file contains no {description}"
+    hint = "pass the file that declares it"
     if matches:
         message = f"the file contains several matching documents: {names}"
         hint = "choose one with --name NAME or NAMESPACE/NAME"

@@ -182,14 +182,16 @@ class _Builder:
 
     def _read_node(self) -> YamlNode:
         event = self._next()
-        start, end = _to_position(event.start_mark), _to_position(event.end_mark)
+        start = _to_position(event.start_mark)
+        end = _to_position(event.end_mark)
         self._remaining -= 1
         if self._remaining < 0:
             message = f"the text has more than {self._maximum} keys and values, too many to edit in place"
             raise SpliceRefused("TooLarge", message, line=start.line + 1 + self._line_offset)
         if isinstance(event, yaml.AliasEvent):
             return YamlNode("alias", start, end, value=event.anchor or "")
-        tag, anchor = getattr(event, "tag", None) or "", getattr(event, "anchor", None) or ""
+        tag = getattr(event, "tag", None) or ""
+        anchor = getattr(event, "anchor", None) or ""
         if isinstance(event, yaml.ScalarEvent):
             return YamlNode(
                 "scalar", start, end, value=event.value or "", style=event.style or "", tag=tag, anchor=anchor

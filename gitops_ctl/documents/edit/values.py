@@ -185,7 +185,8 @@ def format_item(value: JsonValue, *, indent: int, gap: int, step: int) -> list[s
 
     `gap` is the distance from the dash to the item, and `step` the indentation of nested values.
     """
-    dash, pad = " " * indent + "-" + " " * (gap - 1), " " * (indent + gap)
+    dash = " " * indent + "-" + " " * (gap - 1)
+    pad = " " * (indent + gap)
     return [(dash if first else pad) + line for first, line in _format_item_body(value, step=step)]
 
 

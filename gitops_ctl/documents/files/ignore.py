@@ -26,7 +26,8 @@ class _Segment:
     lengths: tuple[int, ...]
 
     def matches(self, name: str) -> bool:
-        first, last = self.pieces[0], self.pieces[-1]
+        first = self.pieces[0]
+        last = self.pieces[-1]
         if len(self.pieces) == 1:
             return first.fullmatch(name) is not None
         end = len(name) - self.lengths[-1]

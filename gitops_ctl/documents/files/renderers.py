@@ -87,7 +87,8 @@ def read_renderer(file: str, content: bytes) -> RendererFile | None:
     directory.
     """
     directory, name = posixpath.split(file)
-    tool, obj = RENDERER_FILES[name], _parse(content)
+    tool = RENDERER_FILES[name]
+    obj = _parse(content)
     annotations = get_object(obj, "annotations") or get_object(obj, "metadata", "annotations")
     if get_str(annotations, ANNOTATION_APPLY) == "Ignore":
         return None

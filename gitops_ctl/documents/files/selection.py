@@ -209,7 +209,8 @@ def _find_lookalike(path: str, known: dict[str, str]) -> str:
 
     `known` maps normalized names to real ones. The path and its parents are added to it, up to a conflict.
     """
-    folded_path, end = "", 0
+    folded_path = ""
+    end = 0
     for segment in path.split("/", _MAX_DEPTH):
         end += len(segment) + 1
         folded_path = f"{folded_path}/{fold_name(segment)}" if folded_path else fold_name(segment)

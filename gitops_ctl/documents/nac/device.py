@@ -165,7 +165,8 @@ class DeviceResolver:
 
     def _list_contributors(self, device: Section) -> list[list[_Contributor]]:
         """Return the sources of a device's configuration with their variables, as lists: global, its groups, itself."""
-        global_section, groups = self._inventory.global_section, self._inventory.groups_by_device[device.name]
+        global_section = self._inventory.global_section
+        groups = self._inventory.groups_by_device[device.name]
         variables = {"GLOBAL": self._inventory.product}
         for section in (global_section, *groups, device):
             variables.update(section.get("variables", {}))
@@ -277,7 +278,8 @@ class DeviceResolver:
         If the project leaves the version open, report each default of the newest one that would switch something on,
         such as `shutdown`. If the newest defaults then differ from those of the project's version, none is applied.
         """
-        newest, inputs = self._module.select_rules("").defaults, self._inputs
+        newest = self._module.select_rules("").defaults
+        inputs = self._inputs
         is_open = not inputs.version or (inputs.allows_newer and newest != self._rules.defaults)
         defaults = newest if is_open else self._rules.defaults
         if not defaults:
@@ -289,7 +291,8 @@ class DeviceResolver:
         return completed if defaults == self._rules.defaults else tree
 
     def _report_open_default(self, item: Node, path: tuple[str, ...]) -> Diagnostic:
-        module, (*parents, key) = self._module, path
+        module = self._module
+        *parents, key = path
         message = f"this item has no {key}, which is true by default in some versions of the module and not in others"
         defaults = ".".join(("defaults", module.product, "devices", "configuration", *parents))
         hint = f"set {key} to true or false, here or in {defaults}"

@@ -252,7 +252,8 @@ def read_resolved_files(
     A file with errors is skipped, and they are appended to `problems`. An unreadable file raises NacError. A file
     with a merge conflict is read with `take_side`.
     """
-    contents, unreadable = [], None
+    contents = []
+    unreadable = None
     try:
         for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
             is_yaml = path.endswith((".yaml", ".yml")) and not posixpath.basename(path).startswith(".")
@@ -321,7 +322,8 @@ def plan_export(
     own: dict[str, tuple[str, JsonObject]] = {}
     try:
         for path, obj in read_resolved_files(files, directory, plan.problems):
-            name, other = get_str(obj, "metadata", "name"), get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
+            name = get_str(obj, "metadata", "name")
+            other = get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
             is_own = is_same_source(other, source) or (name in desired and has_moved(other))
             if is_own and own.setdefault(name, (path, obj))[0] != path:
                 plan.problems.append(build_problem(f"{own[name][0]} holds {name} too", Origin(path), hint="delete one"))

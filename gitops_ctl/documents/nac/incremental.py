@@ -119,7 +119,8 @@ class ChangedDevices(DeviceSelection):
 
         summaries = {}
         for path in inputs.data_files:
-            content, known = _digest_read(files, "read_file", path), self._before.files.get(path)
+            content = _digest_read(files, "read_file", path)
+            known = self._before.files.get(path)
             summaries[path] = known if known and known.content == content else _summarize(content, load(path), product)
             if not (summaries[path].shared or summaries[path].devices):
                 files.contents.pop(path, None)  # a manifest among the data is no input
@@ -143,7 +144,8 @@ class ChangedDevices(DeviceSelection):
         ]
 
     def _select(self, files: ProjectFiles) -> set[str] | None:
-        before, current = self._before, self._current
+        before = self._before
+        current = self._current
         if before.shared != current.shared or before.devices.keys() != current.devices.keys() or not current.devices:
             return None
         if current.is_connected or any(

@@ -128,7 +128,8 @@ def _expand_ranges(entries: Node, overrides: OverrideFinder) -> Iterator[Node]:
     count = 0
     for entry in entries.value if type(entries.value) is list else [entries]:
         children = dict(entry.value) if type(entry.value) is dict else {}
-        first, last = children.pop("from", None), children.pop("to", None)
+        first = children.pop("from", None)
+        last = children.pop("to", None)
         start, end = (bound and _PORT.fullmatch(str(bound.value)) for bound in (first, last))
         if not (first and last and start and end) or start[1] != end[1] or int(start[2]) > int(end[2]):
             message = "a range needs from and to, which differ only in their last number, in ascending order"

@@ -119,7 +119,8 @@ def read_section(node: Node, keys: Mapping[str, type], problems: list[Diagnostic
     """
     if type(node.value) is not dict:
         raise NacError(f"a mapping is required here, not {describe_type(node.value)}", node.origin)
-    children, unknown = {}, {}
+    children = {}
+    unknown = {}
     for key, child in node.value.items():
         if key not in keys:
             unknown[key] = child

@@ -159,7 +159,8 @@ class YamlLoader:
         kind = type(event)
         if kind is yaml.AliasEvent:
             return self._expand_alias(event, depth)
-        size, deepest = self._size, self._deepest
+        size = self._size
+        deepest = self._deepest
         self._size += 1
         self._deepest = depth
         if kind is yaml.ScalarEvent:
@@ -263,11 +264,13 @@ class YamlLoader:
         self._problems.append(build_problem(message, origin, hint=hint, severity="warning"))
 
     def _build_scalar(self, event: Any, key: str) -> Node:
-        text, mark = event.value, event.start_mark
+        text = event.value
+        mark = event.start_mark
         if self._locate:
             origin, variables = self._locate(mark, event.end_mark)
         else:
-            origin, variables = Origin(self._file, mark.line + 1, mark.column + 1), ()
+            origin = Origin(self._file, mark.line + 1, mark.column + 1)
+            variables = ()
         self._size += len(text) >> 6
         if not text.isascii():
             self._check_characters(event, key, origin)

@@ -35,8 +35,10 @@ class TracedFiles:
     def __init__(self, files: ProjectFiles) -> None:
         self._files = files
         self.calls: dict[tuple[str, str], object] = {}
-        self.is_file, self.is_directory = partial(self._call, "is_file"), partial(self._call, "is_directory")
-        self.list_directory, self.read_file = partial(self._call, "list_directory"), partial(self._call, "read_file")
+        self.is_file = partial(self._call, "is_file")
+        self.is_directory = partial(self._call, "is_directory")
+        self.list_directory = partial(self._call, "list_directory")
+        self.read_file = partial(self._call, "read_file")
 
     def _call(self, method: str, path: str) -> Any:
         try:
@@ -96,7 +98,9 @@ class ParallelResolver:
             yield ChildDevices(len(first), partial(self._collect, devices[len(first) :], waits))
 
     def _resolve(self, devices: Sequence[Section]) -> _ChildResult:
-        known, sent, steps = len(self.problems), [], 0
+        known = len(self.problems)
+        sent = []
+        steps = 0
         for device in devices:
             budget = Budget(self.device_steps // 4)
             resolved = self.resolver.resolve(device, budget)

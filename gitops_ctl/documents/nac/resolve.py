@@ -73,7 +73,8 @@ def resolve_project(
     Invalid input is reported in the result's `problems`, not raised. `load_model` is called only for the products, such
     as `iosxe`, that the data has. `selection` limits which files are read and which devices are resolved.
     """
-    recorded, selection = RecordingFiles(files), selection or DeviceSelection()
+    recorded = RecordingFiles(files)
+    selection = selection or DeviceSelection()
     problems: list[Diagnostic] = []
     devices: list[ResolvedDevice] = []
     skipped: dict[str, str] = {}
@@ -112,7 +113,8 @@ class _ProductResolver:
 
     def read(self, root: str) -> DataInventory | None:
         """Return the merged data, or None if it has errors."""
-        product, problems = self.model.module.product, self.scalars.problems
+        product = self.model.module.product
+        problems = self.scalars.problems
         loaded = self.selection.load_data(self.files, self.inputs, problems, product)
         documents = [self.scalars.read_document(document, product) for document in loaded]
         if _has_errors(problems):
@@ -123,7 +125,8 @@ class _ProductResolver:
 
     def resolve(self, inventory: DataInventory, managed: list[Section]) -> list[ResolvedDevice]:
         inventory, sources = self.selection.wrap_sources(inventory, self.files)
-        traced, problems = TracedFiles(sources), self.scalars.problems
+        traced = TracedFiles(sources)
+        problems = self.scalars.problems
         resolver = DeviceResolver(inventory, self.inputs, traced, self.model, self.scalars)
         selected = [device for device in managed if self.selection.includes(device.name)]
         with ParallelResolver(resolver, traced, problems, MAX_DEVICE_STEPS).start(selected) as children:
@@ -164,7 +167,8 @@ def load_data(files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagn
 def _merge_documents(
     documents: list[Node], inputs: ProjectInputs, module: DeviceModule, root: str, problems: list[Diagnostic]
 ) -> DataInventory:
-    origin, product = Origin(root or "."), module.product
+    origin = Origin(root or ".")
+    product = module.product
     try:
         merged = Merger(Budget(MAX_PROJECT_STEPS // 10), problems).merge([Node({}, origin), *documents])
     except LimitError as error:

@@ -114,7 +114,8 @@ def _list_data_files(
 
     With `hidden`, names that start with a dot count as data too.
     """
-    data, skipped = [], []
+    data = []
+    skipped = []
     for path in (path for directory in directories for path in list_files(files, directory, hidden=hidden)):
         name = posixpath.basename(path)
         if name.lower().endswith(DATA_SUFFIXES) and (hidden or not name.startswith(".")):

@@ -24,7 +24,8 @@ class _RejectedJsonError(ValueError):
 
 def split_json(text: bytes) -> list[bytes]:
     """Split concatenated JSON objects, as `jq` prints them. The rest stays in the last piece, even if it is invalid."""
-    source, decoder = text.decode(), json.JSONDecoder()
+    source = text.decode()
+    decoder = json.JSONDecoder()
     starts = [0]
     position = _skip_blanks(source, 0)
     try:

@@ -22,7 +22,8 @@ def locate(text: bytes, pointer: str) -> tuple[int, int]:
         child = _find_child(node, step)
         if child is None:
             break
-        mark, node = child[0].start_mark, child[1]
+        mark = child[0].start_mark
+        node = child[1]
     return mark.line + 1, mark.column + 1
 
 

@@ -226,7 +226,8 @@ class _NodeDiagnostic:
     severity: Severity = "error"
 
     def locate(self, pointers: dict[int, str]) -> ParseDiagnostic:
-        mark, pointer = self.node.start_mark, pointers.get(id(self.node), "")
+        mark = self.node.start_mark
+        pointer = pointers.get(id(self.node), "")
         return ParseDiagnostic(
             self.code, self.message, pointer, mark.line + 1, mark.column + 1, self.hint, self.other_line, self.severity
         )
@@ -315,7 +316,8 @@ class _Converter:
             if name in keys:
                 is_same = _are_equal(value, fields[name])
                 self._report_duplicate(key, name=name, first_line=keys[name].start_mark.line + 1, is_same=is_same)
-            keys[name], fields[_share(name) if len(name) <= _MAX_SHARED_LENGTH else name] = key, value
+            keys[name] = key
+            fields[_share(name) if len(name) <= _MAX_SHARED_LENGTH else name] = value
             if value is None:
                 self.has_nulls = True
         if merges:
@@ -427,15 +429,19 @@ def _truncate(text: str, *, limit: int = 60) -> str:
 def _convert_syntax_error(error: yaml.YAMLError, *, text: bytes) -> ParseDiagnostic:
     if isinstance(error, TooDeepError):
         return ParseDiagnostic(ErrorCode.EXPANSION_LIMIT, str(error), "", 1, 1)
-    line, column, cause = 1, 1, "it cannot be read"
+    line = 1
+    column = 1
+    cause = "it cannot be read"
     if isinstance(error, yaml.MarkedYAMLError):
         mark = error.problem_mark or error.context_mark
         if mark is not None:
-            line, column = mark.line + 1, mark.column + 1
+            line = mark.line + 1
+            column = mark.column + 1
         cause = " ".join(part for part in (error.context, error.problem) if part)
     elif isinstance(error, yaml.reader.ReaderError):
         before = text[: error.position]
-        line, column = before.count(b"\n") + 1, len(before) - before.rfind(b"\n")
+        line = before.count(b"\n") + 1
+        column = len(before) - before.rfind(b"\n")
         cause = str(error.reason)
     if b"{{" in text:
         return ParseDiagnostic(

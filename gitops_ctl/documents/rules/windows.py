@@ -68,7 +68,8 @@ def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowS
     for index, window in enumerate(windows):
         for field, problem in _list_problems(window):
             return WindowState(f"spec.windows[{index}].{field} {problem}")
-    parsed, now = [_parse(window) for window in windows], now.replace(microsecond=0)
+    parsed = [_parse(window) for window in windows]
+    now = now.replace(microsecond=0)
     cause, change = _find_next_change(parsed, now)
     changes_at = None if change == _NEVER else change
     if not cause:

@@ -36,7 +36,8 @@ _METADATA: Final[JsonObject] = {
 
 def list_served_kinds(crd: JsonObject) -> Iterator[GroupVersionKind]:
     """Yield the kinds and versions that a CRD serves."""
-    group, kind = get_str(crd, "spec", "group"), get_str(crd, "spec", "names", "kind")
+    group = get_str(crd, "spec", "group")
+    kind = get_str(crd, "spec", "names", "kind")
     for version in get_objects(crd, "spec", "versions"):
         if version.get("served") is not False:
             yield GroupVersionKind(group, get_str(version, "name"), kind)

@@ -154,7 +154,8 @@ class KindSchema:
         """
         for pointer in nulls:
             steps = parse_pointer(pointer)
-            parent, node = self.get_node(steps[:-1]), self.get_node(steps)
+            parent = self.get_node(steps[:-1])
+            node = self.get_node(steps)
             types = node.get("type")
             if steps[-1] not in get_object(parent, "properties") and types == "string":
                 hint = 'write "" for an empty string, or remove the line'
@@ -210,7 +211,8 @@ def _apply_defaults(value: JsonValue, node: JsonObject, steps: Iterator[int]) ->
         return [_apply_defaults(item, get_object(node, "items"), steps) for item in value]
     if not isinstance(value, Mapping) or not node:
         return value
-    fields, others = get_object(node, "properties"), get_object(node, "additionalProperties")
+    fields = get_object(node, "properties")
+    others = get_object(node, "additionalProperties")
     missing = {name: get_object(fields, name).get("default") for name in fields if name not in value}
     complete = {**value, **{name: default for name, default in missing.items() if default is not None}}
     return {name: _apply_defaults(item, get_object(fields, name) or others, steps) for name, item in complete.items()}

@@ -97,7 +97,8 @@ def build_merge_keys(schema: JsonObject) -> MergeKeys | None:
             child = build(item) if isinstance(item, Mapping) else None
             if child is not None:
                 result.fields[name] = child
-        additional, items = node.get("additionalProperties"), node.get("items")
+        additional = node.get("additionalProperties")
+        items = node.get("items")
         if isinstance(additional, Mapping):
             result.values = build(additional)
         if isinstance(items, Mapping):

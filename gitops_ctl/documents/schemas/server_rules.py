@@ -134,7 +134,8 @@ def _check_data(obj: JsonObject, fields: tuple[str, str]) -> Iterator[ObjectDiag
 def _check_pod_template(obj: JsonObject, steps: _Steps) -> Iterator[ObjectDiagnostic]:
     if steps:
         yield from _check_metadata(obj, (*steps, "metadata"))
-        labels, selector = get_object(obj, *steps, "metadata", "labels"), (*steps[:-1], "selector", "matchLabels")
+        labels = get_object(obj, *steps, "metadata", "labels")
+        selector = (*steps[:-1], "selector", "matchLabels")
         for key, value in get_object(obj, *selector).items():
             if labels.get(key) != value:
                 message = f"the selector does not match label {key} of the Pod template"

@@ -29,7 +29,8 @@ def add_encrypted_secrets(loaded: Loaded, read: Callable[[], bytes]) -> Loaded:
     errors = {item.line: item for item in loaded.problems if item.code is ErrorCode.ENCRYPTED}
     if not errors:
         return loaded
-    data, file = read(), next(iter(errors.values())).file
+    data = read()
+    file = next(iter(errors.values())).file
     source = parse_encrypted_file(file, data)
     secrets = []
     for document in load(data, file=file, allow_encrypted=True).documents:

@@ -23,7 +23,9 @@ from gitops_ctl.kube.client import KubeClient
 WEBHOOK_KEY: Final = "token"
 TOKEN_USER: Final = "x-access-token"  # noqa: S105  a user name
 """The user name sent with a token over https. Forges ignore it."""
-APP_ID, APP_INSTALLATION, APP_KEY = "githubAppID", "githubAppInstallationID", "githubAppPrivateKey"
+APP_ID = "githubAppID"
+APP_INSTALLATION = "githubAppInstallationID"
+APP_KEY = "githubAppPrivateKey"
 """The keys of a GitHub App's Secret, named as in Flux and Argo CD."""
 
 
@@ -188,10 +190,12 @@ async def _log_in_as_app(
         hint = "store a token, or set spec.forge.provider to github"
         raise _build_error("a GitHub App cannot log in here", secret.subject, hint)
     if forge is not None and forge.provider == "github":
-        base_url, project = forge.base_url, forge.project
+        base_url = forge.base_url
+        project = forge.project
     else:
         url = urlsplit(parse_url(source.spec.url).normalised)
-        base_url, project = f"https://{url.netloc}", url.path.strip("/").removesuffix(".git")
+        base_url = f"https://{url.netloc}"
+        project = url.path.strip("/").removesuffix(".git")
     login = AppLogin(
         api_url=get_api_url("github", base_url),
         project=project,

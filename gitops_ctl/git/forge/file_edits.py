@@ -74,7 +74,8 @@ def parse_edits(changes: Sequence[ProposalChange]) -> tuple[FileEdit, ...]:
 
 def _parse_edit(change: ProposalChange, index: int) -> YamlEdit:
     # The API server drops nulls, so a missing value means null wherever a value is required.
-    before, after = cast("JsonValue", change.before), cast("JsonValue", change.after)
+    before = cast("JsonValue", change.before)
+    after = cast("JsonValue", change.after)
     if change.op == "add" and before is not None:
         raise Refused("an add must not have a from value", code=ErrorCode.CHANGE_INVALID, subject=f"changes[{index}]")
     if change.op == "remove" and after is not None:

@@ -93,7 +93,8 @@ class GithubAppTokens:
         self._tokens = {name: token for name, token in self._tokens.items() if token.value != rejected}
 
     async def _create(self, login: AppLogin) -> _Token:
-        began_s, now = self._clock.boot_s(), self._clock.wall()
+        began_s = self._clock.boot_s()
+        now = self._clock.wall()
         try:
             obj = await self._request_token(login, jwt=await asyncio.to_thread(sign_jwt, login, now=now))
         except TokenRejected as error:

@@ -130,7 +130,8 @@ class ForgeHttpClient:
                 self._check_response(request, response, repeatable=repeatable)
                 return response
             except (Unavailable, ReplyLost) as error:
-                failures, requested_s = failures + 1, error.retry_after_s or 0.0
+                failures = failures + 1
+                requested_s = error.retry_after_s or 0.0
                 if not repeatable or failures > _RETRIES or requested_s > _MAX_WAIT_S:
                     raise
                 wait_s = compute_backoff_s(failures, first_s=_FIRST_WAIT_S, cap_s=_MAX_WAIT_S)
@@ -142,7 +143,8 @@ class ForgeHttpClient:
         A server error raises Unavailable, or ReplyLost if the request is not `repeatable` and so may have had an
         effect.
         """
-        call, now = _format_call(request), self._clock.wall()
+        call = _format_call(request)
+        now = self._clock.wall()
         requested_s = parse_rate_limit(response, now=now)
         if requested_s is not None:
             self._rate_limiter.pause(_get_server(request.url), request.headers, seconds=requested_s)
@@ -167,7 +169,8 @@ class ForgeHttpClient:
         raise RedirectRefused(f"{_format_call(request)}: more than {_MAX_REDIRECTS} consecutive redirects")
 
     async def _send(self, request: HttpRequest, *, limits: HttpRequestLimits, repeatable: bool) -> HttpResponse:
-        call, proxy = _format_call(request), find_proxy(*get_origin(request.url), environment=os.environ)
+        call = _format_call(request)
+        proxy = find_proxy(*get_origin(request.url), environment=os.environ)
         try:
             tls = self._get_tls_context(limits.ca)
         except (ssl.SSLError, ValueError):

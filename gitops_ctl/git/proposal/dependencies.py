@@ -47,7 +47,8 @@ async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_fi
 
     `allow_file` accepts a `file://` URL.
     """
-    spec, client = source.spec, deps.client
+    spec = source.spec
+    client = deps.client
     request = FetchRequest(
         url=parse_url(spec.url, allow_file=allow_file),
         repository=Path(),

@@ -102,7 +102,8 @@ class ProposalExecutor:
         """
         if self._forge is None:
             return await self._execute(None)
-        request, project = self._request, await get_active_project(self._forge)
+        request = self._request
+        project = await get_active_project(self._forge)
         if not request.reopen:
             require_same_project(project, self.record)
         self._lookup = PullLookup(
@@ -275,7 +276,8 @@ class ProposalExecutor:
         """
         if pull.state != "merged" or self._request.ended or view is None or not view.edited.changed:
             return False
-        merge, edits = pull.merge_sha or marker.head, self._request.edits
+        merge = pull.merge_sha or marker.head
+        edits = self._request.edits
         if marker.op != self._request.operation or not await self._branch.ensure_commits(marker.base, merge):
             return False
         same = marker.content == await self._branch.digest_content(marker.base, edits)
@@ -319,7 +321,8 @@ class ProposalExecutor:
             await self._persist(self.record)
         inputs = self._build_message_inputs(observed.inputs.branch, observed.view)
         body = replace_block("", text=format_body(inputs), marker=self._build_marker(observed, head))
-        branch, base = observed.inputs.branch, self._branch.base_branch
+        branch = observed.inputs.branch
+        base = self._branch.base_branch
         try:
             created = await self._forge.create(branch, base=base, title=format_title(inputs), body=body, labels=LABELS)
         except PullRequestExists:
@@ -384,7 +387,8 @@ class ProposalExecutor:
 
     async def _push(self, observed: _Observation) -> str:
         """Push the proposal commit unless the branch has it, and return its ID. The status records it beforehand."""
-        inputs, view = observed.inputs, observed.view
+        inputs = observed.inputs
+        view = observed.view
         assert view is not None
         if inputs.tip is not None and inputs.tip.is_current:
             return inputs.tip.commit
@@ -441,7 +445,8 @@ class ProposalExecutor:
 
     def _build_marker(self, observed: _Observation, head: str) -> Marker:
         assert observed.view is not None
-        purpose, operation = self._request.inputs.purpose, self._request.operation
+        purpose = self._request.inputs.purpose
+        operation = self._request.operation
         return Marker(purpose, operation, observed.view.content, observed.view.commit, head, self.record.declined)
 
     def _get_expected_marker(self, pull: PullRequest | None) -> Marker | None:
@@ -469,7 +474,8 @@ class ProposalExecutor:
             self.record = replace(self.record, base=tip.parent, content=content)
 
     def _update_record(self, observed: _Observation, decision: ProposalDecision) -> None:
-        pull, tip = observed.pull, observed.inputs.tip
+        pull = observed.pull
+        tip = observed.inputs.tip
         if pull is not None:
             self.record = replace(self.record, number=pull.number, url=pull.url)
             marker = read_marker(pull.body)

@@ -22,7 +22,10 @@ from gitops_ctl.git.proposal.model import (
     RefreshPolicy,
 )
 
-OPEN, MERGED, CLOSED, PENDING = "Open", "Merged", "Closed", "Pending"
+OPEN = "Open"
+MERGED = "Merged"
+CLOSED = "Closed"
+PENDING = "Pending"
 DECLINED = "DeclinedByHuman"
 MODIFIED = "ModifiedByOthers"
 DELETED = "BranchDeleted"
@@ -132,7 +135,8 @@ def _decide_plain_git(inputs: ProposalInputs) -> ProposalDecision:
 
     Deleting the branch counts as declining the change, and a branch that someone else pushed to is left alone.
     """
-    tip, record = inputs.tip, inputs.record
+    tip = inputs.tip
+    record = inputs.record
     was_open = record.phase == OPEN and record.branch == inputs.branch
     if tip is None and was_open and not inputs.desired.reopen:
         return _report_declined((inputs.desired.content, inputs.desired.edits), cause="a user deleted the branch")

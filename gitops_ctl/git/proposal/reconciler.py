@@ -262,7 +262,8 @@ class ProposalReconciler:
 
     def _list_newer(self, proposal: Proposal, obj: JsonObject) -> tuple[JsonObject, ...]:
         """Return the namespace's newer Proposals with the same purpose and repository, unless withdrawn or deleted."""
-        own, spec = _get_age_key(obj), proposal.spec
+        own = _get_age_key(obj)
+        spec = proposal.spec
         repository = self._get_repository_key(proposal.metadata.namespace, spec.source_ref.name)
         return tuple(
             other
@@ -327,7 +328,8 @@ class ProposalReconciler:
     def _build_request(
         self, proposal: Proposal, obj: JsonObject, *, ended: EndReason, source: GitSource
     ) -> ProposalRequest:
-        spec, proposer = proposal.spec, source.spec.proposer
+        spec = proposal.spec
+        proposer = source.spec.proposer
         inputs = MessageInputs(
             subject=_get_subject(proposal),
             purpose=spec.reason,
@@ -372,7 +374,8 @@ class ProposalReconciler:
             raise BlockedError(message, code=ErrorCode.CREDENTIALS_MISSING, subject=subject)
         if token == state.rejected_token:
             raise TokenRejected("the forge rejected this token; nothing is retried until it changes", subject=subject)
-        state.token, state.rejected_token = token, ""
+        state.token = token
+        state.rejected_token = ""
         ca = await credentials.read_ca_bundle(self._deps.client, source=source)
         return self._deps.adapter(source, token, ca)
 
@@ -380,7 +383,8 @@ class ProposalReconciler:
         """Return a request to merge the pushed branch by hand, or "" unless it is open without a pull request."""
         if outcome.decision.phase != "Open" or executor.record.number:
             return ""
-        url, branch = parse_url(source.spec.url, allow_file=True).display, executor.record.branch
+        url = parse_url(source.spec.url, allow_file=True).display
+        branch = executor.record.branch
         text = f"branch pushed, merge it manually: {branch} of {url} at {executor.record.head}"
         return f"{text}\n{outcome.diff}" if outcome.diff else text
 
@@ -412,10 +416,12 @@ class ProposalReconciler:
 
     def _emit_event(self, obj: JsonObject, *, previous: JsonObject, status: JsonObject) -> None:
         """Emit an Event if the Ready reason changed."""
-        before, after = _get_ready(previous), _get_ready(status)
+        before = _get_ready(previous)
+        after = _get_ready(status)
         if get_str(before, "reason") == get_str(after, "reason"):
             return
-        reason, note = get_str(after, "reason"), get_str(after, "message")
+        reason = get_str(after, "reason")
+        note = get_str(after, "message")
         is_warning = get_str(after, "status") != "True" or reason in STALLED_REASONS
         self._deps.events.emit(
             obj, type="Warning" if is_warning else "Normal", reason=reason, action="Propose", note=note

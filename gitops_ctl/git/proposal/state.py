@@ -28,7 +28,8 @@ class ProposalState:
 
     def record_write(self, stored: JsonObject, clock: Clock) -> None:
         """Remember the Proposal that a write to the API server returned, and the time of that write."""
-        self.stored, self.written_s = stored, clock.boot_s()
+        self.stored = stored
+        self.written_s = clock.boot_s()
 
     def select_newest(self, cached: JsonObject, *, now_s: float) -> JsonObject:
         """Return the Proposal from the informer cache, or the result of the last write if the cache is behind it.

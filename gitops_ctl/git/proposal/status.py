@@ -119,7 +119,8 @@ def _iter_conditions(result: ProposalResult) -> Iterator[Condition]:
 
 def _format_ready_message(result: ProposalResult) -> str:
     assert result.outcome is not None
-    decision, record = result.outcome.decision, result.record
+    decision = result.outcome.decision
+    record = result.record
     text = decision.message
     if decision.reason == OPEN:
         text = f"pull request {record.number} is open: {record.url}" if record.number else result.branch_text

@@ -46,7 +46,8 @@ def build_range_request(
         url: the URL without user info, for messages.
         now: the wall time.
     """
-    trust, accepted = source.spec.trust, snapshot.accepted
+    trust = source.spec.trust
+    accepted = snapshot.accepted
     assert trust is not None
     assert tip.commit is not None
     ref = source.spec.ref
@@ -126,7 +127,8 @@ def apply_offline_verdict(before: GitSourceSnapshot, *, verified: GitSourceSnaps
         return verified
     if before.rejection and not before.pending and before.effects_allowed and before.accepted == verified.accepted:
         return replace(before, signer=verified.signer)
-    tip, accepted = verified.observed, verified.accepted
+    tip = verified.observed
+    accepted = verified.accepted
     is_about_tip = (
         verified.verdict == GitSourceReason.ACCEPTED and tip and accepted and tip.revision == accepted.revision
     )
@@ -192,9 +194,13 @@ def _build_acceptance(
     pin = request.root.commit if before is None or verdict.is_pin_used else before.used_pin or before.root
     if verdict.accepted is None or not verified.tree or not verdict.key_set_digest or not verdict.policy_digest:
         return _set_used_pin(before, pin) if before is not None else None
-    root, version, policy_path = request.root.commit, VERIFIER_VERSION, request.policy_path
+    root = request.root.commit
+    version = VERIFIER_VERSION
+    policy_path = request.policy_path
     if before is not None and not verdict.effects_allowed:
-        root, version, policy_path = before.root, before.verifier_version, before.policy_path
+        root = before.root
+        version = before.verifier_version
+        policy_path = before.policy_path
     record = Acceptance(
         revision=verdict.accepted,
         tag=_get_accepted_tag(before, verified=verified, request=request),

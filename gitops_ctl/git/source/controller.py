@@ -103,7 +103,8 @@ class GitSourceController(ManagedController):
             resolved_files=self._add_checker(builder),
             get_delivery=self._options.get_delivery,
         )
-        self._deps, self._documents = deps, documents
+        self._deps = deps
+        self._documents = documents
         self.reconciler = GitSourceReconciler(
             deps,
             lookup=self._informer.cache.get,
@@ -164,6 +165,7 @@ class GitSourceController(ManagedController):
         if reconcile_triggers(old) != reconcile_triggers(new):
             self.reconciler.handle_change(change.key)
             self.queue.add(change.key)
-        before, after = view_as(GitSource, old), view_as(GitSource, new)
+        before = view_as(GitSource, old)
+        after = view_as(GitSource, new)
         if (before.spec.url, get_tenant(before)) != (after.spec.url, get_tenant(after)):
             self._clones_changed.set()

@@ -51,7 +51,8 @@ async def add_remote_settings(deps: GitSourceDependencies, source: GitSource, lo
 
     With `spec.trust`, it fetches the history down to the trust root. Without it, the fetch is shallow.
     """
-    spec, client = source.spec, deps.client
+    spec = source.spec
+    client = deps.client
     return replace(
         local,
         known=spec.trust.root.commit if spec.trust else None,

@@ -93,8 +93,11 @@ class SourceFollower(ManagedController):
         documents: DocumentCache,
         allow_file: bool,
     ) -> None:
-        self._deps, self._informer, self._hooks = deps, informer, hooks
-        self._documents, self._allow_file = documents, allow_file
+        self._deps = deps
+        self._informer = informer
+        self._hooks = hooks
+        self._documents = documents
+        self._allow_file = allow_file
         self._followed: dict[NamespacedName, _Followed] = {}
         self._pinned: set[NamespacedName] = set()
         builder = ControllerBuilder("follower", deps.client, workers=WORKERS)
@@ -146,7 +149,9 @@ class SourceFollower(ManagedController):
         If the source is known to have no revision, pass the `reason`, and its current fields as `record`, so that
         `is_read` returns True.
         """
-        state, followed.state, followed.published = followed.state, None, record
+        state = followed.state
+        followed.state = None
+        followed.published = record
         self._deps.revisions.withdraw(key, reason=reason)
         self._hooks.on_dropped(key)
         if state is not None:
@@ -173,7 +178,8 @@ class SourceFollower(ManagedController):
         published = self._deps.revisions.get(key)
         # The cache directory may be deleted at any time.
         is_intact = published is None or await asyncio.to_thread(has_commits, published.store_path, published.commit)
-        followed, record = self._followed.get(key), self._get_record(key)
+        followed = self._followed.get(key)
+        record = self._get_record(key)
         if followed is None:
             return None
         if self.is_read(key) and key not in self._pinned and not self._hooks.is_needed(key):
@@ -247,7 +253,8 @@ class SourceFollower(ManagedController):
         source: GitSource,
         snapshot: GitSourceSnapshot,
     ) -> GitSourceState:
-        uid, trust = source.metadata.uid, get_json(view_as(GitSource, obj).spec.trust)
+        uid = source.metadata.uid
+        trust = get_json(view_as(GitSource, obj).spec.trust)
         if followed.state is not None and (followed.state.uid, followed.state.trust) != (uid, trust):
             self._withdraw(key, followed)
         if followed.state is None:
@@ -266,7 +273,8 @@ class SourceFollower(ManagedController):
             await self._fetch(context, snapshot.observed.revision)  # a Proposal can edit a repository without trust
         if not snapshot.trusted or accepted is None:
             return None
-        request, tip = await self._fetch(context, accepted.revision), RemoteTip(accepted.revision, accepted.tag or None)
+        request = await self._fetch(context, accepted.revision)
+        tip = RemoteTip(accepted.revision, accepted.tag or None)
         result = await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=False)
         verified = result.snapshot
         if verified.pending:
@@ -305,7 +313,8 @@ class SourceFollower(ManagedController):
 def _build_record(obj: JsonObject) -> RevisionInputs:
     """Return the fields of a GitSource that decide which revision is in force, as a tuple for detecting changes."""
     source = view_as(GitSource, obj)
-    metadata, status = source.metadata, source.status
+    metadata = source.metadata
+    status = source.status
     unverified_tip = status.observed.revision if status.observed and source.spec.trust is None else ""
     return (
         metadata.uid,

@@ -194,7 +194,8 @@ class PullEvidenceReader:
         That is the clone if the head is a parent of the merge, whose parents are in `links`. Otherwise the head is
         fetched into a temporary repository.
         """
-        clone, head = self.remote.repository, pull.head.sha
+        clone = self.remote.repository
+        head = pull.head.sha
         if head in links.parents:
             yield clone
             return

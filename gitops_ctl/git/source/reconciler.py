@@ -112,7 +112,9 @@ class GitSourceReconciler:
         A reconcile of an older spec stops waiting for the server. If the object is gone, or has another UID or
         `spec.trust`, its state is dropped and its published revision is withdrawn or halted.
         """
-        obj, state, revisions = self._get_live(key), self._states.get(key), self._deps.revisions
+        obj = self._get_live(key)
+        state = self._states.get(key)
+        revisions = self._deps.revisions
         if state is None:
             return
         source = view_as(GitSource, obj)
@@ -185,8 +187,10 @@ class GitSourceReconciler:
         is_slow = state.is_slow and state.generation == generation
         if is_slow and not has_slot(key.namespace, taken=self._slow_namespaces):
             return SLOT_WAIT_S
-        state.push_announced, state.poll_requested = state.poll_requested, False
-        state.generation, state.is_outdated = generation, False
+        state.push_announced = state.poll_requested
+        state.poll_requested = False
+        state.generation = generation
+        state.is_outdated = False
         context = GitSourceContext(key, obj, source, state)
         with context.leases:
             if is_slow:
@@ -221,21 +225,28 @@ class GitSourceReconciler:
 
     def _add_resolved_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
         """Request a background check for stale generated files, and add its current condition to the result."""
-        checker, check, snapshot = self._deps.resolved_files, context.state.resolved_files, result.snapshot
+        checker = self._deps.resolved_files
+        check = context.state.resolved_files
+        snapshot = result.snapshot
         if checker is None:
             return result
         if result.verified and result.verified.has_resolved_files and result.request and snapshot.accepted:
-            check.repository, stored = result.request.repository, get_object(context.obj, "status")
+            check.repository = result.request.repository
+            stored = get_object(context.obj, "status")
             checker.request(context.key, check, commit=snapshot.accepted.revision, stored=stored)
         elif result.verified is not None:
-            check.commit, check.condition = "", None
+            check.commit = ""
+            check.condition = None
         if snapshot.requested_at != context.state.snapshot.requested_at:
             checker.retry(context.key, check)
         return replace(result, snapshot=replace(snapshot, resolved_files=check.condition))
 
     def _update_revisions(self, context: GitSourceContext, result: PollResult) -> None:
         """Publish or withdraw the revision. Call this only after the status is stored."""
-        key, state, snapshot, revisions = context.key, context.state, result.snapshot, self._deps.revisions
+        key = context.key
+        state = context.state
+        snapshot = result.snapshot
+        revisions = self._deps.revisions
         published = revisions.get(key)
         if not snapshot.trusted:
             if revisions.get_absence_reason(key) != _NOT_TRUSTED:
@@ -260,7 +271,8 @@ class GitSourceReconciler:
 
     def _get_state(self, key: NamespacedName, obj: JsonObject, *, source: GitSource) -> GitSourceState:
         if key not in self._states:
-            interval_s, now = to_seconds(source.spec.interval), self._deps.clock.wall()
+            interval_s = to_seconds(source.spec.interval)
+            now = self._deps.clock.wall()
             self._states[key] = GitSourceState(
                 source.metadata.uid,
                 get_json(view_as(GitSource, obj).spec.trust),
@@ -308,8 +320,10 @@ class GitSourceReconciler:
 
     async def _attempt(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> tuple[PollResult, float]:
         """Poll, or verify offline if suspended. Return the result, with any external error, and the requeue delay."""
-        source, state = context.source, context.state
-        interval_s, began_s = to_seconds(source.spec.interval), self._deps.clock.boot_s()
+        source = context.source
+        state = context.state
+        interval_s = to_seconds(source.spec.interval)
+        began_s = self._deps.clock.boot_s()
         try:
             result = await (
                 self._verify_offline(context, snapshot) if source.spec.suspend else self._poll(context, snapshot)
@@ -329,7 +343,8 @@ class GitSourceReconciler:
         state.is_slow = bool(state.failures or state.review_failures) and self._deps.clock.boot_s() - began_s >= SLOW_S
         silent_s = self._deps.clock.boot_s() - state.last_success_s
         stale = not snapshot.suspended and silent_s > get_stale_threshold_s(interval_s)
-        observed, now = result.snapshot.observed, self._deps.clock.wall()
+        observed = result.snapshot.observed
+        now = self._deps.clock.wall()
         old = (
             ""
             if snapshot.suspended
@@ -359,7 +374,8 @@ class GitSourceReconciler:
     async def _poll_remote(
         self, context: GitSourceContext, snapshot: GitSourceSnapshot, request: FetchRequest
     ) -> PollResult:
-        state, git = context.state, self._deps.git
+        state = context.state
+        git = self._deps.git
         # The cache directory, or part of it, may be deleted at any time.
         if state.verdict_key and not await asyncio.to_thread(is_intact, request.repository, *state.verdict_commits):
             state.verdict_key = ()
@@ -401,7 +417,8 @@ class GitSourceReconciler:
         Raises:
             BlockedError: the clone does not have the accepted revision.
         """
-        accepted, published = snapshot.accepted, self._deps.revisions.get(context.key)
+        accepted = snapshot.accepted
+        published = self._deps.revisions.get(context.key)
         if accepted is None or not snapshot.trusted:
             return PollResult(snapshot)
         is_published = published is not None and published.effects_allowed and published.commit == accepted.revision

@@ -126,7 +126,8 @@ class ResolvedFilesChecker:
         """Queue a check of `commit`, unless `state` is already about it or the status `stored` has its result."""
         if state.commit == commit:
             return
-        state.commit, state.condition = commit, _restore_condition(stored, commit)
+        state.condition = _restore_condition(stored, commit)
+        state.commit = commit
         if state.condition is None:
             self._enqueue(key, state)
 

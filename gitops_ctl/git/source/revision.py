@@ -63,10 +63,12 @@ async def verify_tip(
     Reviews are read from the forge as needed. `is_polled` is True if `tip` has just come from the server; only then can
     the result be final.
     """
-    source, state = context.source, context.state
+    source = context.source
+    state = context.state
     initial = build_range_request(source, snapshot=snapshot, tip=tip, url=request.url.display, now=deps.clock.wall())
     limits = TreeLimits(entries=source.spec.limits.entries, depth=source.spec.limits.depth)
-    read, inspect = deps.reviews(source), partial(read_pull_evidence, deps, source, request)
+    read = deps.reviews(source)
+    inspect = partial(read_pull_evidence, deps, source, request)
 
     async def verify_once(attempt: RangeRequest) -> VerificationResult:
         return await asyncio.to_thread(
@@ -95,15 +97,19 @@ def publish_revision(
 
     Call this only after the status is stored.
     """
-    verified, request, accepted = result.verified, result.request, result.snapshot.accepted
+    verified = result.verified
+    request = result.request
+    accepted = result.snapshot.accepted
     assert verified is not None
     assert request is not None
-    source, view = NamespacedName.from_object(obj), view_as(GitSource, obj)
+    source = NamespacedName.from_object(obj)
+    view = view_as(GitSource, obj)
     if accepted is None or not verified.tree:
         deps.revisions.withdraw(source, reason=ErrorCode.SOURCE_NOT_ACCEPTED.reason)
         return
     restored = result.snapshot.restored
-    before, state.lease = state.lease, deps.clones.lease_path(request.repository)
+    before = state.lease
+    state.lease = deps.clones.lease_path(request.repository)
     deps.revisions.publish(
         AcceptedRevision(
             source=source,

@@ -90,7 +90,8 @@ class GitSourceState:
         inputs = (spec.url, spec.ref, spec.forge, spec.limits)
         if self.inputs not in ((), inputs):
             self.caches = SourceCaches(VerdictCache(), self.caches.documents)
-            self.readings, self.retained = {}, {}
+            self.readings = {}
+            self.retained = {}
             # A rejection of the accepted revision itself does not depend on these fields.
             if self.snapshot.effects_allowed:
                 self.snapshot = clear_verdict(self.snapshot)
@@ -110,10 +111,12 @@ class GitSourceState:
         Return True if asking the forge again could change the verdict: reviews were read, or retained ones were
         dropped.
         """
-        before, self.retained = self.retained, select_retained(self.retained, result)
+        before = self.retained
+        self.retained = select_retained(self.retained, result)
         self.readings = {item.evidence.merge: item for item in result.readings}
         self.review_failures = self.review_failures + 1 if result.has_failed else 0
-        self.review_error, self.has_unread_reviews = result.failure, result.is_cut_short
+        self.review_error = result.failure
+        self.has_unread_reviews = result.is_cut_short
         return bool(result.readings) or not before.keys() <= self.retained.keys()
 
     async def call_remote(self, call: Callable[[], Awaitable[T]]) -> T:
@@ -141,7 +144,8 @@ class GitSourceState:
     def mark_outdated(self) -> None:
         """Cancel the current and all later remote calls of the running reconcile."""
         self.is_outdated = True
-        timeout, self._timeout = self._timeout, None
+        timeout = self._timeout
+        self._timeout = None
         if timeout is not None:
             timeout.reschedule(0)
 

@@ -174,7 +174,8 @@ def _get_provenance(
             store, document_set, cache=caches.documents, policy_path=request.policy_path, open_history=history
         )
         caches.provenance = replace(provenance, request=request, authority=audit.audit())
-        caches.provenance_range, caches.needed = (root, commit), frozenset(evidence.used)
+        caches.provenance_range = (root, commit)
+        caches.needed = frozenset(evidence.used)
         # The first run may read a long history, which must not fill the cache of the Syncs. Later commits change files
         # that the Syncs have parsed or soon will, and those of a whole fleet do not fit into the verifier's own cache.
         caches.verdicts.documents = caches.documents

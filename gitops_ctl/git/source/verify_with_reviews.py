@@ -96,7 +96,8 @@ def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult
     while the verdict is pending. If the reconcile stopped at its limit of readings, everything read is kept. `before`
     is what was kept so far.
     """
-    verified, reviews = result.verified, result.request.reviews
+    verified = result.verified
+    reviews = result.request.reviews
     read = {**before, **{reading.evidence.merge: reading.evidence for reading in result.readings}}
     if result.is_cut_short:
         # The evidence of rejected commits is stored nowhere, so the next reconcile would read the same again.

@@ -90,7 +90,9 @@ class ControllerBuilder:
             per_namespace: serve namespaces round-robin and limit each to half of the workers.
             random: overrides the source of jitter.
         """
-        self._name, self._workers, self._intervals = name, workers, intervals
+        self._name = name
+        self._workers = workers
+        self._intervals = intervals
         self._informers: list[Informer[Any]] = []
         self._awaited: list[Informer[Any]] = []
         self._tasks: list[Task] = []

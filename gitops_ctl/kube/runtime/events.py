@@ -126,7 +126,8 @@ class EventRecorder:
             self.counts["dropped"] += 1
             return
         body = self._build_event(regarding, EventText(type, reason, action, note, annotations or {}))
-        path, name = get_events_path(body), get_str(body, "metadata", "name")
+        path = get_events_path(body)
+        name = get_str(body, "metadata", "name")
         self._track(key, _Series(f"{path}/{name}", now_s, now_s, 1))
         self.counts["emitted"] += 1
         self._enqueue(_CreateEvent(path, body))

@@ -133,7 +133,8 @@ class Informer(Generic[T]):
         self.counts: Counter[str] = Counter()
         self._client = client
         self._path = resource.path(namespace)
-        self._selector, self._field_selector = selector, field_selector
+        self._selector = selector
+        self._field_selector = field_selector
         self._trim = trim
         self._page_size = page_size
         self._metadata_only = metadata_only
@@ -227,7 +228,8 @@ class Informer(Generic[T]):
             self.on_lost()
 
     async def _back_off(self, state: InformerState, error: GitopsError) -> None:
-        timing, before = self._timing, self.health.failures
+        timing = self._timing
+        before = self.health.failures
         first_s, cap_s = (
             (timing.absent_s, timing.absent_cap_s)
             if state is InformerState.ABSENT
@@ -295,7 +297,8 @@ class Informer(Generic[T]):
     def _to_entry(self, obj: JsonObject) -> tuple[NamespacedName, CacheEntry[T]]:
         metadata = get_object(obj, "metadata")
         key = NamespacedName(intern(get_str(metadata, "namespace")), get_str(metadata, "name"))
-        uid, version = get_str(metadata, "uid"), get_str(metadata, "resourceVersion")
+        uid = get_str(metadata, "uid")
+        version = get_str(metadata, "resourceVersion")
         cached = self.cache.get_entry(key)
         if cached is not None and cached.uid == uid and cached.version == version:
             return key, cached  # reuse the entry, so that a relist does not hold two copies

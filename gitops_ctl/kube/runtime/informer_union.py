@@ -59,7 +59,8 @@ class InformerUnion(Generic[T]):
     def _merge(self, change: CacheChange[T]) -> None:
         key: NamespacedName = change.key
         entries = filter(None, (member.cache.get_entry(key) for member in self.members))
-        old, new = self.cache.get_entry(key), min(entries, key=lambda item: self._get_created(item.value), default=None)
+        old = self.cache.get_entry(key)
+        new = min(entries, key=lambda item: self._get_created(item.value), default=None)
         for merged in diff_relist(cached={key: old} if old else {}, listed={key: new} if new else {}):
             self.cache.apply_change(merged)
             for handler in self._handlers:

@@ -146,7 +146,8 @@ class LeaderElector:
             ),
         )
         self._collection = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases"
-        self._name, self._namespace = name, namespace
+        self._name = name
+        self._namespace = namespace
         self._lease: JsonObject | None = None
         self._observed: ObservedLease | None = None
         self._sent_s: float | None = None
@@ -239,7 +240,8 @@ class LeaderElector:
         step = self._next_step()
         if self.lost.is_set() or step is LeaseStep.WAIT:
             return
-        sent_s, self._is_write_open = self._clock.boot_s(), True
+        sent_s = self._clock.boot_s()
+        self._is_write_open = True
         if self._lease is None:
             written = await self._create()
         elif step is LeaseStep.ACQUIRE:
@@ -285,7 +287,8 @@ class LeaderElector:
 
     def _record_write(self, lease: JsonObject, *, sent_s: float) -> None:
         now_s = self._clock.boot_s()
-        self._lease, self._is_write_open = lease, False
+        self._lease = lease
+        self._is_write_open = False
         self._observed = observe_lease(self._observed, lease=lease, now_s=now_s)
         self._check_deadline()
         if self.lost.is_set():

@@ -166,7 +166,8 @@ def _build_body(
 
 async def _apply(client: KubeClient, resource: Resource, obj: JsonObject, *, manager: str) -> JsonObject | None:
     body = canonical_json(obj)
-    namespace, name = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")
+    namespace = get_str(obj, "metadata", "namespace")
+    name = get_str(obj, "metadata", "name")
     try:
         return await client.apply(resource.path(namespace, name), body, manager=manager, subresource="status")
     except KindNotServed:

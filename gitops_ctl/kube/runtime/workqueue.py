@@ -231,7 +231,8 @@ class WorkQueue(Generic[K]):
 
     def _remove_ready(self, key: K, lane: Lane) -> float:
         del self._lanes[key]
-        tenants, tenant = self._ready[lane], self._get_tenant(key)
+        tenants = self._ready[lane]
+        tenant = self._get_tenant(key)
         since_s = tenants[tenant].pop(key)
         if not tenants[tenant]:
             del tenants[tenant]

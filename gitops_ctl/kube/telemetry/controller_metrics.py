@@ -15,9 +15,11 @@ class ControllerMetrics:
     """The metrics of every controller of one process."""
 
     def __init__(self, registry: CollectorRegistry) -> None:
-        counter, gauge = partial(Counter, registry=registry), partial(Gauge, registry=registry)
+        counter = partial(Counter, registry=registry)
+        gauge = partial(Gauge, registry=registry)
         histogram = partial(Histogram, registry=registry, buckets=SECONDS)
-        controller, name = ["controller"], ["name"]
+        controller = ["controller"]
+        name = ["name"]
         self._reconciles = counter("controller_runtime_reconcile", "Reconciles by result.", [*controller, "result"])
         self._errors = counter("controller_runtime_reconcile_errors", "Reconciles that raised an error.", controller)
         self._terminal = counter(
@@ -41,11 +43,9 @@ class ControllerMetrics:
 
         This replaces `queue.observe`. Every series starts at zero, so that `rate` sees the first error.
         """
-        errors, seconds, work_seconds = (
-            self._errors.labels(name),
-            self._seconds.labels(name),
-            self._work_seconds.labels(name),
-        )
+        errors = self._errors.labels(name)
+        seconds = self._seconds.labels(name)
+        work_seconds = self._work_seconds.labels(name)
         results = {result: self._reconciles.labels(name, result) for result in _RESULTS}
         error = (results["error"].inc, errors.inc)
         recorders = {

@@ -112,7 +112,10 @@ class CallbackCollector(Collector):
         text: str,
         label: str,
     ) -> None:
-        self._name, self._text, self._label, self._family = name, text, label, family
+        self._name = name
+        self._text = text
+        self._label = label
+        self._family = family
         self.read: Callable[[], Mapping[str, int]] = dict
         registry.register(self)
 

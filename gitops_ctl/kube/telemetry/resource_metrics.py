@@ -62,7 +62,8 @@ def _list_samples(state: ResourceState, now: datetime) -> Iterator[tuple[str, tu
 
     Series for unusual states exist only in those states, so that a healthy fleet has few.
     """
-    summary, ready = state.summary, state.summary.ready
+    summary = state.summary
+    ready = state.summary.ready
     yield "ready", (), float(ready.status == "True")
     if ready.status != "True":
         yield "not_ready_reason", (ready.reason or "Unknown",), 1

@@ -61,7 +61,8 @@ def start(example: bool, discard: bool, recording: Path | None, output: OutputFo
     if recording is not None:
         _start_recording(recording, output, has_other_option=example or discard)
         return 0
-    root, directory = find_repository_root(Path()), LabDirectory("rehearsal")
+    root = find_repository_root(Path())
+    directory = LabDirectory("rehearsal")
     if example or not (root / ".git").exists() or not read_contents(root).devices:
         _start_example(output)
         return 0
@@ -109,7 +110,8 @@ def _start_example(output: OutputFormat) -> None:
 def _start_recording(path: Path, output: OutputFormat, *, has_other_option: bool) -> None:
     if has_other_option:
         raise click.UsageError("--from cannot be combined with --example or --discard")
-    recording, directory = read_recording(path), LabDirectory("recording")
+    recording = read_recording(path)
+    directory = LabDirectory("recording")
     require_servable(recording, str(path))
     echo(*(f"note: in the recording, {gap}" for gap in recording.gaps), err=True)
     run_async(stop_lab(directory))
@@ -137,7 +139,8 @@ def _report_login(directory: LabDirectory, output: OutputFormat, suggestion: str
 
     `suggestion` is one more command line to suggest, and `image` is one that the switches can be upgraded to.
     """
-    device_list, password_file = directory.path / "switches.csv", directory.path / "password"
+    device_list = directory.path / "switches.csv"
+    password_file = directory.path / "password"
     rows = (f"{name},{LAB_ADDRESS},{port},{LAB_USERNAME}\n" for name, port in directory.read_ports().items())
     device_list.write_text("".join(("name,host,port,username\n", *rows)))
     password_file.write_text(f"{EXAMPLE_PASSWORD}\n")
@@ -168,7 +171,8 @@ def _describe_rollback(switch: LabSwitch) -> str:
 
 
 def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> None:
-    plan, ports = directory.read_plan(), directory.read_ports()
+    plan = directory.read_plan()
+    ports = directory.read_ports()
     assert plan is not None
     switches: list[JsonObject] = [
         {

@@ -109,7 +109,8 @@ def _plan_switches(
 ) -> Iterator[LabSwitch]:
     specs = {spec.device: spec for spec in (read_device_spec(item.tree, file=item.file) for item in contents.configs)}
     for number, (name, document) in enumerate(sorted(contents.devices.items()), 1):
-        device, spec = get_object(document.tree, "spec"), specs.get(name) or read_device_spec({})
+        device = get_object(document.tree, "spec")
+        spec = specs.get(name) or read_device_spec({})
         if get_str(device, "driver").upper() not in ("", DEFAULT_DRIVER):
             continue  # only switches are simulated
         seen = observed.get(name, ObservedDevice())
@@ -136,7 +137,8 @@ def require_nothing_to_keep(lab: LabDirectory) -> None:
     """Refuse to replace an earlier rehearsal's clone if it has uncommitted edits, or commits that its source lacks."""
     if not (lab.checkout / ".git").exists() or (plan := lab.read_plan()) is None:
         return
-    source, head = Path(plan.source), run_git("rev-parse", "HEAD", directory=lab.checkout)
+    source = Path(plan.source)
+    head = run_git("rev-parse", "HEAD", directory=lab.checkout)
     try:
         is_kept = source.is_dir() and bool(run_git("for-each-ref", "--count=1", "--contains", head, directory=source))
     except GitopsError:  # the source does not have that commit
@@ -163,7 +165,8 @@ async def start_rehearsal(rehearsal: Rehearsal, lab: LabDirectory) -> list[Onboa
     Any earlier rehearsal is replaced. Returns the devices with their first comparison with Git. On a failure, the lab
     is stopped.
     """
-    clock, namespace = SystemClock(), rehearsal.tenant.namespace
+    clock = SystemClock()
+    namespace = rehearsal.tenant.namespace
     await stop_lab(lab)
     try:
         with open_progress(sys.stderr) as progress:
@@ -186,7 +189,8 @@ async def start_rehearsal(rehearsal: Rehearsal, lab: LabDirectory) -> list[Onboa
             devices = [OnboardedDevice(ListedDevice(item.name, LAB_ADDRESS)) for item in rehearsal.plan.switches]
             async with connect(ClusterTarget(lab.system.admin_kubeconfig, None, "")) as client:
                 with open_checkout(lab.checkout) as checkout:
-                    head, tenant = checkout.commit("HEAD"), rehearsal.tenant
+                    head = checkout.commit("HEAD")
+                    tenant = rehearsal.tenant
                     await follow_repository(client, checkout, tenant, LiveState(), _build_secrets(rehearsal, lab))
                 await wait_for_comparisons(client, tenant, devices, head=head, limit_s=_WAIT_S, progress=progress)
     except BaseException:

@@ -53,8 +53,12 @@ class DemoDriver:
     """API paths of further objects whose status helps to explain a timeout."""
 
     def __init__(self, env: DemoEnvironment, cluster: DemoCluster, repository: DemoRepository) -> None:
-        self.home, self.cluster, self.repository = env.home, cluster, repository
-        self.write_line, self.client, self.git = env.write_line, cluster.client, repository.git
+        self.home = env.home
+        self.cluster = cluster
+        self.repository = repository
+        self.write_line = env.write_line
+        self.client = cluster.client
+        self.git = repository.git
         team = repository.team
         self._source, self._sync = (kind.path(team.namespace, team.name) for kind in (GIT_SOURCE, SYNC))
 
@@ -146,7 +150,8 @@ class DemoDriver:
         commit = self.head()
 
         async def is_applied() -> bool:
-            source, sync = get_object(await self.get_source(), "status"), get_object(await self.get_sync(), "status")
+            source = get_object(await self.get_source(), "status")
+            sync = get_object(await self.get_sync(), "status")
             accepted = get_str(source, "accepted", "revision") == commit and is_true(source, "Ready")
             return accepted and get_str(sync, "lastAppliedRevision") == commit and is_true(sync, "Ready")
 

@@ -119,7 +119,8 @@ async def create_environment(name: str, *, write_line: Callable[[str], None]) ->
         BlockedError: LOCAL_BUSY, another process is running this demo.
     """
     home = get_state_home() / name
-    lock, down = get_demo_lock(home), SystemDirectory(home).format_command("down")
+    lock = get_demo_lock(home)
+    down = SystemDirectory(home).format_command("down")
     hint = f"wait for it to finish, or stop it with Ctrl-C in its terminal or with `{down}`"
     busy = BlockedError("another demo is running", code=ErrorCode.LOCAL_BUSY, subject=str(lock), hint=hint)
     async with AsyncExitStack() as stack:

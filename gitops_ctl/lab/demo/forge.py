@@ -24,7 +24,9 @@ class DemoForgeRepository(DemoRepository):
     """A demo's repository on the local Gitea. Its GitSource is set up so that the controller can open pull requests."""
 
     def __init__(self, env: DemoEnvironment, cluster: DemoCluster, team: Team, api: GiteaClient) -> None:
-        self._api, self._forge_url, self._directory = api, cluster.state.forge, GiteaDirectory(cluster.directory.forge)
+        self._api = api
+        self._forge_url = cluster.state.forge
+        self._directory = GiteaDirectory(cluster.directory.forge)
         self._project = f"{OWNER}/{team.name}"
         super().__init__(
             team,
@@ -44,7 +46,8 @@ class DemoForgeRepository(DemoRepository):
         Returns once Gitea has registered the push. The controller's bot account may push, and a pushed merge closes its
         pull request.
         """
-        api, path = self._api, f"/repos/{self._project}"
+        api = self._api
+        path = f"/repos/{self._project}"
         await api.call("POST", "/user/repos", {"name": self.team.name, "default_branch": "main"})
         await api.call("PATCH", path, {"allow_manual_merge": True, "autodetect_manual_merge": True})
         await api.call("PUT", f"{path}/collaborators/{BOT}", {"permission": "write"})
@@ -61,7 +64,9 @@ class DemoForgeRepository(DemoRepository):
 
         This adds the GitSource's `forge` and `proposer`, their Secrets, and permission to read those.
         """
-        namespace, token, key = self.team.namespace, f"{self.team.name}-forge", f"{self.team.name}-proposer"
+        namespace = self.team.namespace
+        token = f"{self.team.name}-forge"
+        key = f"{self.team.name}-proposer"
         for obj in super()._build_objects():
             if get_str(obj, "kind") == "Role":
                 yield build_secret(namespace, token, {"token": self._directory.token(BOT)})
@@ -116,7 +121,8 @@ class ForgeDriver(DemoDriver):
 
         Those lines start with `+` or `-`. `with_text` also shows the pull request's description.
         """
-        status, shown = get_object(proposal, "status"), await self.repository.get_pull_request(proposal)
+        status = get_object(proposal, "status")
+        shown = await self.repository.get_pull_request(proposal)
         self.show(f"{get_str(status, 'url')}\n{get_str(shown, 'title')}")
         if with_text:
             self.show(_COMMENT.sub("", get_str(shown, "body")))
@@ -134,7 +140,8 @@ class ForgeDriver(DemoDriver):
         Waits until the commit is applied and the pull request is closed.
         """
         proposal = await self.find_proposal(purpose)
-        branch, number = get_str(proposal, "status", "branch"), get_int(proposal, "status", "number")
+        branch = get_str(proposal, "status", "branch")
+        number = get_int(proposal, "status", "number")
         self.show(f"$ git fetch origin {branch} && git merge --no-ff -S FETCH_HEAD && git push")
         self.git.run("fetch", "--quiet", "origin", branch)
         message = f"Merge pull request #{number}: {purpose}"

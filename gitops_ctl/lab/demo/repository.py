@@ -68,7 +68,9 @@ class DemoRepository:
 
         `reader` is the controller's login, and `proposer_key` the public key that signs its pull requests.
         """
-        self.team, self.git, self.url = team, git, url
+        self.team = team
+        self.git = git
+        self.url = url
         git.start(url)
         policy = _render_policy(git, proposer_key)
         self.write(POLICY_PATH, policy)
@@ -151,7 +153,8 @@ def load_example_documents(file: str) -> list[JsonObject]:
 
 
 def _render_policy(git: DemoCheckout, proposer_key: str) -> str:
-    text, (policy,) = read_example(POLICY_PATH), load_example_documents(POLICY_PATH)
+    text = read_example(POLICY_PATH)
+    (policy,) = load_example_documents(POLICY_PATH)
     signers = [(item, git.person(get_str(item, "name")).public_key) for item in get_objects(policy, "people")]
     signers += [(item, proposer_key) for item in get_objects(policy, "proposers") if proposer_key]
     for signer, public_key in signers:

@@ -85,7 +85,9 @@ def serve(lab: LabDirectory) -> None:
     with suppress(ValueError, OSError):
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     with hold_lock(lab.lock, busy=BlockedError("the lab is already running", code=ErrorCode.LOCAL_BUSY)):
-        plan, earlier, ports = lab.read_plan(), lab.read_ports(), {}
+        plan = lab.read_plan()
+        earlier = lab.read_ports()
+        ports = {}
         assert plan is not None
         is_recorded = lab.kind == "recording"
         switches = [build_recorded_device(read_recording(lab.recording))] if is_recorded else build_devices(plan)

@@ -104,7 +104,10 @@ class _Cables:
     def observe(self) -> dict[str, Any]:
         own = _read_routing(self.device)
         sessions = {ip: {"id": ip, "state": "idle", "holdS": 0, "sent": 0, "received": 0} for ip in own.neighbors}
-        cdp, lldp, reachable, dark = [], [], [], []
+        cdp = []
+        lldp = []
+        reachable = []
+        dark = []
         for port, other, other_port in self.cables:
             far = _read_routing(other)
             if port in own.shut or other_port in far.shut or not other.is_up:
@@ -131,7 +134,8 @@ def _pair_addresses(own: list[IPv4Interface], far: list[IPv4Interface]) -> Itera
 
 
 def _open_session(own: _Routing, local: str, far: _Routing, remote: str) -> dict[str, Any] | None:
-    ours, theirs = own.neighbors.get(remote), far.neighbors.get(local)
+    ours = own.neighbors.get(remote)
+    theirs = far.neighbors.get(local)
     if not (ours and theirs and ours.is_enabled and theirs.is_enabled):
         return None
     if (ours.remote_as, theirs.remote_as) != (far.as_number, own.as_number):
@@ -152,13 +156,15 @@ def _read_switch(native: Tree) -> _Routing:
         routing.cdp_name = ".".join(filter(None, (native.get("hostname"), get_node(native, "ip", "domain", "name"))))
     for kind, entries in native.get("interface", {}).items():
         for entry in entries.values() if kind != "Port-channel-subinterface" else ():
-            name, primary = kind + entry["name"], get_node(entry, "ip", "address", "primary") or {}
+            name = kind + entry["name"]
+            primary = get_node(entry, "ip", "address", "primary") or {}
             routing.shut |= {name} if "shutdown" in entry else set()
             if primary.keys() >= {"address", "mask"} and "vrf" not in entry:
                 routing.addresses[name] = IPv4Interface(f"{primary['address']}/{primary['mask']}")
     for process in (get_node(native, "router", "bgp") or {}).values():
         networks = get_node(process, "address-family", "no-vrf", "ipv4", ("unicast",), "ipv4-unicast", "network") or {}
-        routing.as_number, routing.networks = process["id"], sum(map(len, networks.values()))
+        routing.as_number = process["id"]
+        routing.networks = sum(map(len, networks.values()))
         for entry in process.get("neighbor", {}).values():
             hold_s = int(get_node(entry, "timers", "holdtime") or _HOLD_S)
             routing.neighbors[entry["id"]] = _Neighbor(entry.get("remote-as", ""), "shutdown" not in entry, hold_s)
@@ -196,7 +202,8 @@ def _read_neighbor(chain: list[etree._Element], as_number: str, dropping: set[st
     def inherit(entries: list[etree._Element], path: str) -> str:
         return next(filter(None, (get_text(entry, path) for entry in entries)), "")
 
-    families, remote_as = [family for entry in chain for family in _find_ipv4(entry)], inherit(chain, "remote-as")
+    families = [family for entry in chain for family in _find_ipv4(entry)]
+    remote_as = inherit(chain, "remote-as")
     is_enabled = bool(families) and not any(find_all(entry, "shutdown") for entry in chain)
     policies = (inherit(families, f"route-policy/{way}") for way in ("out", "in"))
     sends, accepts = (name not in dropping if name else remote_as == as_number for name in policies)

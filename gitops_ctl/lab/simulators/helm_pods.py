@@ -106,7 +106,8 @@ class HelmPodRunner:
         """
         variables: dict[str, str] = {}
         for variable in get_objects(container, "env"):
-            name, reference = get_str(variable, "name"), get_object(variable, "valueFrom", "configMapKeyRef")
+            name = get_str(variable, "name")
+            reference = get_object(variable, "valueFrom", "configMapKeyRef")
             if reference:
                 config = await self.client.find(f"{_SYSTEM}/configmaps/{get_str(reference, 'name')}") or EMPTY
                 variables[name] = get_str(config, "data", get_str(reference, "key"))

@@ -85,7 +85,8 @@ class _Links:
         return "up" if parent or name not in self.settings else "down"
 
     def _forwards(self, port: str, gateway: str) -> bool:
-        own, assigned = self.settings[port], self.state.get("assignedVlans", {}).get(port)
+        own = self.settings[port]
+        assigned = self.state.get("assignedVlans", {}).get(port)
         gateways = (f"Vlan{assigned}",) if assigned else own.gateways
         if own.bundle or port in self.state.get("blockedPorts", ()):
             return False
@@ -199,7 +200,8 @@ def list_carried_vlans(native: Tree, port: str) -> set[str]:
 
 
 def _read_switch_interface(native: Tree, interface: str, entry: Tree) -> _Settings:
-    number, vlan = get_node(entry, "channel-group", "number"), get_node(native, "vlan", "vlan-list", (entry["name"],))
+    number = get_node(entry, "channel-group", "number")
+    vlan = get_node(native, "vlan", "vlan-list", (entry["name"],))
     names = get_node(entry, "source", "template", "template-name") or ()
     templates = (get_node(native, "template", "template_details", name, "switchport") for name in names)
     port: Tree = get_node(entry, "switchport-config", "switchport") or next(filter(None, templates), {})

@@ -56,7 +56,8 @@ def require_servable(recording: Recording, subject: str) -> None:
         hint = "read its results, or record the device again once it can be read"
         raise Refused(f"the recording has no configuration{cause}", code=ErrorCode.USAGE, subject=subject, hint=hint)
     if recording.driver not in ("XE", "XR"):
-        message, hint = f"the lab has no simulator for the driver {recording.driver}", "use one of IOS-XE or IOS-XR"
+        message = f"the lab has no simulator for the driver {recording.driver}"
+        hint = "use one of IOS-XE or IOS-XR"
         raise Refused(message, code=ErrorCode.USAGE, subject=subject, hint=hint)
 
 
@@ -82,7 +83,8 @@ def build_recorded_device(recording: Recording, *, clock: Clock | None = None) -
 
 def _select_known(element: etree._Element, schema: YangNode) -> etree._Element:
     """Return a copy of a configuration element with only the nodes and values that are valid in `schema`."""
-    result, nodes = etree.Element(element.tag), set[YangNode]()
+    result = etree.Element(element.tag)
+    nodes = set[YangNode]()
     for child in element:
         node = find_child_schema(schema, child)
         if node is None or (node.cases and any(map(node.excludes, nodes))):
@@ -209,7 +211,8 @@ class _RawWire:
     """Wraps a NETCONF transport. On sending, it turns a recording's placeholders for raw bytes back into the bytes."""
 
     def __init__(self, wire: Wire) -> None:
-        self.wire, self.receive = wire, wire.receive
+        self.wire = wire
+        self.receive = wire.receive
 
     def send(self, message: bytes) -> None:
         self.wire.send(_MARKED_BYTE.sub(lambda found: bytes.fromhex(found[1].decode()), message))
@@ -221,7 +224,8 @@ class _RecordedSession(DeviceSession[Any, Any]):
     def __init__(
         self, content: _RecordedContent, device: object, wire: Wire, disconnect: Callable[[], None], user: str = ""
     ) -> None:
-        self._content, self._framing = content, wire
+        self._content = content
+        self._framing = wire
         super().__init__(device, _RawWire(wire), disconnect, user)  # type: ignore[arg-type]
 
     def _exchange_hellos(self) -> bool:

@@ -16,7 +16,8 @@ _REMOVALS: Final = ("delete", "remove")
 
 def _index_children(element: etree._Element, schema: YangNode | None) -> dict[tuple[object, ...], etree._Element]:
     """Return an element's children by `(tag, *YANG key values, n)`, where n numbers those that are otherwise equal."""
-    children, seen = dict[tuple[object, ...], etree._Element](), Counter[tuple[object, ...]]()
+    children = dict[tuple[object, ...], etree._Element]()
+    seen = Counter[tuple[object, ...]]()
     for child in element:
         node = find_child_schema(schema, child)
         keys = [child.text if key is node else child.findtext(key.tag) for key in node.key_nodes] if node else []

@@ -142,7 +142,8 @@ def _build_metadata(name: str) -> JsonObject:
 
 def _get_path(obj: JsonObject) -> str:
     kinds = {"ConfigMap": "api/v1", "DaemonSet": "apis/apps/v1", "Deployment": "apis/apps/v1"}
-    kind, metadata = str(obj["kind"]), obj["metadata"]
+    kind = str(obj["kind"])
+    metadata = obj["metadata"]
     assert isinstance(metadata, dict)
     return f"/{kinds[kind]}/namespaces/{_SYSTEM}/{kind.lower()}s/{metadata['name']}"
 
@@ -221,7 +222,8 @@ class Forwarder:
         `server` is the API server's `host:port`; a `port` of 0 picks a free one.
         """
         self._host, _, self._to = server.rpartition(":")
-        self._address, self.port = address, port
+        self._address = address
+        self.port = port
         self._server: asyncio.Server | None = None
         self._open: set[asyncio.StreamWriter] = set()
 

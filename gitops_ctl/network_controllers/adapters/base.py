@@ -69,7 +69,8 @@ class Adapter(ABC):
 
     def require_release(self, release: str) -> None:
         """Raise ControllerError if a release is known to be older than `least_release`."""
-        found, least = _parse_release(release), _parse_release(self.least_release)
+        found = _parse_release(release)
+        least = _parse_release(self.least_release)
         if found < least[: len(found)]:
             message = f"the controller runs release {'.'.join(map(str, found))}, so nothing is written to it"
             raise ControllerError("UnsupportedRelease", f"{message}; upgrade it to {self.least_release} or later")

@@ -87,7 +87,8 @@ def build_number(low: float, high: float, *, digits: int = 0) -> Convert:
     With `digits`, the result is rounded half up to that many decimals, as in Terraform. Without, a fraction is
     rejected.
     """
-    expected, scale = f"{'a number' if digits else 'an integer'} from {low} to {high}", 10**digits
+    expected = f"{'a number' if digits else 'an integer'} from {low} to {high}"
+    scale = 10**digits
 
     def convert(value: JsonValue) -> float:
         if isinstance(value, str):
@@ -203,7 +204,8 @@ def decode_members(item: JsonObject, table: FieldTable, declared: JsonObject) ->
     """Return an API object's values under the data model's keys, normalized for a comparison with `declared`."""
     values: Values = {}
     for name, field in table.items():
-        value, wanted = item.get(field.member), declared.get(name)
+        value = item.get(field.member)
+        wanted = declared.get(name)
         if value is None:
             if isinstance(wanted, list):
                 values[name] = []

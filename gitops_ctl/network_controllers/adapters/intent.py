@@ -21,7 +21,8 @@ from gitops_ctl.network_controllers.adapters.model import Entry, Intent, IntentP
 
 def parse_source_text(text: str) -> JsonValue:
     """Parse the YAML or JSON of a ConfigMap key. Raises Refused."""
-    data, limits = text.removeprefix("\ufeff").encode(), ParseLimits()
+    data = text.removeprefix("\ufeff").encode()
+    limits = ParseLimits()
     parsed = parse_json(data, limits=limits) if data.lstrip().startswith(b"{") else None
     if parsed is None or parsed.diagnostics:
         parsed = parse_yaml(data, limits=limits)

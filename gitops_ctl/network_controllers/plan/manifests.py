@@ -100,7 +100,8 @@ def _build_role_binding(controller: ControllerIdentity, role: str) -> JsonObject
 
 def _build_deployment_spec(worker: DesiredWorker, options: NetworkOptions) -> JsonObject:
     controller = worker.binding.controller
-    marks, volumes = _build_marks(controller), list(_list_volumes(worker))
+    marks = _build_marks(controller)
+    volumes = list(_list_volumes(worker))
     mounts: list[JsonValue] = [{"name": name, "mountPath": path, "readOnly": True} for name, path, _ in volumes]
     mounts.append({"name": "tmp", "mountPath": "/tmp"})  # noqa: S108  the container's own
     group = {"fsGroup": options.worker_fs_group} if options.worker_fs_group else {}
@@ -150,7 +151,8 @@ def _list_volumes(worker: DesiredWorker) -> Iterator[tuple[str, str, JsonObject]
     No volume uses `subPath`, so the kubelet updates them in place. The user's Secrets and CA are optional, so that the
     worker starts and reports a missing one in status.
     """
-    name, spec = names.build_worker_name(worker.binding.controller.name), worker.spec
+    name = names.build_worker_name(worker.binding.controller.name)
+    spec = worker.spec
     yield "bootstrap", names.BOOTSTRAP_DIR, {"configMap": {"name": name}}
     secret: JsonObject = {"secretName": spec.credential_secret_ref.name, "defaultMode": _SECRET_MODE, "optional": True}
     yield "credentials", names.CREDENTIALS_DIR, {"secret": secret}

@@ -48,7 +48,8 @@ def check_config_set(documents: Sequence[Document], namespace: str, adapters: Ad
                 message = (
                     f"{owner.id} in {owner.file} also manages {section} in this scope, and only the older one will"
                 )
-                pointer, hint = f"/spec/managedSections/{position}", "keep it in one object, or use different scopes"
+                pointer = f"/spec/managedSections/{position}"
+                hint = "keep it in one object, or use different scopes"
                 problems.append(ObjectDiagnostic(ErrorCode.RULE, message, pointer, hint, "warning"))
         yield from map(document.to_diagnostic, problems)
 
@@ -88,7 +89,8 @@ def _check_config_map(
 
     They are reported at the config's reference, because the ConfigMap may be valid for its other users.
     """
-    pointer, where = "/spec/source/configMapRef/key", f"{key} of {config_map.id} in {config_map.file}"
+    pointer = "/spec/source/configMapRef/key"
+    where = f"{key} of {config_map.id} in {config_map.file}"
     text = get_object(config_map.tree, "data").get(key)
     if not isinstance(text, str):
         yield ObjectDiagnostic(ErrorCode.REFERENCE, f"{config_map.id} in {config_map.file} has no key {key}", pointer)

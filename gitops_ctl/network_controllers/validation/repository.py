@@ -70,7 +70,8 @@ def check_resolved_file(
 
 
 def _find_stale_file(files: ProjectFiles, project: ControllerProject, resolved: Document) -> Iterator[Diagnostic]:
-    document, directory = project.document, posixpath.dirname(resolved.file)
+    document = project.document
+    directory = posixpath.dirname(resolved.file)
     if document.has_errors or project.model is None:
         return
     target = ExportTarget(directory, posixpath.relpath(f"/{document.root}", f"/{directory}"))
@@ -94,10 +95,8 @@ def _check_unresolved_data(
     if document.has_errors and problems:
         return ProjectReport(paths, tuple(problems))
     if project.model is None:
-        message, hint = (
-            f"no adapter manages {product}, so this data reaches no controller",
-            "deploy it with its own tool",
-        )
+        message = f"no adapter manages {product}, so this data reaches no controller"
+        hint = "deploy it with its own tool"
     else:
         message = f"no resolved file was written from the {product} data in this file, so it reaches no controller"
         hint = f"run `{_format_command(root, product, 'DIR')}`, with a DIR that a Sync reads"

@@ -50,7 +50,8 @@ def check_controller(document: Document, adapters: AdapterRegistry) -> Iterator[
         yield ObjectDiagnostic(ErrorCode.RULE, f"no adapter has the type {spec.type}", "/spec/type", hint, "warning")
     if spec.tls is not None and spec.tls.insecure_skip_verify:
         message = "the certificate is not verified, so whoever intercepts the connection receives the credentials"
-        pointer, hint = "/spec/tls/insecureSkipVerify", "name the controller's CA in tls.caConfigMapRef"
+        pointer = "/spec/tls/insecureSkipVerify"
+        hint = "name the controller's CA in tls.caConfigMapRef"
         yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, hint, "warning")
 
 
@@ -86,7 +87,8 @@ def check_intent(
 
     `prefix` is the JSON pointer of that document, with which the reported pointers start.
     """
-    descriptor, adapter = registration.descriptor, registration.factory()
+    descriptor = registration.descriptor
+    adapter = registration.factory()
     if not isinstance(adapter, ConfigAdapter):
         return  # `check_config` reports it
     secrets = {f"/{ref.section}{ref.path}": ref.source for ref in spec.secret_refs}

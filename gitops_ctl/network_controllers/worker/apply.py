@@ -113,7 +113,8 @@ class SectionApplier:
 
     async def observe(self) -> None:
         """Read the controller, compare it with the config, and put the resulting plan and journal in `progress`."""
-        progress, checkpoint = self._progress, self._hooks.checkpoint
+        progress = self._progress
+        checkpoint = self._hooks.checkpoint
         scope = build_scope(progress.desired, progress.journal, progress.policy)
         checkpoint.forget(attempt.key for attempt in progress.journal.attempts.values())
         scope = dataclasses.replace(scope, finished=checkpoint.results, on_read=self._record_read)
@@ -233,16 +234,19 @@ class SectionApplier:
                 # The unsent operations leave the journal for the pause, or a restart would take them for lost ones.
                 await self._hooks.publish()
                 await self._deps.clock.sleep(error.retry_after_s or 0.0)
-                is_answered, ready = True, [*(item.difference for item in batch if not item.may_be_sent), *ready]
+                is_answered = True
+                ready = [*(item.difference for item in batch if not item.may_be_sent), *ready]
             if not await self._wait_for_tasks(batch) or not is_answered or self._failures >= MAX_FAILURES:
                 return False
         return True
 
     async def _prepare(self, batch: Sequence[Difference]) -> list[_Submission]:
-        progress, submissions = self._progress, []
+        progress = self._progress
+        submissions = []
         assert progress.plan is not None
         for difference in batch:
-            key, entry = difference.key, progress.desired.entries.get(difference.key)
+            key = difference.key
+            entry = progress.desired.entries.get(difference.key)
             values, needs = (entry.values, entry.needs) if entry else ({}, ())
             operation = EntryOperation(difference.change, key, values, needs, difference.part)
             entry_id = build_entry_id(key)
@@ -259,7 +263,8 @@ class SectionApplier:
         return submissions
 
     def _start_attempt(self, difference: Difference) -> OperationAttempt:
-        desired, before = self._progress.desired, self._progress.journal.attempts.get(build_entry_id(difference.key))
+        desired = self._progress.desired
+        before = self._progress.journal.attempts.get(build_entry_id(difference.key))
         assert self._progress.plan is not None
         return OperationAttempt(
             *difference.key,
@@ -294,7 +299,9 @@ class SectionApplier:
                     del attempts[entry_id]
 
     async def _send(self, submission: _Submission) -> bool:
-        deps, attempts, entry_id = self._deps, self._progress.journal.attempts, submission.entry_id
+        deps = self._deps
+        attempts = self._progress.journal.attempts
+        entry_id = submission.entry_id
 
         async def confirm() -> None:
             if await find_current_controller(deps.kube, deps.controller.metadata) is None:
@@ -326,7 +333,8 @@ class SectionApplier:
 
         If the push certainly failed, the edit is discarded. Raises like `ControllerClient.submit`.
         """
-        deps, plan = self._deps, self._progress.plan
+        deps = self._deps
+        plan = self._progress.plan
         assert plan is not None
         edit = self._adapter.find_open_edit(deps.client, submission.operation, reply, plan.observed)
         if edit is None:
@@ -365,7 +373,8 @@ class SectionApplier:
 
         if is_running():
             await self._hooks.publish()
-        clock, polls = self._deps.clock, 0
+        clock = self._deps.clock
+        polls = 0
         deadline_s = clock.boot_s() + min(TASK_WAIT_S, self._progress.policy.task_timeout_s)
         while is_running() and clock.boot_s() < deadline_s:
             if self._hooks.is_interrupted():

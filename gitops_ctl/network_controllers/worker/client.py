@@ -135,7 +135,8 @@ class ControllerClient:
                     raise
 
     async def _read(self, request: Request) -> Reply:
-        tries, may_log_in = 0, True
+        tries = 0
+        may_log_in = True
         while True:
             session = await self._get_session()
             try:
@@ -199,7 +200,8 @@ class ControllerClient:
         return reply if second.status == 404 else second
 
     def _require_success(self, reply: Reply) -> Reply:
-        status, text = reply.status, f"{reply.request} returned HTTP {reply.status}"
+        status = reply.status
+        text = f"{reply.request} returned HTTP {reply.status}"
         if 200 <= status < 300:
             return reply
         if status < 400:
@@ -222,7 +224,9 @@ class ControllerClient:
         """
         async with self._lock:
             if self._is_rotated:
-                self._is_rotated, self._rejection, self._failed_logins = False, None, 0
+                self._is_rotated = False
+                self._rejection = None
+                self._failed_logins = 0
             elif self._session is not None and self._clock.boot_s() < self._session.expires_s:
                 return self._session
             await self._log_out()
@@ -243,10 +247,12 @@ class ControllerClient:
                 first_s, longest_s = LOGIN_BACKOFF_S
                 self._failed_logins += 1
                 pause_s = compute_backoff_s(self._failed_logins, first_s=first_s, cap_s=longest_s)
-                self._rejection, self._next_login_s = error, self._clock.boot_s() + pause_s
+                self._rejection = error
+                self._next_login_s = self._clock.boot_s() + pause_s
             # A login without a reply must not look like a write with an unknown outcome.
             raise ControllerError(error.reason, error.message, retry_after_s=error.retry_after_s) from None
-        self._rejection, self._failed_logins = None, 0
+        self._rejection = None
+        self._failed_logins = 0
         return session
 
     async def _send_login(self, tls: ssl.SSLContext, request: Request) -> Reply:
@@ -259,7 +265,8 @@ class ControllerClient:
         return self._require_success(reply)
 
     async def _log_out(self) -> None:
-        session, self._session = self._session, None
+        session = self._session
+        self._session = None
         if session is not None:
             with suppress(ControllerError, TimeoutError), translate_adapter_errors("log out"):
                 async with asyncio.timeout(_LOGOUT_S):

@@ -52,7 +52,8 @@ def validate_config_spec(spec: NetworkControllerConfigSpec, descriptor: Descript
 
     `gitops-ctl check` and Syncs call it too.
     """
-    model, name = spec.model_source, descriptor.display_name
+    model = spec.model_source
+    name = descriptor.display_name
     if model.format != descriptor.format:
         raise ConfigRefused(
             ConfigReason.FORMAT_MISMATCH, f"spec.modelSource.format must be {descriptor.format} for {name}"

@@ -63,7 +63,8 @@ class ControllerMonitor:
 
     async def probe(self) -> float:
         """Probe the controller and return the seconds until the next probe."""
-        deps, was_healthy = self._deps, self._is_healthy()
+        deps = self._deps
+        was_healthy = self._is_healthy()
         had_failed = self._probe_error is not None
         try:
             with translate_adapter_errors("probe the controller"):
@@ -90,7 +91,8 @@ class ControllerMonitor:
 
         Nothing is read unless the last health probe succeeded.
         """
-        deps, inventory = self._deps, None
+        deps = self._deps
+        inventory = None
         if not self._is_healthy():
             self._inventory_error = None
         else:
@@ -151,8 +153,10 @@ class ControllerMonitor:
         return bool(self._times) and self._probe_error is None
 
     def _build_status(self, previous: JsonObject) -> JsonObject:
-        deps, own = self._deps, list(self._list_conditions())
-        generation, ready = deps.controller.metadata.generation, own[0]
+        deps = self._deps
+        own = list(self._list_conditions())
+        generation = deps.controller.metadata.generation
+        ready = own[0]
         kept = [item for item in get_objects(previous, "conditions") if item.get("type") not in {c.type for c in own}]
         merged = merge_conditions(previous, desired=own, generation=generation, now=deps.clock.wall())
         conditions: list[JsonObject] = [*kept, *merged]
@@ -208,7 +212,8 @@ def find_spec_problem(deps: ControllerWorkerDependencies) -> str:
 
     While there is such a problem, the worker sends no request.
     """
-    spec, name = deps.controller.spec, deps.descriptor.display_name
+    spec = deps.controller.spec
+    name = deps.descriptor.display_name
     if spec.adopts_devices and not isinstance(deps.adapter, AdoptingAdapter):
         return f"the {name} adapter cannot adopt devices; remove spec.deviceAdoption"
     if spec.preferred_api_version not in (None, *deps.adapter.api_versions):

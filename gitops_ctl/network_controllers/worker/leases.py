@@ -69,7 +69,8 @@ class SectionLeaser:
         """Take the Lease if it is free, expired or already ours. Return False if another holder has it."""
         stored = await self.observe(lease)
         if stored is not None:
-            seen, now_s = self._seen[self._build_path(lease)], self._clock.boot_s()
+            seen = self._seen[self._build_path(lease)]
+            now_s = self._clock.boot_s()
             if plan_lease_step(identity=lease.holder, observed=seen, now_s=now_s) is LeaseStep.WAIT:
                 return False
         return await self._write(lease, stored)
@@ -114,7 +115,8 @@ class SectionLeaser:
         return LEASE.path(self._controller.namespace, build_lease_name(self._controller, lease.scope, lease.section))
 
     async def _write(self, lease: SectionLease, stored: JsonObject | None) -> bool:
-        started_s, now = self._clock.boot_s(), format_micro_time(self._clock.wall())
+        started_s = self._clock.boot_s()
+        now = format_micro_time(self._clock.wall())
         spec: dict[str, JsonValue] = dict(get_object(stored or {}, "spec"))
         if spec.get("holderIdentity") != lease.holder:
             spec |= {"acquireTime": now, "leaseTransitions": get_int(spec, "leaseTransitions") + bool(stored)}

@@ -154,7 +154,8 @@ class ConfigReconciler:
 
     def _admit(self, obj: JsonObject) -> _ConfigState:
         """Validate a config once for each generation, and return its in-memory state. Raises ConfigRefused."""
-        deps, cached = self._deps, trim_config(obj)
+        deps = self._deps
+        cached = trim_config(obj)
         state = self._states.get(cached.name)
         identity = (get_str(obj, "metadata", "uid"), cached.generation)
         if state and (state.config.metadata.uid, state.config.metadata.generation) == identity:
@@ -167,7 +168,9 @@ class ConfigReconciler:
         return self._states.setdefault(cached.name, _ConfigState(config, spec_digest))
 
     async def _prepare(self, state: _ConfigState, obj: JsonObject, declared: Collection[str]) -> ConfigResult:
-        config, spec, adapter = state.config, state.config.spec, self._deps.adapter
+        config = state.config
+        spec = state.config.spec
+        adapter = self._deps.adapter
         assert isinstance(adapter, ConfigAdapter)
         is_deleted = config.metadata.deletion_timestamp is not None
         # A deleted config declares nothing, and its source may be gone already.
@@ -196,7 +199,9 @@ class ConfigReconciler:
         return ConfigResult(config, ReconcileProgress(desired, policy, journal), owners, self._view.get_api_version())
 
     async def _load(self, state: _ConfigState, adapter: ConfigAdapter) -> DesiredState:
-        deps, config, ref = self._deps, state.config, state.config.spec.source.config_map_ref
+        deps = self._deps
+        config = state.config
+        ref = state.config.spec.source.config_map_ref
         secrets = read_intent_secrets(deps.controller, config, deps.paths.intent)
         inputs = (self._view.get_source_version(ref.name) if ref else "", secrets)
         if state.desired is None or state.inputs != inputs:
@@ -205,13 +210,16 @@ class ConfigReconciler:
             state.desired = await asyncio.to_thread(
                 build_desired_state, config, text, secrets, adapter, deps.descriptor.stripe
             )
-            state.inputs, state.source_digest = inputs, digest(text) if ref else None
+            state.inputs = inputs
+            state.source_digest = digest(text) if ref else None
         return state.desired
 
     async def _run(
         self, state: _ConfigState, store: ConfigStatusStore, result: ConfigResult, is_interrupted: Callable[[], bool]
     ) -> float:
-        progress, pause_s, now_s = result.progress, 0.0, self._deps.clock.wall().timestamp()
+        progress = result.progress
+        pause_s = 0.0
+        now_s = self._deps.clock.wall().timestamp()
         checkpoint = resume_checkpoint(get_str(store.status, "checkpoint"), progress.desired, store.request, now_s)
         is_requested = store.request not in ("", get_str(store.status, "lastHandledReconcileAt"))
         # A comparison that began before a request does not answer it, so another one follows.
@@ -227,7 +235,8 @@ class ConfigReconciler:
                 if progress.policy.owned:
                     await (applier.apply() if progress.policy.applies else applier.observe())
             except ControllerError as error:
-                result, pause_s = replace(result, error=_judge_error(error, progress)), error.retry_after_s or 0.0
+                result = replace(result, error=_judge_error(error, progress))
+                pause_s = error.retry_after_s or 0.0
                 if progress.plan is None and error.reason in ("RateLimited", "Unreachable"):
                     result = replace(result, checkpoint=checkpoint.encode())
             except LeaseLost as error:
@@ -260,7 +269,8 @@ class ConfigReconciler:
         )
 
     def _schedule(self, state: _ConfigState, result: ConfigResult, pause_s: float) -> float:
-        progress, interval_s = result.progress, to_seconds(state.config.spec.drift_detect_interval)
+        progress = result.progress
+        interval_s = to_seconds(state.config.spec.drift_detect_interval)
         if result.error or progress.unleased:
             state.failures += 1
             return max(compute_backoff_s(state.failures, first_s=ERROR_RETRY_S, cap_s=interval_s), pause_s)
@@ -273,13 +283,15 @@ class ConfigReconciler:
     async def _publish(self, store: ConfigStatusStore, status: JsonObject, *, is_final: bool = True) -> None:
         if is_final and store.request:
             status = {**status, "lastHandledReconcileAt": store.request}
-        name, previous = get_str(store.obj, "metadata", "name"), store.status
+        name = get_str(store.obj, "metadata", "name")
+        previous = store.status
         self._deps.metrics.observe_config(name, status)
         if is_unchanged(previous, status):
             return
         await store.write(status)
         before, ready = (get_condition(item, ConfigCondition.READY) or {} for item in (previous, status))
-        reason, message = get_str(ready, "reason"), get_str(ready, "message")
+        reason = get_str(ready, "reason")
+        message = get_str(ready, "message")
         if reason not in (get_str(before, "reason"), ConfigReason.TASK_RUNNING, ConfigReason.COMPARING):
             log.info("config changed state", config=name, phase=status["phase"], reason=reason)
             self._emit(store.obj, reason, message)

@@ -80,7 +80,8 @@ def build_stopped_status(
     It keeps the journal and the records of the last apply, check and handled request, and drops drift, tasks and
     sections.
     """
-    previous, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
+    previous = get_object(obj, "status")
+    generation = get_int(obj, "metadata", "generation")
     cleaned = [Condition(item.type, item.status, item.reason, clean_text(item.message)) for item in conditions]
     return {
         **{name: previous[name] for name in _KEPT if previous.get(name)},
@@ -103,7 +104,8 @@ def build_refused_status(obj: JsonObject, refusal: Condition, now: datetime) -> 
 
 def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonObject:
     """Return a NetworkControllerConfig's complete status, with its drift and tasks, during or after a reconcile."""
-    progress, spec = result.progress, result.config.spec
+    progress = result.progress
+    spec = result.config.spec
     verdict = result.error or _judge_attempts(progress, now.timestamp()) or _judge_comparison(result)
     status = dict(build_stopped_status(obj, verdict, list(_list_conditions(result, verdict)), now))
     if progress.policy.applies:
@@ -178,7 +180,8 @@ def _judge_attempts(progress: ReconcileProgress, now_s: float) -> ReconcileVerdi
 
 
 def _judge_comparison(result: ConfigResult) -> ReconcileVerdict:
-    progress, ownership = result.progress, _build_ownership_condition(result)
+    progress = result.progress
+    ownership = _build_ownership_condition(result)
     if progress.unleased or progress.plan is None:
         return ReconcileVerdict("LeaseBlocked", ownership.reason, ownership.message)
     if differences := progress.plan.differences:
@@ -217,7 +220,8 @@ def _list_conditions(result: ConfigResult, verdict: ReconcileVerdict) -> Iterato
     yield Condition(ConfigCondition.ADAPTER_AVAILABLE, "True", ConfigReason.ADAPTER_REGISTERED)
     yield _build_ownership_condition(result)
     if result.config.metadata.deletion_timestamp:
-        plan, attempts = result.progress.plan, result.progress.journal.attempts
+        plan = result.progress.plan
+        attempts = result.progress.journal.attempts
         is_compared = plan is not None and not plan.differences and not attempts and result.error is None
         if is_compared or not result.progress.policy.owned:
             yield Condition(ConfigCondition.REMOTE_CLEANUP, "True", ConfigReason.CLEANUP_COMPLETE)

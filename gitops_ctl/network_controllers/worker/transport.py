@@ -138,7 +138,8 @@ class ControllerTransport:
 
 
 async def _read_reply(request: Request, response: aiohttp.ClientResponse) -> Reply:
-    chunks, size = [], 0
+    chunks = []
+    size = 0
     async for chunk in response.content.iter_any():
         size += len(chunk)
         if size > MAX_REPLY_BYTES:

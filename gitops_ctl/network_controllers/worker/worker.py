@@ -156,7 +156,8 @@ def build_dependencies(
     kube: KubeClient, obj: JsonObject, registration: Registration, paths: MaterialPaths, identity: str, clock: Clock
 ) -> ControllerWorkerDependencies:
     """Create the adapter, HTTP client, Lease manager, Event recorder and metrics for the NetworkController `obj`."""
-    controller, adapter = parse(NetworkController, {**obj, "status": None}), registration.factory()
+    controller = parse(NetworkController, {**obj, "status": None})
+    adapter = registration.factory()
     client = ControllerClient(controller.spec, adapter, paths, clock=clock, draw=kube.draw)
     metrics = ControllerWorkerMetrics(requests=lambda: kube.calls)
     metrics.endpoint_requests = client.transport.counts

@@ -33,7 +33,8 @@ def ensure_encryption_config(directory: SystemDirectory) -> None:
     Raises:
         BlockedError: LOCAL_SYSTEM, the key of the stored Secrets is missing.
     """
-    config, is_new = directory.encryption_config, not (directory.etcd / "member").exists()
+    config = directory.encryption_config
+    is_new = not (directory.etcd / "member").exists()
     if not config.exists():
         if directory.encryption_marker.exists() and not is_new:
             raise BlockedError(

@@ -19,7 +19,8 @@ _ENGINE_TIMEOUT_S = 10.0
 
 async def find_kind() -> Path | None:
     """Return the `kind` program, or None if it is missing or its container engine is not running."""
-    program, engine = shutil.which("kind"), shutil.which(get_engine_name())
+    program = shutil.which("kind")
+    engine = shutil.which(get_engine_name())
     return Path(program) if program and engine and await _is_engine_running(engine) else None
 
 
@@ -39,7 +40,8 @@ def format_recovery_hint(directory: SystemDirectory) -> str:
 
 def _describe_reset(directory: SystemDirectory) -> str:
     """Return the hint to delete the kind cluster and start without kind."""
-    purge, start = directory.format_command("down --purge"), directory.format_command("up --provider processes")
+    purge = directory.format_command("down --purge")
+    start = directory.format_command("up --provider processes")
     return f"`{purge}` deletes the cluster, and `{start}` then works without kind"
 
 

@@ -80,8 +80,10 @@ class SimulatedKubelet:
             await self._patch_status(NODE.path(name=name), node, _build_node_status(to_rfc3339(clock.wall())))
 
     async def _reconcile_pod(self, key: NamespacedName, pod: JsonObject) -> None:
-        path, metadata = POD.path(key.namespace, key.name), get_object(pod, "metadata")
-        phase, now = get_str(pod, "status", "phase"), to_rfc3339(self._client.clock.wall())
+        path = POD.path(key.namespace, key.name)
+        metadata = get_object(pod, "metadata")
+        phase = get_str(pod, "status", "phase")
+        now = to_rfc3339(self._client.clock.wall())
         is_job = any(get_str(owner, "kind") == "Job" for owner in get_objects(metadata, "ownerReferences"))
         if is_terminating(pod):
             if metadata.get("deletionGracePeriodSeconds"):

@@ -16,7 +16,8 @@ from gitops_ctl.server.programs.recipes import KWOK
 MAX_NODES_WITHOUT_KWOK = 16
 """Up to this many Nodes the simulated kubelet is enough, and kwok need not be compiled."""
 
-_ANNOTATION, _VALUE = "kwok.x-k8s.io/node", "fake"
+_ANNOTATION = "kwok.x-k8s.io/node"
+_VALUE = "fake"
 
 # The heartbeat stage renews the Node's Lease, which a real controller-manager requires.
 STAGES = ModuleFiles(

@@ -60,7 +60,8 @@ class EtcdStore:
     """A maintenance client for a running etcd, over its JSON gateway. A failed call raises TransientError."""
 
     def __init__(self, directory: SystemDirectory, session: "aiohttp.ClientSession") -> None:
-        self._directory, self._session = directory, session
+        self._directory = directory
+        self._session = session
 
     async def fetch_status(self) -> StoreStatus:
         status = await self.call("maintenance/status", {})
@@ -89,7 +90,8 @@ class EtcdStore:
         member = self._directory.etcd / "member"
         for files, size, count in (("wal/*.wal", _PADDING_BYTES, 1), ("snap/*.snap", 0, _BATCH)):
             before = set(member.glob(files))
-            key, value = b64encode(b"/padding").decode(), b64encode(bytes(size)).decode()
+            key = b64encode(b"/padding").decode()
+            value = b64encode(bytes(size)).decode()
             never: JsonObject = {"key": key, "target": "VERSION", "result": "GREATER", "version": 0}
             padding: JsonObject = {"compare": [never], "success": [{"requestPut": {"key": key, "value": value}}]}
             while set(member.glob(files)) <= before:
@@ -119,7 +121,8 @@ async def open_store(directory: SystemDirectory, *, timeout_s: float = 300.0) ->
     if not (ports := directory.ports()):
         raise _build_error("connect", "ports.json is missing or damaged")
     url = format_url(LOOPBACK, ports[0 if directory.old_etcd_marker.exists() else 3])
-    connector, timeout = aiohttp.TCPConnector(ssl=context), aiohttp.ClientTimeout(total=timeout_s)
+    connector = aiohttp.TCPConnector(ssl=context)
+    timeout = aiohttp.ClientTimeout(total=timeout_s)
     async with aiohttp.ClientSession(url, connector=connector, timeout=timeout) as session:
         yield EtcdStore(directory, session)
 

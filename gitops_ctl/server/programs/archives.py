@@ -31,7 +31,8 @@ async def install_archive(
         GitopsError: the checksum does not match, or the cache is not writable.
     """
     downloads = get_programs_cache() / "downloads"
-    archive, staging = downloads / file.url.rpartition("/")[2], downloads / f"{name}.unpacked"
+    archive = downloads / file.url.rpartition("/")[2]
+    staging = downloads / f"{name}.unpacked"
 
     def report(received: int) -> None:
         progress.update(f"downloading {name}, MB", done=received // _MEGABYTE, total=file.size // _MEGABYTE)

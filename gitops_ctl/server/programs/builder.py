@@ -120,7 +120,9 @@ class ProgramBuilder:
         temporary.replace(self._progress_file)
 
     def _report_other_process(self) -> None:
-        text, done, total = "starting", 0, 0
+        text = "starting"
+        done = 0
+        total = 0
         with suppress(OSError, ValueError):
             text, done, total = json.loads(self._progress_file.read_bytes())
         self._progress.update(f"waiting for another process: {text}", done=done, total=total)

@@ -120,7 +120,8 @@ def _may_get_login(url: str, *, given: str) -> bool:
     """
     from yarl import URL  # noqa: PLC0415 - keeps --help fast
 
-    target, home = URL(url), URL(given)
+    target = URL(url)
+    home = URL(given)
     return target.host == home.host and (target.scheme, target.port) in ((home.scheme, home.port), ("https", 443))
 
 

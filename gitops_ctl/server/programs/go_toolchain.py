@@ -43,7 +43,8 @@ async def install_toolchain(toolchain: GoToolchain, *, progress: ProgressDisplay
     """
     proxy = re.search(r"https?://[^,|]+", os.environ.get("GOPROXY", ""))
     url = f"{proxy[0].rstrip('/') if proxy else _DEFAULT_PROXY}/golang.org/toolchain/@v/v0.0.1-{toolchain.name}.zip"
-    file, directory = PinnedFile(url, toolchain.sha256, toolchain.size), get_programs_cache() / toolchain.name
+    file = PinnedFile(url, toolchain.sha256, toolchain.size)
+    directory = get_programs_cache() / toolchain.name
     return await install_archive(file, directory, name=toolchain.name, unpack=_unpack, progress=progress)
 
 

@@ -54,7 +54,8 @@ async def ensure_go(*, progress: ProgressDisplay) -> Path:
     Raises:
         GitopsError: there is none for this platform (TOOL_MISSING), or the download failed.
     """
-    installed, toolchain = find_go(), find_pinned_toolchain()
+    installed = find_go()
+    toolchain = find_pinned_toolchain()
     can_download = is_supported_platform() or toolchain is not None
     if installed and (not can_download or await _is_recent(installed)):
         return installed

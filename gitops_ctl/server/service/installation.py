@@ -300,7 +300,8 @@ def _install_programs(directory: SystemDirectory) -> None:
     """
     binaries = asyncio.run(find_binaries(progress=stderr_progress(), directory=directory))
     if (directory.etcd / "member").exists() and binaries.has_old_etcd != directory.old_etcd_marker.exists():
-        message, hint = "this etcd cannot read the server's data", f"unset {ASSETS_VARIABLE}"
+        message = "this etcd cannot read the server's data"
+        hint = f"unset {ASSETS_VARIABLE}"
         raise Refused(message, code=ErrorCode.USAGE, subject=str(binaries.etcd), hint=hint)
     PROGRAM_DIRECTORY.mkdir(parents=True, exist_ok=True)
     PROGRAM_DIRECTORY.chmod(0o755)

@@ -57,7 +57,8 @@ async def install_roles(client: KubeClient) -> None:
 async def grant_access(client: KubeClient, name: str, role: Role, *, days: int) -> str:
     """Create a person's ServiceAccount with a role, and return a token for `days`. Any earlier token stops working."""
     await revoke_access(client, name)
-    lifetime, account = timedelta(days=days), f"{role.value}.{name}"
+    lifetime = timedelta(days=days)
+    account = f"{role.value}.{name}"
     labels: JsonObject = {PERSON_LABEL: name, ROLE_LABEL: role.value}
     annotations: JsonObject = {EXPIRES_ANNOTATION: to_rfc3339(client.clock.wall() + lifetime)}
     metadata: JsonObject = {"name": account, "labels": labels, "annotations": annotations}

@@ -120,7 +120,8 @@ class ControllerWorkerRunner(WorkerRunner):
             await self._run_pod(client, obj, self._pods.setdefault(uid, _LocalPod(self._home / uid)))
 
     async def _run_pod(self, client: KubeClient, obj: JsonObject, local: _LocalPod) -> None:
-        pod, kubeconfig = parse_pod(obj), local.home / "worker.kubeconfig"
+        pod = parse_pod(obj)
+        kubeconfig = local.home / "worker.kubeconfig"
         local.home.mkdir(parents=True, exist_ok=True, mode=0o700)
         await mount_volumes(client, obj, root=local.home)
         if self._clock.boot_s() >= local.renew_at_s:

@@ -109,7 +109,8 @@ async def write_pod_kubeconfig(
     directory: SystemDirectory, pod: WorkerPod, *, namespace: str, url: str, path: Path, clock: Clock
 ) -> None:
     """Write the Pod's kubeconfig, acting as the kubelet of its simulated Node."""
-    name, user = f"kubelet-{pod.node}", f"system:node:{pod.node}"
+    name = f"kubelet-{pod.node}"
+    user = f"system:node:{pod.node}"
     identity = issue_kubeconfig(directory, name, server=url, user=user, groups=("system:nodes",), clock=clock)
     async with build_client(directory, identity, url=url, clock=clock) as kubelet:
         ca = directory.certs / "ca.crt"

@@ -89,7 +89,8 @@ class WorkerRunner(ABC):
         return RestartingProcess(replace(spec, probe=HEALTH_PROBE), clock=self._clock, on_change=log_start)
 
     async def _run(self) -> None:
-        last_error, changed = "", asyncio.Event()
+        last_error = ""
+        changed = asyncio.Event()
         async with self._connect() as client:
             pods = Informer(client, POD, trim=lambda pod: pod, namespace=self._namespace, metadata_only=True)
             pods.add_handler(lambda _: changed.set())

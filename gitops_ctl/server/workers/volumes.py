@@ -24,7 +24,8 @@ async def mount_volumes(client: KubeClient, pod: JsonObject, *, root: Path) -> N
     namespace = get_str(pod, "metadata", "namespace")
     volumes = {get_str(volume, "name"): volume for volume in get_objects(pod, "spec", "volumes")}
     for mount in get_objects(get_objects(pod, "spec", "containers")[0], "volumeMounts"):
-        volume, directory = volumes[get_str(mount, "name")], root / get_str(mount, "mountPath").lstrip("/")
+        volume = volumes[get_str(mount, "name")]
+        directory = root / get_str(mount, "mountPath").lstrip("/")
         if ".." in Path(get_str(mount, "mountPath")).parts:
             continue  # this mount path would lead out of `root`
         files: dict[str, bytes] = {}

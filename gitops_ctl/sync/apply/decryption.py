@@ -41,7 +41,8 @@ class SecretDecryptor:
         from gitops_ctl.documents.sops.decryption import parse_identities  # noqa: PLC0415 - keeps the manager small
 
         assert self.sync.spec.decryption is not None
-        namespace, name = self.sync.metadata.namespace, self.sync.spec.decryption.secret_ref.name
+        namespace = self.sync.metadata.namespace
+        name = self.sync.spec.decryption.secret_ref.name
         try:
             # Read as the Sync's account: whoever may write a Sync must not gain the keys of every other one.
             secret = await self.client.get(SECRET.path(namespace, name), account=self.account)

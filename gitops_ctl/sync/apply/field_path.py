@@ -88,7 +88,8 @@ def owns(fields: JsonObject, path: str) -> bool:
 
 
 def _format_step(key: str) -> str:
-    kind, text = key[:2], key[2:]
+    kind = key[:2]
+    text = key[2:]
     if kind == "f:":
         return f".{text}"
     if kind == "k:":

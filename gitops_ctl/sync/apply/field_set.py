@@ -53,7 +53,8 @@ def restrict(fields: JsonObject, document: JsonValue) -> JsonObject:
     """Return the part of the set that a document declares."""
     kept: dict[str, JsonValue] = {}
     for key in fields:
-        value, child = _get_by_key(document, key), get_object(fields, key)
+        value = _get_by_key(document, key)
+        child = get_object(fields, key)
         if value is None:
             continue
         inner = restrict(child, value)
@@ -68,7 +69,9 @@ def restrict_to_equal(fields: JsonObject, document: JsonValue, live: JsonValue) 
     """Return the part of a `fieldsV1` tree whose fields have the same value in `document` and in the live object."""
     kept: dict[str, JsonValue] = {}
     for key in fields:
-        declared, stored, child = _get_by_key(document, key), _get_by_key(live, key), get_object(fields, key)
+        declared = _get_by_key(document, key)
+        stored = _get_by_key(live, key)
+        child = get_object(fields, key)
         if (inner := restrict_to_equal(child, declared, stored)) or (not child and declared == stored):
             kept[key] = inner
     return kept
@@ -119,7 +122,8 @@ def _name_items(items: list[JsonValue], fields: JsonObject) -> list[str]:
 
 
 def _get_by_key(document: JsonValue, key: str) -> JsonValue:
-    kind, text = key[:2], key[2:]
+    kind = key[:2]
+    text = key[2:]
     if kind == "f:" and isinstance(document, Mapping):
         return document.get(text)
     if kind not in ("k:", "v:") or not isinstance(document, list):

@@ -97,8 +97,10 @@ def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonOb
     `obj` is the response to an apply. `previous` is the document that was applied before. It covers a tool that wrote
     again after the last handover.
     """
-    applied, before = get_applied_fields(obj), list_other_entries(obj)
-    ours, others = applied, []
+    applied = get_applied_fields(obj)
+    before = list_other_entries(obj)
+    ours = applied
+    others = []
     for entry in before:
         fields = get_object(entry, "fieldsV1")
         removed = restrict(fields, previous) if _is_former(entry, desired) else EMPTY
@@ -109,10 +111,8 @@ def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonOb
             continue
         rest = subtract(_get_declared_fields(entry, obj), union(applied, removed))
         if is_named:
-            removed, rest = (
-                union(removed, _without_pod_fields(rest, obj)),
-                subtract(rest, _without_pod_fields(rest, obj)),
-            )
+            removed = union(removed, _without_pod_fields(rest, obj))
+            rest = subtract(rest, _without_pod_fields(rest, obj))
         ours = union(ours, removed)
         if rest:
             others.append({**entry, "fieldsV1": rest})

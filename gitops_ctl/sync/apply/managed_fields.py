@@ -45,7 +45,9 @@ def get_document_fields(obj: JsonObject) -> tuple[JsonObject, JsonObject]:
     A takeover adds only what a file declared. Defaults and controller-written fields lose their owner but keep their
     values.
     """
-    ours, from_files, unclear = EMPTY, EMPTY, EMPTY
+    ours = EMPTY
+    from_files = EMPTY
+    unclear = EMPTY
     for entry in get_objects(obj, "metadata", "managedFields"):
         fields = get_object(entry, "fieldsV1")
         if is_applied_by(entry, FIELD_MANAGER):
@@ -98,7 +100,8 @@ def predict_takeover(obj: JsonObject) -> JsonObject:
 
 def build_claim_patch(obj: JsonObject, paths: Iterable[Sequence[str]]) -> list[JsonObject]:
     """Build the patch that makes our manager the only owner of these fields, so that an apply can remove them."""
-    ours, others = get_document_fields(obj)[0], list_other_entries(obj)
+    ours = get_document_fields(obj)[0]
+    others = list_other_entries(obj)
     for path in paths:
         ours = add_path(ours, path)
         others = [{**entry, "fieldsV1": remove_path(get_object(entry, "fieldsV1"), path)} for entry in others]

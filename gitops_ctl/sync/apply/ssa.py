@@ -266,7 +266,8 @@ class _ApplyAttempt:
 
     async def _send_or_switch(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
         """Apply. If the server rejects only leftover fields, such as `rollingUpdate`, claim them and apply again."""
-        client, account = self.target.client, self.target.account
+        client = self.target.client
+        account = self.target.account
         try:
             return await self._send_or_force(path, body, resource)
         except ServerRefused as error:
@@ -307,7 +308,8 @@ class _ApplyAttempt:
         self, path: str, body: JsonObject, *, force: bool = False, manager: str = FIELD_MANAGER
     ) -> JsonObject:
         """Apply, retrying briefly if the endpoint is not served yet or the write lost a race."""
-        client, account = self.target.client, self.target.account
+        client = self.target.client
+        account = self.target.account
         send = partial(client.apply, path, manager=manager, force=force, account=account)
         for wait_s in (*NOT_SERVED_DELAYS_S, 0.0):
             try:
@@ -333,7 +335,8 @@ class _ApplyAttempt:
         self, path: str, body: JsonObject, response: JsonObject, build_patch: Callable[[JsonObject], list[JsonObject]]
     ) -> JsonObject:
         """Take over the fields of another tool and apply again, which removes those that Git does not declare."""
-        client, account = self.target.client, self.target.account
+        client = self.target.client
+        account = self.target.account
         for _ in range(MAX_TAKEOVER_ATTEMPTS):
             if not (patch := build_patch(response)):
                 return response
@@ -347,7 +350,8 @@ class _ApplyAttempt:
 
     async def _migrate(self, path: str, resource: Resource, *, dropped: Set[str]) -> bool:
         """Rewrite dropped API versions in `managedFields`. Return True if there were any."""
-        client, account = self.target.client, self.target.account
+        client = self.target.client
+        account = self.target.account
         live = await client.find(path, account=account)
         if live is None:
             return False
@@ -364,7 +368,9 @@ class _ApplyAttempt:
 
     async def _recreate(self, path: str, body: JsonObject, resource: Resource, error: ServerRefused) -> ApplyResult:
         """Delete and recreate an object whose immutable field changed. Hold it unless a consent names its UID."""
-        client, account, desired = self.target.client, self.target.account, self.action.desired
+        client = self.target.client
+        account = self.target.account
+        desired = self.action.desired
         live = await client.find(path, account=account)
         uid = get_str(live or {}, "metadata", "uid")
         if not is_consented(desired, ANNOTATION_RECREATE, uid):
@@ -435,7 +441,8 @@ async def preview_apply(action: ApplyAction, *, path: str, target: ApplyTarget) 
     Raises:
         GitopsError: the server rejects the object or is unreachable.
     """
-    preview, body = _build_preview(action, path, target), action.desired.build_body()
+    preview = _build_preview(action, path, target)
+    body = action.desired.build_body()
     try:
         result = await preview.apply(body)
     except FieldConflict as error:

@@ -97,7 +97,8 @@ class ApplyContext:
         if sync_state.store is None or sync_state.inventory is None:
             raise RuntimeError("the inventory was not loaded")
         self.require_leader()
-        inventory, sync_state.inventory = sync_state.inventory, None
+        inventory = sync_state.inventory
+        sync_state.inventory = None
         sync_state.inventory = await sync_state.store.save(inventory, self.entries, hooks=hooks)
 
 
@@ -301,7 +302,8 @@ def find_missing_dependency(context: ApplyContext, desired: DesiredManifest) -> 
 
 def _find_unhealthy(context: ApplyContext, desired: DesiredManifest) -> str:
     """Return a "waiting for" message if an object is missing or unhealthy; empty if it is healthy or unobserved."""
-    item, observed = desired.id, context.observe(desired.id, desired.gvk)
+    item = desired.id
+    observed = context.observe(desired.id, desired.gvk)
     if (final := get_final_health(desired, context.entries.get(item), observed)) is not None:
         return "" if final.status is HealthStatus.CURRENT else f"waiting for {item}, which {final.message}"
     if observed is None:
@@ -319,7 +321,8 @@ def _get_health_status(health: ObjectHealth, context: ApplyContext) -> HealthSta
 
 def _record_result(context: ApplyContext, item: ApplyResult) -> None:
     """Record the result of one apply in the Sync's state, the cache overlay and the inventory."""
-    sync_state, desired = context.sync_state, item.action.desired
+    sync_state = context.sync_state
+    desired = item.action.desired
     context.applied.append(item)
     if item.held is not None:
         _hold(context, desired, item.held, retry=item.retry)
@@ -352,7 +355,8 @@ def _record_result(context: ApplyContext, item: ApplyResult) -> None:
 
 def _record_recreation(context: ApplyContext, item: ApplyResult, *, uid: str) -> None:
     """Record a consented recreation, also if a later reconcile finished it after a slow deletion or a crash."""
-    entry, consent = context.entries.get(item.id), item.action.desired.consents.get(ANNOTATION_RECREATE)
+    entry = context.entries.get(item.id)
+    consent = item.action.desired.consents.get(ANNOTATION_RECREATE)
     old_uid = item.recreated or (entry.uid if entry is not None and entry.uid != uid else "")
     if consent is not None and old_uid and old_uid == consent.value:
         context.recreated.append(Recreation(item.id, old_uid, consent.commit))

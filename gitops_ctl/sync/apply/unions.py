@@ -50,7 +50,8 @@ def replace_at(obj: JsonObject, path: FieldPath, value: JsonValue) -> JsonObject
 
 
 def _is_leftover(path: FieldPath, body: JsonObject, live: JsonObject) -> bool:
-    declared, stored = get_object(body, *path[:-1]), get_object(live, *path[:-1])
+    declared = get_object(body, *path[:-1])
+    stored = get_object(live, *path[:-1])
     if len(path) < 2 or path[0] == "metadata" or path[-1] in declared or path[-1] not in stored:
         return False
     return any(not isinstance(value, (Mapping, list)) and value != stored.get(name) for name, value in declared.items())

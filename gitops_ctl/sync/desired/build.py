@@ -208,7 +208,8 @@ class _Builder:
     def _build(self, identity: ObjectId, document: Document) -> None:
         annotations = get_object(document.tree, "metadata", "annotations")
         try:
-            depends_on, mode = _parse_depends_on(annotations), ApplyMode(get_str(annotations, ANNOTATION_APPLY))
+            depends_on = _parse_depends_on(annotations)
+            mode = ApplyMode(get_str(annotations, ANNOTATION_APPLY))
         except ValueError as error:
             self._hold(identity, document, ErrorCode.ANNOTATION_INVALID, str(error))
             return

@@ -77,7 +77,8 @@ class DesiredStateIndex:
     ) -> None:
         self.revisions = revisions
         self.cluster_uid = cluster_uid
-        self._load, self._render = load, render
+        self._load = load
+        self._render = render
         self._syncs = syncs
         self._load_recorded = recorded
         self._are_in_one_cluster = are_in_one_cluster
@@ -234,7 +235,8 @@ class DesiredStateIndex:
         Raises:
             RenderPending: a Sync that may declare them is still being rendered.
         """
-        revision, entries = self.get_revision(sync), tuple(candidates)
+        revision = self.get_revision(sync)
+        entries = tuple(candidates)
         upcoming = await self._collect_upcoming(sync, discovery)
         same = [sync, *(other for other in await self._list_same_cluster(sync) if self.get_revision(other) is revision)]
         own, *others = [

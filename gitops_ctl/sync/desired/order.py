@@ -159,7 +159,8 @@ def _hold_cycles(pending: Mapping[ObjectId, DesiredManifest]) -> tuple[HeldObjec
     for item, desired in sorted(pending.items()):
         cycle = reached[item]
         if item in cycle.positions:
-            text, code = f"depends on itself: {cycle.format_from(item)}", ErrorCode.DEPENDENCY_CYCLE
+            text = f"depends on itself: {cycle.format_from(item)}"
+            code = ErrorCode.DEPENDENCY_CYCLE
         else:
             text = f"waiting for objects in a dependency cycle: {format_list(cycle.names)}"
             code = ErrorCode.DEPENDENCY_NOT_READY

@@ -68,7 +68,8 @@ def list_declared_syncs(state: DesiredState) -> Iterator[Sync]:
 
 def diff_routing_fields(live: Sync, declared: Sync) -> list[str]:
     """Return the differing spec fields among those that select the documents and their destination."""
-    current, other = live.spec, declared.spec
+    current = live.spec
+    other = declared.spec
     differs = {
         "sourceRef": current.source_ref != other.source_ref,
         "path": current.path != other.path,
@@ -132,7 +133,8 @@ def deletes_its_objects(live: Sync, document: DesiredManifest | None) -> bool:
 
 def collect_dependencies(item: ObjectId, *, state: DesiredState) -> set[ObjectId]:
     """Return an object and its transitive dependencies within the Sync."""
-    collected, pending = set[ObjectId](), [item]
+    collected = set[ObjectId]()
+    pending = [item]
     while pending:
         if (current := pending.pop()) not in collected:
             collected.add(current)

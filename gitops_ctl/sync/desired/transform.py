@@ -48,7 +48,8 @@ def _drop_aggregated_rules(obj: JsonObject) -> JsonObject:
 
 def _drop_placeholder(obj: JsonObject, *, path: Sequence[str], values: tuple[str, ...]) -> JsonObject:
     """Drop the field at `path`, in every item of any list along it, if it has one of these values."""
-    name, child = path[0], obj.get(path[0])
+    name = path[0]
+    child = obj.get(path[0])
     if len(path) == 1:
         return {key: value for key, value in obj.items() if key != name} if child in values else obj
 

@@ -82,7 +82,8 @@ def _redact(pointer: str, value: JsonValue) -> JsonValue:
 
 def diff_secret_keys(live: JsonObject, desired: JsonObject) -> tuple[str, ...]:
     """Return the pointers of the Secret keys whose values differ, without the values."""
-    before, after = get_object(live, "data"), get_object(desired, "data")
+    before = get_object(live, "data")
+    after = get_object(desired, "data")
     return tuple(f"/data/{_escape(key)}" for key in sorted({*before, *after}) if before.get(key) != after.get(key))
 
 
@@ -127,9 +128,12 @@ def _compare_lists(
         if not is_same(live, desired):
             differences.append(_build_difference(pointer, live, desired))
         return
-    before, after = _group_by_name(live, key), _group_by_name(desired, key)
+    before = _group_by_name(live, key)
+    after = _group_by_name(desired, key)
     for name in {**before, **after}:
-        old, new, child = before.get(name, []), after.get(name, []), f"{pointer}/{_escape(name)}"
+        old = before.get(name, [])
+        new = after.get(name, [])
+        child = f"{pointer}/{_escape(name)}"
         if len(old) <= 1 and len(new) <= 1:
             _compare(old[0] if old else None, new[0] if new else None, child, differences)
         elif not is_same(old, new):
@@ -190,7 +194,8 @@ def format_differences(differences: Sequence[FieldDifference]) -> list[str]:
 
 
 def _format_difference(item: FieldDifference) -> list[str]:
-    live, desired = item.live, item.desired
+    live = item.live
+    desired = item.desired
     if not (isinstance(live, str) and isinstance(desired, str) and "\n" in live + desired):
         return [f"{item.pointer}: {_format_value(live)} -> {_format_value(desired)}"]
     hunks = list(unified_diff(live.split("\n"), desired.split("\n"), lineterm=""))[2:]  # skip the file headers

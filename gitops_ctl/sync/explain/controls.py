@@ -19,7 +19,8 @@ def describe_controls(sync: JsonObject, live: JsonObject, *, item: ObjectId, now
     Those that do not apply to the object are omitted.
     """
     spec = get_object(sync, "spec")
-    windows, formers = get_objects(spec, "windows"), {*FORMER_MANAGERS, *map(str, get_list(spec, "takeOverFrom"))}
+    windows = get_objects(spec, "windows")
+    formers = {*FORMER_MANAGERS, *map(str, get_list(spec, "takeOverFrom"))}
     wave = get_str(live, "metadata", "annotations", ANNOTATION_WAVE, default="0")
     left = [
         f"{path} ({get_str(entry, 'manager')})"

@@ -185,9 +185,11 @@ class _DryRun:
         """Return the diff item of an object that lacks its CRD or namespace: CREATE if that is declared, else HELD."""
         namespace = ObjectId(_NAMESPACE.group, _NAMESPACE.kind, "", desired.id.namespace)
         if isinstance(error, KindNotServed):
-            dependency, is_declared = "definition", desired.gvk.group_kind in self._state.crds
+            dependency = "definition"
+            is_declared = desired.gvk.group_kind in self._state.crds
         else:
-            dependency, is_declared = "namespace", namespace in self._state.objects
+            dependency = "namespace"
+            is_declared = namespace in self._state.objects
         if is_declared:
             return build_item(
                 desired, DiffAction.CREATE, message=f"not validated by the server: its {dependency} is created with it"
@@ -195,7 +197,8 @@ class _DryRun:
         return _held_item(desired, ErrorCode.DEPENDENCY_NOT_READY, error.message)
 
     async def _evaluate(self, desired: DesiredManifest) -> DiffItem:
-        cluster, account = self._request.cluster, self._request.account
+        cluster = self._request.cluster
+        account = self._request.account
         path = (await cluster.mapper.get_resource(desired.gvk)).path(desired.id.namespace, desired.id.name)
         live = await cluster.client.find(path, account=account)
         foreign = await self._check_foreign_owner(desired, live) if live is not None else None
@@ -214,7 +217,8 @@ class _DryRun:
 
     async def _compare_dry_run(self, desired: DesiredManifest, live: JsonObject | None, path: str) -> DiffItem:
         """Compare the live object with the result of a dry run."""
-        client, account = self._request.cluster.client, self._request.account
+        client = self._request.cluster.client
+        account = self._request.account
         try:
             live, previewed = await preview_same_version(
                 live, read=lambda: client.find(path, account=account), preview=lambda: self._preview(desired, path)
@@ -229,7 +233,8 @@ class _DryRun:
 
     async def _preview(self, desired: DesiredManifest, path: str) -> JsonObject:
         """Send the dry run, forcing the same fields that the manager would force."""
-        cluster, entry = self._request.cluster, self._request.entries.get(desired.id)
+        cluster = self._request.cluster
+        entry = self._request.entries.get(desired.id)
         declared = entry.declared if entry is not None else ""
         reason = (
             ApplyReason.DRIFTED if declared == desired.digest else ApplyReason.CHANGED if declared else ApplyReason.NEW
@@ -285,7 +290,8 @@ class _DryRun:
                 tuple(_removal_item(entry.id, DiffAction.KEPT, message) for entry in orphans), blocked=message
             )
         held = [*self._state.held, *self._state.broken_files.values(), *rejected]
-        request, observed = self._request, dict(await map_bounded(self._observe, orphans, width=CONCURRENCY))
+        request = self._request
+        observed = dict(await map_bounded(self._observe, orphans, width=CONCURRENCY))
         remover = Remover(request.cluster, request.account, require_leader=lambda: None)
         context = PruneContext(
             request.sync,

@@ -76,7 +76,8 @@ def is_status_outdated(obj: JsonObject) -> bool:
 
 
 def _describes_older_spec(part: JsonObject, obj: JsonObject) -> bool:
-    observed, generation = part.get("observedGeneration"), get_int(obj, "metadata", "generation")
+    observed = part.get("observedGeneration")
+    generation = get_int(obj, "metadata", "generation")
     if isinstance(observed, str):  # Argo Rollouts writes the number as a string
         return observed.isdecimal() and len(observed) < _MAX_DIGITS and int(observed) < generation
     return isinstance(observed, int) and generation not in (0, observed)
@@ -155,8 +156,10 @@ def _check_deployment(obj: JsonObject) -> ObjectHealth:
         return _failed(_get_message(conditions, "Progressing"))
     desired = get_int(obj, "spec", "replicas", default=1)
     status = get_object(obj, "status")
-    total, updated = get_int(status, "replicas"), get_int(status, "updatedReplicas")
-    available, ready = get_int(status, "availableReplicas"), get_int(status, "readyReplicas")
+    total = get_int(status, "replicas")
+    updated = get_int(status, "updatedReplicas")
+    available = get_int(status, "availableReplicas")
+    ready = get_int(status, "readyReplicas")
     progressing = conditions.get("Progressing")
     rolled_out = get_str(progressing or {}, "reason") == "NewReplicaSetAvailable"
     return _find_first_unmet(
@@ -172,12 +175,15 @@ def _check_deployment(obj: JsonObject) -> ObjectHealth:
 
 
 def _check_stateful_set(obj: JsonObject) -> ObjectHealth:
-    spec, status = get_object(obj, "spec"), get_object(obj, "status")
+    spec = get_object(obj, "spec")
+    status = get_object(obj, "status")
     if get_str(spec, "updateStrategy", "type") == "OnDelete":
         return CURRENT
     desired = get_int(spec, "replicas", default=1)
-    total, ready = get_int(status, "replicas"), get_int(status, "readyReplicas")
-    current, updated = get_int(status, "currentReplicas"), get_int(status, "updatedReplicas")
+    total = get_int(status, "replicas")
+    ready = get_int(status, "readyReplicas")
+    current = get_int(status, "currentReplicas")
+    updated = get_int(status, "updatedReplicas")
     partition = get_int(spec, "updateStrategy", "rollingUpdate", "partition")
     base = (
         ("observedGeneration" in status, "is not observed yet"),
@@ -199,8 +205,10 @@ def _check_stateful_set(obj: JsonObject) -> ObjectHealth:
 def _check_daemon_set(obj: JsonObject) -> ObjectHealth:
     status = get_object(obj, "status")
     desired = get_int(status, "desiredNumberScheduled")
-    current, updated = get_int(status, "currentNumberScheduled"), get_int(status, "updatedNumberScheduled")
-    available, ready = get_int(status, "numberAvailable"), get_int(status, "numberReady")
+    current = get_int(status, "currentNumberScheduled")
+    updated = get_int(status, "updatedNumberScheduled")
+    available = get_int(status, "numberAvailable")
+    ready = get_int(status, "numberReady")
     replaces_nothing = get_str(obj, "spec", "updateStrategy", "type") == "OnDelete"
     return _find_first_unmet(
         ("observedGeneration" in status and get_int(obj, "metadata", "generation") > 0, "is not observed yet"),
@@ -212,10 +220,13 @@ def _check_daemon_set(obj: JsonObject) -> ObjectHealth:
 
 
 def _check_replica_set(obj: JsonObject) -> ObjectHealth:
-    conditions, status = _index_conditions(obj), get_object(obj, "status")
+    conditions = _index_conditions(obj)
+    status = get_object(obj, "status")
     desired = get_int(obj, "spec", "replicas", default=1)
-    labelled, total = get_int(status, "fullyLabeledReplicas"), get_int(status, "replicas")
-    available, ready = get_int(status, "availableReplicas"), get_int(status, "readyReplicas")
+    labelled = get_int(status, "fullyLabeledReplicas")
+    total = get_int(status, "replicas")
+    available = get_int(status, "availableReplicas")
+    ready = get_int(status, "readyReplicas")
     return _find_first_unmet(
         (not _is_true(conditions, "ReplicaFailure"), "cannot create its replicas"),
         ("observedGeneration" in status, "is not observed yet"),
@@ -227,7 +238,8 @@ def _check_replica_set(obj: JsonObject) -> ObjectHealth:
 
 
 def _check_pod(obj: JsonObject) -> ObjectHealth:
-    conditions, phase = _index_conditions(obj), get_str(obj, "status", "phase")
+    conditions = _index_conditions(obj)
+    phase = get_str(obj, "status", "phase")
     if phase in ("Succeeded", "Failed") or (phase == "Running" and _is_true(conditions, "Ready")):
         return CURRENT
     if any(

@@ -69,7 +69,8 @@ class HookObjects:
         return [await self._observe(hook, step.token) for hook in step.hooks]
 
     async def _observe(self, hook: Hook, token: str) -> HookObservation:
-        live, entries = await self._read(hook.desired), self.context.entries
+        live = await self._read(hook.desired)
+        entries = self.context.entries
         entry = entries.get(hook.id)
         was_created = entry is not None and entry.declared == token and bool(entry.uid)
         metadata = get_object(live or {}, "metadata")
@@ -108,7 +109,8 @@ class HookObjects:
 
         Raises HookHeld if the object may not be replaced, or is not gone yet.
         """
-        desired, view = hook.desired, build_view(live)
+        desired = hook.desired
+        view = build_view(live)
         owner = OwnerId.parse_annotation(view.owner, identity=hook.id)
         if owner is not None and owner != desired.owner and self.context.target.is_claimed_by(owner, hook.id):
             raise self._hold(desired, ErrorCode.OWNED_ELSEWHERE, f"belongs to Sync {owner.key}")
@@ -142,7 +144,8 @@ class HookObjects:
         """
         for hook in hooks:
             has_policy = hook.settings.deletes_on_failure if has_failed else hook.settings.deletes_on_success
-            deletes, expires = has_policy and may_delete(hook.desired), hook.ttl_s is not None
+            deletes = has_policy and may_delete(hook.desired)
+            expires = hook.ttl_s is not None
             if hook.id not in self.context.entries or not (deletes or expires):
                 continue
             live = await self._read(hook.desired)
@@ -163,7 +166,8 @@ class HookObjects:
         }
         with self._holding(hook.desired), suppress(NotFound):
             self.context.require_leader()
-            path, client = await self._get_path(hook.desired), self.context.target.client
+            path = await self._get_path(hook.desired)
+            client = self.context.target.client
             await client.patch_merge(path, patch, manager=FIELD_MANAGER, account=self.remover.account)
 
     async def find_existing(self, objects: Iterable[DesiredManifest]) -> ObjectId | None:
@@ -238,7 +242,8 @@ def compute_task_result(live: JsonObject) -> ObjectHealth:
 
     Unlike for health, a suspended Job and a running Pod have not succeeded, and a Pod can fail.
     """
-    kind, conditions = get_str(live, "kind"), get_objects(live, "status", "conditions")
+    kind = get_str(live, "kind")
+    conditions = get_objects(live, "status", "conditions")
     if kind == "Job":
         outcomes = {get_str(item, "type"): item for item in conditions if get_str(item, "status") == "True"}
     elif kind in ("PipelineRun", "TaskRun"):

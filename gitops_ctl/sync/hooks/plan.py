@@ -224,7 +224,8 @@ def list_steps(state: DesiredState, run: HookRun, entries: Collection[InventoryE
 
     With the inventory's `entries`, a started hook with a random name keeps the name under which it was started.
     """
-    steps, events = list[HookStep](), _list_events(run)
+    steps = list[HookStep]()
+    events = _list_events(run)
     for _, group in groupby(sorted(_list_due(state, run), key=lambda hook: (_rank(hook), hook.id)), key=_rank):
         token = compute_token(run, len(steps))
         hooks = _restore_started_names(list(group), [entry.id for entry in entries if entry.declared == token])
@@ -266,7 +267,8 @@ def _restore_started_names(hooks: list[Hook], started: Collection[ObjectId]) -> 
 
 def _mark(hook: Hook, token: str) -> Hook:
     """Return the hook with the step's token and without its TTL, which could delete a Job before its result is read."""
-    desired, manifest = hook.desired, hook.desired.manifest
+    desired = hook.desired
+    manifest = hook.desired.manifest
     if hook.ttl_s is not None:
         spec = {name: value for name, value in get_object(manifest, "spec").items() if name != TTL}
         manifest = {**manifest, "spec": spec}

@@ -68,7 +68,9 @@ class HookRunner:
     """
 
     def __init__(self, context: ApplyContext, inputs: HookInputs) -> None:
-        self._context, self._inputs, self._state = context, inputs, context.state
+        self._context = context
+        self._inputs = inputs
+        self._state = context.state
         self._objects = HookObjects(context, inputs.remover)
         self._pending: list[ApplyAction] = []
         self._timeout_s = to_seconds(inputs.sync.spec.timeout)
@@ -86,7 +88,9 @@ class HookRunner:
 
         Drift repairs and the Sync's own document never wait for a hook.
         """
-        context, render, own = self._context, self._inputs.sync.spec.render, get_sync_id(self._inputs.sync)
+        context = self._context
+        render = self._inputs.sync.spec.render
+        own = get_sync_id(self._inputs.sync)
         runs_hooks = render is not None and render.hooks == "Run"
         has_none = runs_hooks and self._state.complete and not self._state.hooks
         # The prune must not delete a hook that is still running.
@@ -115,7 +119,8 @@ class HookRunner:
         return HookReport(run.to_dict() if run is not None else {}, self._waiting, failure, unapplied)
 
     def _wait(self, reason: str, *, poll_s: float | None = POLL_S) -> bool:
-        self._waiting, self.requeue_after_s = reason, poll_s
+        self._waiting = reason
+        self.requeue_after_s = poll_s
         return False
 
     async def _save(self, run: HookRun, **changes: object) -> None:
@@ -128,7 +133,9 @@ class HookRunner:
 
         Return False if the hooks must wait: for a document error, a closed window, or a Job of the previous run.
         """
-        state, inputs, run = self._state, self._inputs, self._run
+        state = self._state
+        inputs = self._inputs
+        run = self._run
         if not state.complete:
             return self._wait(plan.INCOMPLETE, poll_s=None)
         key = digest([inputs.commit, inputs.sync.metadata.generation])
@@ -148,7 +155,8 @@ class HookRunner:
         return True
 
     async def _find_operation(self) -> HookOperation:
-        evidence, entries = plan.list_install_indicators(self._state), self._context.entries
+        evidence = plan.list_install_indicators(self._state)
+        entries = self._context.entries
         is_applied = any(desired.id in entries and entries[desired.id].uid for desired in evidence)
         if not (is_applied or await self._objects.find_existing(evidence)):
             return "Install"
@@ -163,7 +171,8 @@ class HookRunner:
         A database migration must not be cut off. The wait ends if that run has failed or timed out. If all such hooks
         of its current step succeeded, the step counts as finished.
         """
-        token, entries = plan.compute_token(run, run.step), self._context.entries
+        token = plan.compute_token(run, run.step)
+        entries = self._context.entries
         tasks = [entry for entry in entries.values() if entry.declared == token and plan.is_task(entry.id)]
         results = {}
         for entry in tasks:
@@ -189,7 +198,8 @@ class HookRunner:
 
         Return True if the run has moved on and this should be called again, and False if it waits or is done.
         """
-        context, run = self._context, self._run
+        context = self._context
+        run = self._run
         assert run is not None
         if self._inputs.closed_window and run.phase != "Done":
             return self._wait(f"the hooks wait: {self._inputs.closed_window}", poll_s=None)

@@ -67,7 +67,8 @@ class LiveCluster:
         """
         self.client = client
         self.mapper = RestMapper(client)
-        self._on_change, self._on_lost = on_change, on_lost
+        self._on_change = on_change
+        self._on_lost = on_lost
         self._timing = timing
         self._informers: dict[GroupVersionKind, Informer[LiveView]] = {}
         self._tasks: dict[GroupVersionKind, asyncio.Task[None]] = {}
@@ -318,7 +319,8 @@ def _has_caught_up(cached: LiveObservation, write: _PendingWrite) -> bool:
         return cached is None or cached.uid != write.uid
     if cached is None:
         return False
-    written, current = write.view.version, cached.version
+    written = write.view.version
+    current = cached.version
     if written.isdecimal() and current.isdecimal():
         return int(current) >= int(written)
     return cached.uid != write.view.uid or current == written

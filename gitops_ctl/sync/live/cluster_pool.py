@@ -67,7 +67,8 @@ class ClusterPool:
         """Create the pool. The clients of remote clusters call `require_leader`, which raises to veto a write."""
         self._require_leader = require_leader
         self._client = client
-        self._on_change, self._on_lost = on_change, on_lost
+        self._on_change = on_change
+        self._on_lost = on_lost
         self._timing = timing
         self._remotes: dict[SecretKey, _RemoteCluster] = {}
         self._used: dict[NamespacedName, SecretKey | None] = {}
@@ -95,7 +96,8 @@ class ClusterPool:
             BlockedError: the kubeconfig is not allowed.
             TransientError: the Secret cannot be read at the moment.
         """
-        sync_key, secret = NamespacedName(sync.metadata.namespace, sync.metadata.name), get_kubeconfig_secret(sync)
+        sync_key = NamespacedName(sync.metadata.namespace, sync.metadata.name)
+        secret = get_kubeconfig_secret(sync)
         if self._used.get(sync_key, secret) != secret:
             await self.forget(sync_key)
         self._used[sync_key] = secret
@@ -123,7 +125,8 @@ class ClusterPool:
         Raises:
             TransientError: a Secret cannot be read at the moment.
         """
-        first, second = get_kubeconfig_secret(sync), get_kubeconfig_secret(other)
+        first = get_kubeconfig_secret(sync)
+        second = get_kubeconfig_secret(other)
         if first is None or second is None or first == second:
             return first == second
         server = await self._get_server(first)

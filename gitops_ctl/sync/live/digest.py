@@ -189,7 +189,8 @@ def read_lifecycle(metadata: JsonObject, *, our_fields: JsonObject) -> ObjectLif
 
     `our_fields` is the `fieldsV1` tree of our apply.
     """
-    controller, markers = _find_controller(metadata, our_fields), tuple(_find_keep_markers(metadata))
+    controller = _find_controller(metadata, our_fields)
+    markers = tuple(_find_keep_markers(metadata))
     deleted_at = get_str(metadata, "deletionTimestamp")
     if not (controller or markers or deleted_at):
         return PLAIN_LIFECYCLE
@@ -210,7 +211,8 @@ def _find_controller(metadata: JsonObject, our_fields: JsonObject) -> str:
 
 
 def _find_keep_markers(metadata: JsonObject) -> Iterator[KeepMarker]:
-    annotations, labels = get_object(metadata, "annotations"), get_object(metadata, "labels")
+    annotations = get_object(metadata, "annotations")
+    labels = get_object(metadata, "labels")
     if _MARKER_KEYS.isdisjoint(annotations) and _MARKER_KEYS.isdisjoint(labels):
         return
     for name, value in _KEEP:

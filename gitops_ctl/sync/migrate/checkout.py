@@ -59,7 +59,8 @@ def parse_text(text: str | bytes) -> JsonValue:
 
 def match_glob(pattern: str, path: str) -> bool:
     """Match a path against a pattern in which `*` stays within one segment."""
-    patterns, names = pattern.strip("/").split("/"), path.split("/")
+    patterns = pattern.strip("/").split("/")
+    names = path.split("/")
     return len(patterns) == len(names) and all(map(fnmatchcase, names, patterns))
 
 
@@ -166,7 +167,8 @@ class MigrationCheckout(RepositoryFiles):
 
     @cached_property
     def all_paths(self) -> tuple[list[str], list[str]]:
-        directories, files = [], []
+        directories = []
+        files = []
         for parent, children, names in os.walk(self.root):
             children[:] = [name for name in children if not name.startswith(".")]
             base = Path(parent).relative_to(self.root)
@@ -359,7 +361,8 @@ def _list_paths(checkout: MigrationCheckout, document: Document) -> list[str]:
 
 
 def _close(start: str, edges: dict[str, set[str]]) -> set[str]:
-    reached, pending = {start}, [start]
+    reached = {start}
+    pending = [start]
     while pending:
         fresh = edges[pending.pop()] - reached
         reached |= fresh

@@ -153,7 +153,8 @@ def _build_cluster_files(cluster: ClusterMigration, options: MigrateOptions) -> 
 
 
 def _plan_sync_file(root: Path, path: str, wanted: Mapping[str, str], *, force: bool) -> FileChange | None:
-    old, new = _read(root / path), wanted.get(path)
+    old = _read(root / path)
+    new = wanted.get(path)
     if new is None:
         # An active Sync is never deleted, which would stop or prune it. Neither is a file of the user.
         is_stale = path.endswith(PENDING_SUFFIX) and _is_unedited(old or "")
@@ -170,7 +171,8 @@ def _plan_ignore_file(root: Path, directory: str, patterns: Sequence[str], *, fo
 
     A file that a person wrote or edited is extended only with `force`.
     """
-    path, lines = f"{directory}/{IGNORE_FILE}".lstrip("/"), list(dict.fromkeys(patterns))
+    path = f"{directory}/{IGNORE_FILE}".lstrip("/")
+    lines = list(dict.fromkeys(patterns))
     old = _read(root / path)
     if old is None or _is_unedited(old):
         kept = (old or "").splitlines()[1:]

@@ -139,7 +139,8 @@ class SyncDraft:
     def set_apply_mode(self, mode: str, *, target: JsonObject) -> None:
         """Add a Kustomize patch that sets the apply mode annotation on the objects that `target` selects."""
         text = f"apiVersion: v1\nkind: Any\nmetadata:\n  name: any\n  annotations:\n    {ANNOTATION_APPLY}: {mode}\n"
-        kustomize, patch = self.get_section("render", "kustomize"), dict[str, JsonValue](patch=text, target=target)
+        kustomize = self.get_section("render", "kustomize")
+        patch = dict[str, JsonValue](patch=text, target=target)
         kustomize["patches"] = [*(item for item in get_list(kustomize, "patches") if item != patch), patch]
 
     def build_document(self, *, namespace: str) -> JsonObject:

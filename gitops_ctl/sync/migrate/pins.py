@@ -82,7 +82,8 @@ class ChartPinner:
 
 def list_needed_charts(location: Location, draft: SyncDraft) -> list[JsonObject]:
     """Return the remote charts that a Sync's kustomizations and chart directories name."""
-    render, (checkout, path) = get_object(draft.spec, "render"), location
+    render = get_object(draft.spec, "render")
+    checkout, path = location
     found: list[JsonObject] = []
     if "helm" in render:
         found += () if get_object(render, "helm", "chart") else _list_dependencies(checkout, path, set())
@@ -116,7 +117,9 @@ def _list_dependencies(checkout: RepositoryFiles, directory: str, seen: set[str]
 
     locked = read("Chart.lock", "requirements.lock")
     for item in read("Chart.yaml", "requirements.yaml"):
-        repository, name, version = get_str(item, "repository"), get_str(item, "name"), str(item.get("version", "*"))
+        repository = get_str(item, "repository")
+        name = get_str(item, "name")
+        version = str(item.get("version", "*"))
         vendored = posixpath.join(directory, "charts", name)
         archive = re.compile(rf"{re.escape(vendored)}-[v0-9][^/]*\.tgz")
         if repository.startswith("file://"):

@@ -89,7 +89,8 @@ class Previewer:
         return output
 
     def _read_earlier(self, draft: SyncDraft) -> JsonObject:
-        read, file = self.context.checkout.read_mapping, f"{self.directory}/{draft.name}.yaml"
+        read = self.context.checkout.read_mapping
+        file = f"{self.directory}/{draft.name}.yaml"
         return get_object(read(file) or read(f"{file}{PENDING_SUFFIX}"), "spec", "render")
 
     def _pin_charts(self, source: SourceObject, draft: SyncDraft) -> None:
@@ -97,7 +98,8 @@ class Previewer:
         pins = [get_object(earlier, "helm", "chart"), *get_objects(earlier, "charts")]
 
         def pin(chart: JsonObject) -> JsonValue:
-            name, version = get_str(chart, "name"), get_str(chart, "version")
+            name = get_str(chart, "name")
+            version = get_str(chart, "version")
             try:
                 pinned = self.pinner.pin(chart, earlier=pins)
             except GitopsError as error:
@@ -123,7 +125,8 @@ class Previewer:
 
         Hooks are turned on only if there are some, because one invalid object then holds all changes of the Sync.
         """
-        is_flux, is_plain = source.id.group_kind in _WITHOUT_HOOKS, "render" not in draft.spec
+        is_flux = source.id.group_kind in _WITHOUT_HOOKS
+        is_plain = "render" not in draft.spec
         if is_flux or is_plain:
             output = self._render(source, draft)
             if output is None or not may_have_hooks(output):
@@ -132,7 +135,8 @@ class Previewer:
             apply_hooks_as_objects(draft)
             return self._render(source, draft)
         if is_plain:
-            draft.spec["render"], draft.ignored = {"kustomize": {}, **drop_empty({"ignore": list(draft.ignored)})}, ()
+            draft.spec["render"] = {"kustomize": {}, **drop_empty({"ignore": list(draft.ignored)})}
+            draft.ignored = ()
         mode = draft.get_section("render").setdefault("hooks", "Run")
         output = self._render(source, draft)
         if mode == "Run" and output is not None and not may_have_hooks(output):

@@ -32,7 +32,8 @@ class RemoteFiles(RepositoryFiles):
     """The regular files of a pinned commit or artifact."""
 
     def __init__(self, tree: FileTree, *, remote: JsonObject) -> None:
-        self.remote, self._tree = remote, tree
+        self.remote = remote
+        self._tree = tree
         entries = sorted(_walk(tree))
         self._directories = {"", *(entry.path for entry in entries if stat.S_ISDIR(entry.mode))}
         self._regular = {entry.path: entry for entry in entries if stat.S_ISREG(entry.mode)}
@@ -55,7 +56,8 @@ class RemoteFiles(RepositoryFiles):
 
 
 def _walk(tree: FileTree) -> Iterator[TreeFile]:
-    pending, count = [""], 0
+    pending = [""]
+    count = 0
     while pending:
         entries = tree.list_directory(pending.pop()).values()
         if (count := count + len(entries)) > _MAX_ENTRIES:

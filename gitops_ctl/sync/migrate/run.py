@@ -56,7 +56,8 @@ def plan_migration(
     Raises:
         Refused: the checkout has no objects of Flux or Argo CD to start from.
     """
-    checkout, pinner = MigrationCheckout(root, output=options.output), ChartPinner(tools.remotes)
+    checkout = MigrationCheckout(root, output=options.output)
+    pinner = ChartPinner(tools.remotes)
     entries = _choose_entries(checkout, paths) if paths else find_entries(checkout) or _find_releases(checkout)
     if not entries:
         unreadable = next(iter(checkout.list_unreadable()), None)
@@ -68,7 +69,8 @@ def plan_migration(
             subject=unreadable.place if unreadable else str(root),
             hint="" if unreadable else "pass the directory that Flux reads, or export the Applications into a file",
         )
-    clusters, reached = [], set[str]()
+    clusters = []
+    reached = set[str]()
     options = add_plugins(options, checkout)
     with ExitStack() as stores:
         opener = RemoteOpener(tools.remotes, stores)
@@ -95,7 +97,8 @@ def _choose_entries(checkout: MigrationCheckout, paths: Sequence[str]) -> list[C
 
     It is the file itself, the Argo CD files of a directory without a Flux Kustomization, or else the directory.
     """
-    documents, entries = checkout.list_converted(), []
+    documents = checkout.list_converted()
+    entries = []
     for entry in name_flux_entries(list(dict.fromkeys(paths))):
         path = entry.directory or ""
         inside = [doc for doc in documents if path in list_parents(doc.file)]

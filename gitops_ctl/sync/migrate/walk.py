@@ -62,7 +62,9 @@ class ClusterWalk:
     """Converts to Syncs all Flux and Argo CD objects that can be reached from one cluster's starting point."""
 
     def __init__(self, previewer: Previewer, entry: ClusterEntry) -> None:
-        self._previewer, self._context, self._entry = previewer, previewer.context, entry
+        self._previewer = previewer
+        self._context = previewer.context
+        self._entry = entry
         self._pending: list[SourceObject] = []
 
     def run(self) -> ClusterMigration:
@@ -116,7 +118,8 @@ class ClusterWalk:
                 draft.is_blocked = True
 
     def _add_entry(self) -> None:
-        checkout, directory = self._context.checkout, self._entry.directory
+        checkout = self._context.checkout
+        directory = self._entry.directory
         if directory is not None:
             declared = checkout.tool_documents.get((KUSTOMIZATION, FLUX_NAMESPACE), [])
             own = next(
@@ -152,7 +155,8 @@ class ClusterWalk:
         fallback: str,
         parent: SyncDraft | None = None,
     ) -> None:
-        context, item = self._context, identify(tree, namespace=namespace)
+        context = self._context
+        item = identify(tree, namespace=namespace)
         source = SourceObject(item, tree, declarations, fallback, context.findings, parent)
         first = context.known.setdefault(item, source)
         if first is source and item.group_kind in CONVERTED_KINDS:
@@ -198,7 +202,8 @@ class ClusterWalk:
             source.report(FindingSeverity.BLOCKED, "", f"one cluster is limited to {MAX_SYNCS} Syncs")
         elif source.id.group_kind == APPLICATION_SET:
             for tree in expand_application_set(context, source):
-                file, declarations = source.locate()[0], source.declarations
+                file = source.locate()[0]
+                declarations = source.declarations
                 self._add(
                     tree, namespace=source.id.namespace, declarations=declarations, fallback=file, parent=source.parent
                 )
@@ -210,14 +215,16 @@ class ClusterWalk:
                 draft.is_blocked = source.is_blocked
 
     def _preview(self, source: SourceObject, draft: SyncDraft) -> None:
-        findings, was_blocked = len(self._context.findings), source.is_blocked
+        findings = len(self._context.findings)
+        was_blocked = source.is_blocked
         output = self._previewer.preview(source, draft)
         if output is not None:
             self._add_output(output, draft)
         is_lost = output is None and source.is_blocked and self._may_have_applications(source, draft)
         if source.id.group_kind == APPLICATION and not is_lost and installs_argo(self._context, draft):
             del self._context.findings[findings:]
-            draft.objects, source.is_blocked = [], was_blocked and len(source.list_items("sources")) > 1
+            draft.objects = []
+            source.is_blocked = was_blocked and len(source.list_items("sources")) > 1
             source.report(
                 FindingSeverity.DROPPED, "", "it installs Argo CD itself, which the switch stops, so it gets no Sync"
             )
@@ -231,11 +238,13 @@ class ClusterWalk:
         return any(item.file in inputs and item.id.name != source.id.name for item in checkout.list_converted())
 
     def _add_output(self, output: DocumentSet, draft: SyncDraft) -> None:
-        checkout, path = self._context.checkout, get_str(draft.spec, "path")
+        checkout = self._context.checkout
+        path = get_str(draft.spec, "path")
         namespace = get_str(draft.spec, "targetNamespace") or draft.origin.namespace
         # The output of a chart has no document of its own, so name the template.
         templates = (file for file in checkout.tool_files if path and file.startswith(f"{path}/"))
-        fallback, is_remote = next(templates, draft.file), "remote" in get_object(draft.spec, "render")
+        fallback = next(templates, draft.file)
+        is_remote = "remote" in get_object(draft.spec, "render")
         for document in output.documents:
             if is_tool_kind(document.id.group_kind) or document.id.group_kind in _REFERABLE:
                 declarations = [] if is_remote else checkout.find_declarations(document.id, path=path)

@@ -190,7 +190,8 @@ class PruneBlockers:
 
     async def _find_backends(self, namespace: str, service: JsonObject) -> set[ObjectId]:
         """Return the workloads due to be pruned whose Pods a Service selects; none if the Service is being deleted."""
-        selector, backends = get_object(service, "spec", "selector"), set[ObjectId]()
+        selector = get_object(service, "spec", "selector")
+        backends = set[ObjectId]()
         if not selector or is_terminating(service):
             return backends
         for item, deletion in self._unblocked.items():

@@ -58,7 +58,8 @@ class Remover:
         await _run_concurrently(wave, lambda item: self._delete_one(item, result))
 
     async def _delete_one(self, item: Deletion, result: DeletionResult) -> None:
-        entry, view = item.entry, item.view
+        entry = item.entry
+        view = item.view
         uid = view.uid if view is not None else entry.uid
         try:
             path = (await self._get_resource(entry)).path(entry.id.namespace, entry.id.name)

@@ -117,7 +117,8 @@ class PruneInputs:
 
 def find_candidates(state: DesiredState, entries: Iterable[InventoryEntry]) -> tuple[InventoryEntry, ...]:
     """Return the entries that Git does not declare and that did not come from a broken or unparsable ignored file."""
-    declared_ids, kept_files = state.declared_ids, state.broken_files.keys() | state.hidden_files
+    declared_ids = state.declared_ids
+    kept_files = state.broken_files.keys() | state.hidden_files
     return tuple(entry for entry in entries if entry.id not in declared_ids and entry.file not in kept_files)
 
 

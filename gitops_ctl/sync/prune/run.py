@@ -194,7 +194,8 @@ async def _find_blockers(removal: RemovalInputs, classified: PruneClassification
 
     The permanent reasons are collected first, because the first reason for an object wins.
     """
-    state, entries = removal.state, removal.entries
+    state = removal.state
+    entries = removal.entries
     blockers = PruneBlockers(classified.to_delete, remover=removal.remover, get_plural=removal.inputs.get_plural)
     if not classified.to_delete:
         return blockers
@@ -274,10 +275,8 @@ async def remove_unlisted(
     prune_result.draining |= {
         item: "it cannot be read at the moment" for item in classified.unknown if item not in unreadable
     }
-    prune_result.failed, prune_result.forbidden = (
-        {**result.failed, **unreadable},
-        frozenset({*result.forbidden, *unreadable}),
-    )
+    prune_result.failed = {**result.failed, **unreadable}
+    prune_result.forbidden = frozenset({*result.forbidden, *unreadable})
     prune_result.dropped = (*classified.released, *result.gone)
     if not (classified.to_delete or classified.terminating or classified.unknown):
         sync_state.permitted = sync_state.consented = frozenset()
@@ -289,13 +288,12 @@ def _remember_permission(removal: RemovalInputs, plan: RemovalPlan, sync_state: 
 
     Earlier members that cannot be observed now stay in the set. Objects that Git declares again leave it.
     """
-    unseen, to_delete = frozenset(plan.classified.unknown), _to_id_uid_pairs(plan.classified.to_delete)
+    unseen = frozenset(plan.classified.unknown)
+    to_delete = _to_id_uid_pairs(plan.classified.to_delete)
     sync_state.permitted = to_delete | {pair for pair in sync_state.permitted if pair[0] in unseen}
     if plan.data.consented:
-        sync_state.consent, sync_state.consented = (
-            removal.spec.consent,
-            frozenset(pair for pair in to_delete if pair[0] in plan.losses),
-        )
+        sync_state.consent = removal.spec.consent
+        sync_state.consented = frozenset(pair for pair in to_delete if pair[0] in plan.losses)
 
 
 async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionResult, *, sync_state: SyncState) -> None:
@@ -304,13 +302,17 @@ async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
     An object that fails or is still terminating postpones only what it may need, and the RBAC objects of the Sync's own
     ServiceAccount.
     """
-    blockers, to_delete, since = plan.blockers, plan.classified.to_delete, sync_state.undeclared_since_s
+    blockers = plan.blockers
+    to_delete = plan.classified.to_delete
+    since = sync_state.undeclared_since_s
     followed: set[ObjectId] = set()
-    release, own_rbac = removal.release, find_own_rbac(to_delete, account=removal.service_account)
+    release = removal.release
+    own_rbac = find_own_rbac(to_delete, account=removal.service_account)
     for wave in order_deletions(to_delete, account=removal.service_account):
         for item in sorted({*result.terminating, *result.failed} - followed):
             followed.add(item)
-            view, entry = result.terminating.get(item), removal.entries[item]
+            view = result.terminating.get(item)
+            entry = removal.entries[item]
             await blockers.block_needs(entry, PruneBlockReason.WAITING, state="is not gone yet")
             later = {other for other, at_s in since.items() if at_s > since.get(item, 0.0)}
             await blockers.block_controllers(entry, later=later, is_stuck=view is not None and removal.is_overdue(view))
@@ -341,9 +343,11 @@ def _build_report(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
     if not deleted:
         return None
     if plan.size.consented or (plan.data.consented and not deleted.isdisjoint(plan.losses)):
-        digest, commit = removal.spec.consent, removal.consent_commit
+        digest = removal.spec.consent
+        commit = removal.consent_commit
     else:
-        digest, commit = compute_set_digest(item for item in plan.classified.to_delete if item.entry.id in deleted), ""
+        digest = compute_set_digest(item for item in plan.classified.to_delete if item.entry.id in deleted)
+        commit = ""
     return PruneReport(digest, len(deleted), commit, terminating=len(deleted) - len(result.gone))
 
 

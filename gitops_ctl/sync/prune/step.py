@@ -78,12 +78,15 @@ async def prepare_removal(
 
     `now_s` is the boot-clock time at which the prune delay is evaluated; by default, the current time.
     """
-    sync, index, discovery = context.sync, context.index, context.discovery
+    sync = context.sync
+    index = context.index
+    discovery = context.discovery
     limits = resolve_prune_limits(
         sync, await index.find_own_document(sync, discovery=discovery), is_from_git=index.is_from_git(sync)
     )
     recorded = await index.collect_other_inventories(sync, candidates=candidates)
-    is_local, candidate_ids = get_kubeconfig_secret(sync) is None, {entry.id for entry in candidates}
+    is_local = get_kubeconfig_secret(sync) is None
+    candidate_ids = {entry.id for entry in candidates}
     syncs = {get_sync_id(other): other for other in index.list_syncs()} if is_local else {}
     declared = collect_retained_ids(candidates, state=state, entries=entries).union(
         context.others, recorded, syncs.keys() - candidate_ids
@@ -120,7 +123,8 @@ async def _build_prune_inputs(
     declared: Collection[ObjectId],
     live_uids: frozenset[str],
 ) -> PruneInputs:
-    sync, is_local = context.sync, get_kubeconfig_secret(context.sync) is None
+    sync = context.sync
+    is_local = get_kubeconfig_secret(context.sync) is None
     return PruneInputs(
         context.index.get_owner(sync),
         context.observe,
@@ -165,7 +169,9 @@ async def _find_moved(context: PruneContext, candidate_ids: Collection[ObjectId]
 
 async def prune(deps: SyncDependencies, context: PruneContext, apply_context: ApplyContext) -> PruneResult:
     """Prune the objects that were removed from Git, provided that the desired state is valid and its hooks succeeded."""
-    sync_state, state, now_s = apply_context.sync_state, apply_context.state, apply_context.now_s
+    sync_state = apply_context.sync_state
+    state = apply_context.state
+    now_s = apply_context.now_s
     candidates = find_candidates(state, apply_context.entries.values())
     stop = explain_stop(state, held=apply_context.held.values()) if candidates else ""
     stop = stop or ("nothing is pruned until the hooks have succeeded" if context.awaits_hooks else "")
@@ -176,7 +182,8 @@ async def prune(deps: SyncDependencies, context: PruneContext, apply_context: Ap
     if stop and context.sync.spec.prune.enabled:
         prune_result.deferred = {entry.id: stop for entry in candidates}
     elif candidates and not stop and (reason := context.explain_wait()):
-        prune_result.deferred, prune_result.pending_s = {entry.id: reason for entry in candidates}, RECHECK_S
+        prune_result.deferred = {entry.id: reason for entry in candidates}
+        prune_result.pending_s = RECHECK_S
     elif candidates and not stop and not apply_context.interrupted:
         try:
             prune_result = await _remove(deps, context, apply_context, candidates)
@@ -191,7 +198,9 @@ async def prune(deps: SyncDependencies, context: PruneContext, apply_context: Ap
 async def _remove(
     deps: SyncDependencies, context: PruneContext, apply_context: ApplyContext, candidates: Collection[InventoryEntry]
 ) -> PruneResult:
-    sync_state, state, now_s = apply_context.sync_state, apply_context.state, apply_context.now_s
+    sync_state = apply_context.sync_state
+    state = apply_context.state
+    now_s = apply_context.now_s
     removal = await prepare_removal(
         context,
         candidates,

@@ -150,13 +150,16 @@ async def _find_conflicting_services(
 
     The server allocates ports and IPs before it validates, so a dry run without them reveals any other error.
     """
-    requested, taken, rivals = _read_allocations(desired.manifest), set[JsonValue](), set[ObjectId]()
+    requested = _read_allocations(desired.manifest)
+    taken = set[JsonValue]()
+    rivals = set[ObjectId]()
     for old in alike if requested else ():
         if shared := requested & _read_allocations(await remover.fetch(old) or {}):
             taken |= shared
             rivals.add(old.id)
     if rivals:
-        cluster, item = remover.cluster, desired.id
+        cluster = remover.cluster
+        item = desired.id
         path = (await cluster.mapper.get_resource(desired.gvk)).path(item.namespace, item.name)
         body = _drop_allocations(desired.build_body(), taken)
         await cluster.client.apply(path, body, manager=FIELD_MANAGER, dry_run=True, account=remover.account)

@@ -114,7 +114,9 @@ class AcceptedRenderer:
         create_history: Callable[[], InputHistoryCache] = InputHistoryCache,
     ) -> None:
         self._create_history = create_history
-        self._renderer, self._documents, self._open_store = renderer, documents, open_store
+        self._renderer = renderer
+        self._documents = documents
+        self._open_store = open_store
         self._sources: dict[NamespacedName, _SourceState] = {}
 
     def render(
@@ -230,7 +232,8 @@ class AcceptedRenderer:
                     }
                     marked = (file for file in files if state.marked[file.id])
                     documents = (item for file in marked for item in self._load(store, file.path, file.id))
-                    state.syncs, state.tree = list(list_declared_syncs(documents)), revision.tree
+                    state.syncs = list(list_declared_syncs(documents))
+                    state.tree = revision.tree
             return state.syncs
 
     def _audit_declaration(self, item: DeclaredSync, revision: AcceptedRevision, homes: Collection[str]) -> InputAudit:
@@ -340,8 +343,11 @@ class SecretAudit:
     def __init__(
         self, sync: Sync, store: ObjectStore, reader: InputHistoryReader, *, names: dict[str, frozenset[ObjectId]]
     ) -> None:
-        self._store, self._reader, self._names = store, reader, names
-        self._prefix, self._namespace = f"{sync.spec.path}/".removeprefix("/"), sync.spec.target_namespace or ""
+        self._store = store
+        self._reader = reader
+        self._names = names
+        self._prefix = f"{sync.spec.path}/".removeprefix("/")
+        self._namespace = sync.spec.target_namespace or ""
 
     def screen(self, documents: DocumentSet, authority: Authority) -> DocumentSet:
         """Return the set with an error for each encrypted Secret whose authors may not write it.
@@ -349,7 +355,8 @@ class SecretAudit:
         As for a plain Secret, a second declaration does not hold one that a device or a controller uses.
         """
         audit = AuthorityAudit(authority.writes, lambda: self._reader)
-        problems, confirmed = list(documents.problems), set(authority.confirmed)
+        problems = list(documents.problems)
+        confirmed = set(authority.confirmed)
         for document in (item for item in (*documents.documents, *documents.duplicates) if item.encrypted):
             history = self._histories.get(document.file) or InputHistory(document.file, False, ())
             denial = self._find_denial(history, "edit")

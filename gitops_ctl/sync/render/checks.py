@@ -42,7 +42,8 @@ def render_declared(
     A missing directory is only a warning, because the Sync may read another repository. So is a remote input that is
     unavailable offline.
     """
-    sync, document = declared.sync, declared.document
+    sync = declared.sync
+    document = declared.document
     try:
         require_no_nulls(document)
         if Mount(REPOSITORY, tree).find(sync.spec.path) is None:
@@ -64,10 +65,12 @@ def list_rendered_files(syncs: Iterable[DeclaredSync], inputs: Iterable[str]) ->
 
     The latter count even if a render failed.
     """
-    files, directories = set(inputs), set[str]()
+    files = set(inputs)
+    directories = set[str]()
     for spec in (item.sync.spec for item in syncs):
         assert spec.render is not None
-        helm, substitute = spec.render.helm, spec.render.substitute
+        helm = spec.render.helm
+        substitute = spec.render.substitute
         files.update(helm.values_files if helm else (), substitute.files if substitute else ())
         if spec.render.reads_path:
             inputs = spec.render.plugin.inputs if spec.render.plugin else ()
@@ -96,7 +99,8 @@ def check_outputs(
 def _check_output(output: SyncOutput, checker: PerSyncChecker, catalog: SchemaCatalog) -> Iterator[Diagnostic]:
     if output.rendered is None:
         return
-    documents, namespace = output.rendered.documents, output.declared.sync.spec.target_namespace or ""
+    documents = output.rendered.documents
+    namespace = output.declared.sync.spec.target_namespace or ""
     yield from (*documents.problems, *documents.warnings)
     valid = [document for document in documents.documents if document.id not in documents.held]
     yield from validate_set(valid, namespace=namespace)

@@ -96,7 +96,8 @@ def _open_socket(addresses: list[str], port: int) -> socket.socket:
 
 def _read_response(response: http.client.HTTPResponse, url: str) -> HttpResponse:
     clock = SystemClock()
-    deadline, body = clock.boot_s() + DEADLINE_S, bytearray()
+    deadline = clock.boot_s() + DEADLINE_S
+    body = bytearray()
     with response:
         while chunk := response.read1(2**18):
             body += chunk

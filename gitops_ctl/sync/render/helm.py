@@ -67,7 +67,8 @@ class ChartCollector:
     """Adds charts and their dependencies to a workspace."""
 
     def __init__(self, workspace: Workspace, pins: PinResolver) -> None:
-        self._workspace, self._pins = workspace, pins
+        self._workspace = workspace
+        self._pins = pins
         self._visited: set[str] = set()
         self.archives: dict[str, PinnedChart] = {}
         """The pinned archives, by place."""
@@ -100,7 +101,8 @@ class ChartCollector:
     def add_archive(self, chart: PinnedChart, *, directory: str = "charts") -> str:
         """Fetch a pinned chart archive unless it is cached, add it to the workspace, and return its path there."""
         place = f"{directory}/pinned-{len(self._workspace.fetched)}.tgz"
-        self._workspace.fetched[place], self.archives[place] = self._pins.get_chart(chart), chart
+        self._workspace.fetched[place] = self._pins.get_chart(chart)
+        self.archives[place] = chart
         return place
 
     def add_directory(self, mount: Mount, path: str) -> str:

@@ -29,8 +29,10 @@ class JsonnetRun:
 
 def add_evaluation(workspace: Workspace, mount: Mount, options: JsonnetOptions, *, output: str) -> JsonnetRun:
     """Add a Sync's Jsonnet files and all their imports to the workspace, and return the run that evaluates them."""
-    files, libraries = [mount.require_file(name) for name in options.files], options.libs[::-1]
-    pending, visited = list(files), set(files)
+    files = [mount.require_file(name) for name in options.files]
+    libraries = options.libs[::-1]
+    pending = list(files)
+    visited = set(files)
     while pending:
         for imported in set(_add_imports(mount, pending.pop(), libraries)) - visited:
             visited.add(imported)

@@ -63,7 +63,9 @@ class KustomizationCollector:
     """
 
     def __init__(self, workspace: Workspace, pins: PinResolver, charts: ChartCollector) -> None:
-        self._workspace, self._pins, self._charts = workspace, pins, charts
+        self._workspace = workspace
+        self._pins = pins
+        self._charts = charts
         self._visited: set[str] = set()
         self._pending: list[tuple[Mount, str, _Scope]] = []
         self.runs: list[HelmTemplateRun | JsonnetRun] = []
@@ -73,17 +75,20 @@ class KustomizationCollector:
 
         One is generated if `path` has none. With `after_helm`, a generated one lists only Helm's output.
         """
-        found, settings = mount.find(path), self._pins.settings
+        found = mount.find(path)
+        settings = self._pins.settings
         if not after_helm and (found is None or not stat.S_ISDIR(found.mode)):
             hint = f"correct {'spec.render.remote' if settings.remote else 'spec'}.path"
             raise build_render_error(f"the directory {path} does not exist", hint=hint)
-        directory, file = found.path if found else path, None
+        directory = found.path if found else path
+        file = None
         original: JsonObject
         if after_helm:
             # The kustomization goes next to the chart. Inside it, Helm would read it as one of the chart's files.
             components = [join_path(path, name) or name for name in options.components]
             options = options.model_copy(update={"components": tuple(components)})
-            directory, original = "", {"resources": [HELM_OUTPUT]}
+            directory = ""
+            original = {"resources": [HELM_OUTPUT]}
         elif (file := _find_kustomization(mount, directory)) is not None:
             original = mount.parse(file)
             if not original:
@@ -179,7 +184,8 @@ class KustomizationCollector:
                 self._workspace.generated[mount.locate(file.path)] = named
 
     def _add_remote(self, directory: str, url: str, source: str, scope: _Scope) -> str:
-        workspace, remote = self._workspace, self._pins.get_remote(url, source=source)
+        workspace = self._workspace
+        remote = self._pins.get_remote(url, source=source)
         if isinstance(remote, Path):
             workspace.fetched[f"{directory}/.{remote.name}.yaml"] = remote
             return f".{remote.name}.yaml"
@@ -221,7 +227,8 @@ class KustomizationCollector:
             return mount.locate(mount.require_file(_require_inside(directory, str(name), source)).path)
 
         files = [add_file(name)] if (name := get_str(chart, "valuesFile")) else []
-        values, merge = get_object(chart, "valuesInline"), get_str(chart, "valuesMerge")
+        values = get_object(chart, "valuesInline")
+        merge = get_str(chart, "valuesMerge")
         inline = [self._charts.add_values(canonical_json(values))] if values else []
         yield from {"merge": [*inline, *files], "replace": inline or files}.get(merge, [*files, *inline])
         yield from map(add_file, get_list(chart, "additionalValuesFiles"))
@@ -273,7 +280,8 @@ def _list_resources(mount: Mount, root: str, *, ignored: Sequence[str]) -> Itera
         if mount.find(ignore_path) is not None:
             ignores = [*ignores, _parse_rules(mount.tree.read(mount.require_file(ignore_path)), directory)]
         for child in mount.list_children(directory):
-            name, is_directory = posixpath.basename(child.path), stat.S_ISDIR(child.mode)
+            name = posixpath.basename(child.path)
+            is_directory = stat.S_ISDIR(child.mode)
             if name.startswith(".") or any(
                 rules.is_ignored(child.path, is_directory=is_directory) for rules in ignores
             ):

@@ -59,7 +59,8 @@ def split_git_url(reference: str) -> tuple[str, str, str]:
     if marked := re.match(r"(.*?_git/[^/]+|.*?(?=//)|.*?\.git(?=/|$))/*(.*)", path):
         repository, directory = marked.groups()
     else:
-        repository, directory = "/".join(path.split("/")[:2]), "/".join(path.split("/")[2:])
+        repository = "/".join(path.split("/")[:2])
+        directory = "/".join(path.split("/")[2:])
     return f"https://{host}/{repository}", directory, (options.get("ref") or options.get("version") or [""])[0]
 
 
@@ -91,7 +92,8 @@ class PinResolver:
         If there is none, raise PinMissing. With `completes` and an exact version, return a pin without a digest
         instead.
         """
-        repository, is_exact = to_https(repository), _EXACT_VERSION.fullmatch(version) is not None
+        repository = to_https(repository)
+        is_exact = _EXACT_VERSION.fullmatch(version) is not None
         for pin in (*self.added_charts, *self.settings.charts):
             is_named = (pin.repository.rstrip("/"), pin.name) == (repository.rstrip("/"), name)
             if is_named and (not is_exact or is_same_version(pin.version, version)):

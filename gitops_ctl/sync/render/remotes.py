@@ -62,7 +62,8 @@ class RemoteStore:
 
     def get_file(self, pin: PinnedRemote) -> Path:
         """Return the local path of a pinned remote file, downloading it and checking its digest if necessary."""
-        digest, what = pin.digest or "", format_url(pin.url)
+        digest = pin.digest or ""
+        what = format_url(pin.url)
 
         def fetch(target: Path) -> None:
             data = self._connect(pin.url, pin.secret_ref).download(pin.url)
@@ -151,7 +152,8 @@ class RemoteStore:
         return login
 
     def _build_git_request(self, url: str, ref: Ref, secret: SecretRef | None, repository: Path) -> FetchRequest:
-        parsed, login = parse_url(url), self._require_login(url, secret)
+        parsed = parse_url(url)
+        login = self._require_login(url, secret)
         resolve_allowed(parsed.host.strip("[]"), parsed.port, rules=self.rules)
         credentials = Credentials(login.username, login.password) if login.password else None
         return FetchRequest(parsed, repository, ref, credentials=credentials, ca=login.ca, limits=_GIT_LIMITS)

@@ -128,7 +128,9 @@ class SyncRenderer:
         admit: Callable[[], AbstractContextManager[None]] = nullcontext,
         find_plugin: Callable[[str], Plugin] = find_plugin,
     ) -> None:
-        self._programs, self._admit, self._find_plugin = programs, admit, find_plugin
+        self._programs = programs
+        self._admit = admit
+        self._find_plugin = find_plugin
         self._documents = documents or DocumentCache()
         self._clock = clock or SystemClock()
         self._lock = Lock()
@@ -179,7 +181,8 @@ class SyncRenderer:
         return pins.added_charts, pins.added_remotes
 
     def _collect(self, sync: Sync, tree: FileTree, pins: PinResolver) -> _Job:
-        settings, job = pins.settings, _Job(Workspace(Mount(REPOSITORY, tree)))
+        settings = pins.settings
+        job = _Job(Workspace(Mount(REPOSITORY, tree)))
         source = pins.mount_source(job.workspace, sync.spec.path)
         charts = ChartCollector(job.workspace, pins)
         if settings.plugin is not None:

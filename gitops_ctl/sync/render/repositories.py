@@ -137,7 +137,8 @@ class RemoteClient:
         The index is searched as text: parsing a large one takes many seconds, and the digest is checked anyway.
         """
         base = f"{chart.repository.rstrip('/')}/"
-        index, bare = self.download(f"{base}index.yaml"), chart.version.removeprefix("v")
+        index = self.download(f"{base}index.yaml")
+        bare = chart.version.removeprefix("v")
         for version in (chart.version, bare, f"v{bare}", bare.replace("+", "%2B")):
             name = f"{chart.name}-{version}.tgz".encode()
             for match in re.finditer(re.escape(name), index):

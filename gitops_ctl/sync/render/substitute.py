@@ -63,7 +63,8 @@ class Substituter:
 
     def substitute(self, text: str) -> str:
         """Return the text with its variables replaced. `$$` is a literal `$`, and `$NAME` stays as it is."""
-        parts, position = [], 0
+        parts = []
+        position = 0
         while token := _TOKEN.search(text, position):
             parts.append(text[position : token.start()])
             value, position = ("$", token.end()) if token[0] == "$$" else self._expand(text, token.end(), depth=0)
@@ -76,7 +77,8 @@ class Substituter:
         if head is None or depth > _MAX_NESTING:
             raise build_render_error("a ${ does not start a valid variable expression", hint=_ESCAPE_HINT)
         is_length, name, operator = head.groups()
-        parts, position = [], head.end()
+        parts = []
+        position = head.end()
         while (token := _TOKEN_IN_WORD.search(text, position)) and token[0] != "}":
             inner, end = self._expand(text, token.end(), depth=depth + 1)
             parts += [text[position : token.start()], inner]
@@ -85,10 +87,8 @@ class Substituter:
             raise build_render_error(f"the expression for {name} has no closing brace", hint=_ESCAPE_HINT)
         if self.is_strict and name not in self.variables and operator not in _DEFAULTS:
             raise build_render_error(f"the variable {name} is not defined", hint=f"define it; or {_ESCAPE_HINT}")
-        value, word = (
-            _LINE_BREAKS.sub("", self.variables.get(name, "")),
-            "".join((*parts, text[position : token.start()])),
-        )
+        value = _LINE_BREAKS.sub("", self.variables.get(name, ""))
+        word = "".join((*parts, text[position : token.start()]))
         self.remaining -= len(word) + len(value) * (1 + len(word) if operator == "//" else 1)
         # A pattern is tried at every length of the value, so the limit also has to bound the time.
         self.remaining -= len(value) * (len(value) + len(word)) if operator.startswith(("#", "%")) else 0

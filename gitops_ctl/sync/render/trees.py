@@ -41,7 +41,8 @@ class GitTree:
     """The files of a Git tree."""
 
     def __init__(self, store: ObjectStore, tree: str) -> None:
-        self._store, self._tree = store, tree
+        self._store = store
+        self._tree = tree
         self._listed: dict[str, Mapping[str, TreeFile]] = {}
 
     def list_directory(self, directory: str) -> Mapping[str, TreeFile]:
@@ -63,7 +64,8 @@ class WorkTree:
     """The files of a checkout, without the paths in `excluded`. Its entries have no IDs."""
 
     def __init__(self, root: Path, *, excluded: Collection[str] = ()) -> None:
-        self._root, self._excluded = root, excluded
+        self._root = root
+        self._excluded = excluded
         self._listed: dict[str, Mapping[str, TreeFile]] = {}
 
     def list_directory(self, directory: str) -> Mapping[str, TreeFile]:

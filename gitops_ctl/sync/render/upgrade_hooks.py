@@ -33,15 +33,19 @@ def combine_renders(install: Loaded, upgrade: Loaded) -> RenderOutput:
 
     If such a hook also runs at an install with other content, that content is kept in `install_forms`.
     """
-    first, second = _list_helm_hooks(install.documents), _list_helm_hooks(upgrade.documents)
+    first = _list_helm_hooks(install.documents)
+    second = _list_helm_hooks(upgrade.documents)
     # Two hooks with one name are an error, which the output of the install reports.
     repeated = {
         name for hooks in (first, second) for name, count in Counter(item.id for item in hooks).items() if count > 1
     }
     at_install, at_upgrade = ({item.id: item for item in hooks if item.id not in repeated} for hooks in (first, second))
-    hooks, install_forms, unchanged = dict[ObjectId, Document](), {}, {}
+    hooks = dict[ObjectId, Document]()
+    install_forms = {}
+    unchanged = {}
     for name in {**at_install, **at_upgrade}:
-        old, new = at_install.get(name), at_upgrade.get(name)
+        old = at_install.get(name)
+        new = at_upgrade.get(name)
         events = (_get_events(old) - UPGRADE_EVENTS) | (_get_events(new) & UPGRADE_EVENTS)
         if not events:
             continue
@@ -50,7 +54,8 @@ def combine_renders(install: Loaded, upgrade: Loaded) -> RenderOutput:
         assert chosen is not None
         if old is not None and events & INSTALL_EVENTS and old.digest != chosen.digest:
             if name.group_kind == ("", "Secret"):  # the difference is kept in an annotation, which hides no value
-                chosen, unchanged[name] = old, "a Secret has the same values in both"
+                chosen = old
+                unchanged[name] = "a Secret has the same values in both"
             else:
                 install_forms[name] = old
         hooks[name] = chosen

@@ -77,7 +77,8 @@ class Mount:
         if target is None or hops > _MAX_LINKS:
             problem = "leaves the repository" if target is None else "is part of a loop"
             raise build_render_error(f"the symlink {link.path} {problem}", hint="replace it with the files themselves")
-        self.files[link.path], self.links[link.path] = link, target
+        self.files[link.path] = link
+        self.links[link.path] = target
         self.lists.add(link.path)
         if (found := self.find(target, hops=hops)) is None:
             # Whoever deleted the target, or a link on the way to it, decided what is read in its place.

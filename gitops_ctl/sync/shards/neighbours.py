@@ -46,7 +46,8 @@ class RecordedIdCache:
         self._versions: dict[NamespacedName, list[str]] = {}
         self._sent_s = self._received_s = -math.inf
         self._entries: dict[NamespacedName, tuple[tuple[object, ...], frozenset[ObjectId]]] = {}
-        self._listing, self._loading = asyncio.Lock(), asyncio.Lock()
+        self._listing = asyncio.Lock()
+        self._loading = asyncio.Lock()
 
     async def refresh(self) -> None:
         """List the current versions of all Inventories, so that `load` sees every write up to now.
@@ -70,7 +71,8 @@ class RecordedIdCache:
             self._versions = {}
             for (namespace, name), version in listed.items:
                 self._versions.setdefault(NamespacedName(namespace, name.rpartition("-")[0]), []).append(version)
-            self._sent_s, self._received_s = sent_s, clock.boot_s()
+            self._sent_s = sent_s
+            self._received_s = clock.boot_s()
 
     async def load(self, sync: Sync, *, owner: OwnerId) -> frozenset[ObjectId]:
         """Return the IDs in a Sync's Inventory and those that its status lists as held, cached until either changes.
@@ -129,7 +131,8 @@ class NeighbourView(ShardView):
     """
 
     def __init__(self, deps: SyncDependencies, sources: ShardedSources) -> None:
-        self._deps, self._sources = deps, sources
+        self._deps = deps
+        self._sources = sources
         self._recorded = RecordedIdCache(deps.client)
         self._needs: dict[NamespacedName, _Needs] = {}
         self._epoch = 0
@@ -137,7 +140,8 @@ class NeighbourView(ShardView):
     async def read_neighbours(
         self, sync: Sync, *, declared: Collection[ObjectId], recorded: Collection[ObjectId]
     ) -> Callable[[], str]:
-        key, epoch = _get_key(sync), self._epoch
+        key = _get_key(sync)
+        epoch = self._epoch
         revision = self._deps.index.get_revision(sync)
         commit = revision.commit if revision is not None else ""
         inputs = (sync.metadata.uid, sync.metadata.generation, commit, epoch)
@@ -220,7 +224,8 @@ class NeighbourView(ShardView):
         self, sync: Sync, declared: frozenset[ObjectId], candidates: frozenset[ObjectId]
     ) -> set[NamespacedName]:
         """Return the other sources whose revisions can change what this Sync applies or prunes."""
-        deps, own = self._deps, get_source_key(sync)
+        deps = self._deps
+        own = get_source_key(sync)
         await self._recorded.refresh()
         needed: set[NamespacedName] = set()
         for other in deps.index.list_syncs():
@@ -284,7 +289,8 @@ def _describe_wait(unread: Collection[NamespacedName]) -> str:
 
 def is_settled(sync: Sync, *, commit: str) -> bool:
     """Return True if a Sync's inventory lists everything that it declares at `commit`."""
-    status, counts = sync.status, sync.status.counts
+    status = sync.status
+    counts = sync.status.counts
     return (
         (status.last_applied_revision, status.observed_generation) == (commit, sync.metadata.generation)
         and any(

@@ -177,7 +177,8 @@ class DeclarationReader:
             return _describe_unreadable(revision, error)
 
     async def _find_document(self, revision: AcceptedRevision, sync: JsonObject, obj: JsonObject) -> Document | None:
-        path, target = get_str(sync, "spec", "path"), get_str(sync, "spec", "targetNamespace")
+        path = get_str(sync, "spec", "path")
+        target = get_str(sync, "spec", "targetNamespace")
         # The key includes everything that selects the document: one commit has other documents under another path.
         inputs = "\n".join((revision.commit, get_str(sync, "metadata", "uid"), path, target))
         cache_key = (get_str(obj, "metadata", "uid"), inputs)
@@ -204,7 +205,8 @@ class DeclarationReader:
         The owner annotation alone proves nothing, because anyone who can edit an object can forge it.
         """
         sync_uid = get_str(sync, "metadata", "uid")
-        name, namespace = get_str(sync, "metadata", "name"), get_str(sync, "metadata", "namespace")
+        name = get_str(sync, "metadata", "name")
+        namespace = get_str(sync, "metadata", "namespace")
         missing = {identity for identity, uid in uids.items() if (uid, sync_uid) not in self._listed}
         former_uids: dict[ObjectId, str] = {}
         number = 0
@@ -259,7 +261,8 @@ def check_spec(declared: GitDeclaration, *, live_digest: str, declared_digest: s
 
     Its spec must equal the valid one in Git, whose signer must still be trusted. The digests are from `digest_spec`.
     """
-    document, revision = declared.document, declared.revision
+    document = declared.document
+    revision = declared.revision
     assert document is not None
     assert revision is not None
     if not declared_digest:

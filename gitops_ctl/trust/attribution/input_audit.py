@@ -134,11 +134,13 @@ def find_open_change(history: InputHistory, is_denied: Callable[[InputChange], o
 
     A change is no longer in effect once the input has been restored to what it was before.
     """
-    result, clean = None, history.versions[0].before if history.versions else ""
+    result = None
+    clean = history.versions[0].before if history.versions else ""
     for version in history.versions:
         result = result or next(filter(is_denied, version.changes), None)
         if result is None or version.after == clean:
-            result, clean = None, version.after
+            result = None
+            clean = version.after
     return result
 
 
@@ -173,7 +175,8 @@ def _is_satisfied(
 ) -> bool:
     if rule is None:
         return False
-    counted, needed = seconds.union(change.persons), rule.threshold
+    counted = seconds.union(change.persons)
+    needed = rule.threshold
     if rule.is_distinct(verb):
         counted.difference_update(change.persons, change.writers)
         needed += not change.persons  # any one of them may be the author who is no longer on record

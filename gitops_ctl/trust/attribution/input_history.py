@@ -84,10 +84,12 @@ class InputHistoryCache:
         root = request.root.commit
         store = follow_recoveries(store, root=root, accepted=commit, cache=self._verdicts.recoveries)
         key = (request.root, request.policy_path)
-        log, self._log = self._log if self._key == key else None, None
+        log = self._log if self._key == key else None
+        self._log = None
         reader = InputHistoryReader(store, request=request, commit=commit, cache=self._verdicts, drafts=drafts or {})
         reader.skips_unknown_authors = self._skips_unknown_authors
-        self._log, self._key = reader.extend(log or _Log(root)), key
+        self._log = reader.extend(log or _Log(root))
+        self._key = key
         return reader
 
 
@@ -107,7 +109,10 @@ class InputHistoryReader:
         cache: VerdictCache,
         drafts: Mapping[str, Signer],
     ) -> None:
-        self._store, self._request, self._cache, self._drafts = store, request, cache, drafts
+        self._store = store
+        self._request = request
+        self._cache = cache
+        self._drafts = drafts
         self._documents = BlobDocuments(store, cache=cache.documents, policy_path=request.policy_path)
         self._removed: dict[int, Mapping[ObjectId, Document]] = {}
         self._unknown_authors: dict[int, Mapping[str, list[InputChange]]] = {}
@@ -197,7 +202,8 @@ class InputHistoryReader:
             line.append(self._store.links(line[-1]).parents[0])
         self._log = log = log if line[-1] == log.tip else _Log(self._graph.root)
         for before, commit in zip(line[:0:-1], line[-2::-1], strict=True):
-            index, step = len(log.steps), self._graph.get_step(commit, first_parent=before)
+            index = len(log.steps)
+            step = self._graph.get_step(commit, first_parent=before)
             for change in diff_trees(self._store, self._store.links(before).tree, self._store.links(commit).tree):
                 log.changes.setdefault(change.path, []).append((index, change))
             log.endorsements += ((index, item) for item in self._read_endorsements(step))
@@ -225,7 +231,8 @@ class InputHistoryReader:
         """Return the history of one input file. A change that leaves the result of `identify` the same is left out."""
         versions = []
         for index, change in self._log.changes.get(path, ()):
-            before, after = identify(change.old), identify(change.new)
+            before = identify(change.old)
+            after = identify(change.new)
             if before != after:
                 versions.append(InputVersion(before, after, tuple(self.list_authors(index, path)), index))
         return InputHistory(path, is_list, tuple(versions))
@@ -293,7 +300,8 @@ class InputHistoryReader:
         return known or [InputChange(commit, (), (), self._verifier.policies.get(before))]
 
     def _read_authors(self, step: MainlineStep) -> Mapping[str, list[InputChange]]:
-        policy, result = self._verifier.policies.get(step.first_parent), dict[str, list[InputChange]]()
+        policy = self._verifier.policies.get(step.first_parent)
+        result = dict[str, list[InputChange]]()
         has_consents = any(rule.threshold > 1 or rule.distinct for rule in policy.rules)
         evidence = self._verifier.scope.reviews.get(step.tip)
         writers = evidence.inspection.authors if evidence and evidence.inspection else ()
@@ -320,7 +328,8 @@ class InputHistoryReader:
 
     def _list_own_changes(self, commit: str) -> set[str]:
         """Return the paths that a commit changes. For a merge, those in which it differs from a clean one."""
-        links, path = self._store.links(commit), self._request.policy_path
+        links = self._store.links(commit)
+        path = self._request.policy_path
         if len(links.parents) == 1:
             return {item.path for item in diff_trees(self._store, self._store.links(links.parents[0]).tree, links.tree)}
         changes = list_merge_changes(

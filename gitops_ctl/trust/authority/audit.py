@@ -107,7 +107,8 @@ class AuthorityAudit:
         )
         if not any(self._explain(change, step, document.file, needs) for step, change in changes):
             return ""  # no earlier version has to be parsed
-        current, settled = list_deciding_fields(document), set[tuple[str, ...]]()
+        current = list_deciding_fields(document)
+        settled = set[tuple[str, ...]]()
         denials: dict[tuple[str, ...], str] = {}
         for step, path, *versions in self._trace(document):
             before, after = (list_deciding_fields(item) if item else {} for item in versions)
@@ -130,7 +131,8 @@ class AuthorityAudit:
 
         Each is the index of a first-parent commit, the file, and the document before and after.
         """
-        path, pending = document.file, list(self._history.list_new(document.file))
+        path = document.file
+        pending = list(self._history.list_new(document.file))
         while pending:
             step, change = pending.pop()
             if (edit := self._history.list_edits(step, change).get(document.id)) is None:

@@ -33,7 +33,8 @@ def list_held_documents(
     Raises:
         NotFound, Refused: the history or the tree cannot be read.
     """
-    base, cache = find_fork(store, request), cache or DocumentCache()
+    base = find_fork(store, request)
+    cache = cache or DocumentCache()
     tree = store.links(request.tip).tree
     blobs = BlobDocuments(store, cache=cache, policy_path=request.policy_path)
     changes = diff_trees(store, store.links(base).tree, tree)
@@ -61,7 +62,8 @@ def list_held_documents(
 
 def find_fork(store: ObjectStore, request: RangeRequest) -> str:
     """Return the newest first-parent commit of the tip that is already accepted; the root if none is."""
-    commit, root = request.tip, request.root.commit
+    commit = request.tip
+    root = request.root.commit
     while request.accepted and commit != root and not is_ancestor(store, commit, request.accepted):
         commit = next(iter(store.links(commit).parents), root)
     return commit if request.accepted else root

@@ -85,7 +85,8 @@ def is_enforced(obj: JsonObject) -> bool:
 
 def list_deciding_fields(document: Document) -> Fields:
     """Return the values of a document that affect writes, by path. Changing one needs extra authority."""
-    kind, tree = document.id.group_kind, document.tree_with_nulls
+    kind = document.id.group_kind
+    tree = document.tree_with_nulls
     spec = get_object(tree, "spec")
     if kind == DEVICE:
         return dict(_flatten({name: spec[name] for name in _DEVICE_ACCESS if name in spec}, ("spec",)))
@@ -248,9 +249,11 @@ class WriteIndex:
         self, verb: str, write: Document, reason: str, is_in_force: Callable[[JsonObject], bool]
     ) -> AuthorityNeed:
         if verb == "trust":
-            kind, path = GroupKind(GROUP, "TrustPolicy"), self._policy_path
+            kind = GroupKind(GROUP, "TrustPolicy")
+            path = self._policy_path
         else:
-            kind, path = get_ruled_kind(write), write.file
+            kind = get_ruled_kind(write)
+            path = write.file
         return AuthorityNeed(verb, kind, path, f"{reason} {write.id.kind} {write.id.name}", write, is_in_force)
 
     def list_declared_targets(self, document: Document) -> set[str]:
@@ -272,7 +275,8 @@ def _may_meet(document: Document, namespace: str) -> bool:
 
 def _list_references(obj: JsonObject) -> set[tuple[GroupKind, str]]:
     """Return the kind and name of each Secret and ConfigMap that a spec refers to, as by a `…SecretRef` field."""
-    found, pending = set[tuple[GroupKind, str]](), list(get_object(obj, "spec").items())
+    found = set[tuple[GroupKind, str]]()
+    pending = list(get_object(obj, "spec").items())
     while pending:
         key, value = pending.pop()
         if isinstance(value, Mapping) and key != "inline":

@@ -89,7 +89,8 @@ class BlobDocuments:
         """
         if entry is None or not entry.is_file or not (is_document_name(path) or path == self._policy_path):
             return _EMPTY
-        blob, virtual = entry.id, self._virtual_blobs.get(entry.id)
+        blob = entry.id
+        virtual = self._virtual_blobs.get(entry.id)
         # Before the cache is asked: other readers store an error for such a file, and no verdict may depend on them.
         if (self._store.size(blob) if virtual is None else len(virtual)) > self._limits.file_bytes:
             return _EMPTY
@@ -116,7 +117,8 @@ class _ChangedFile:
     @property
     def needs_edit(self) -> bool:
         """True if the mode changed, which is an edit of the path regardless of its documents."""
-        old, new = self.change.old, self.change.new
+        old = self.change.old
+        new = self.change.new
         return old is not None and new is not None and old.mode != new.mode
 
     @property
@@ -186,7 +188,8 @@ def _diff_documents(
             verbs = find_verbs(*(side[1].tree_with_nulls if side else None for side in (before, after)))
             present = after or before
             assert present is not None
-            group_kind, identity = get_ruled_kind(*(side[1] for side in (before, after) if side)), present[1].id
+            group_kind = get_ruled_kind(*(side[1] for side in (before, after) if side))
+            identity = present[1].id
             if before and after and before[0] != after[0]:
                 moved = dict(verbs)
                 moved.setdefault("edit", (WHOLE,))

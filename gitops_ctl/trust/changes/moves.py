@@ -23,7 +23,8 @@ def find_moves(old: Declarations, new: Declarations, *, policy: TrustPolicy | No
 
     A pair counts only if the policy has the same requirements at both paths. Without a policy, every pair counts.
     """
-    removed, added = sorted(old.keys() - new.keys()), sorted(new.keys() - old.keys())
+    removed = sorted(old.keys() - new.keys())
+    added = sorted(new.keys() - old.keys())
     equal: dict[str, list[str]] = {}
     for path in reversed(removed):
         equal.setdefault(old[path].digest, []).append(path)

@@ -70,16 +70,20 @@ def _segment_matches(pattern: str, segment: str) -> bool:
 def _match_wildcards(pattern: Sequence[T], text: Sequence[T], *, wildcard: T, same: Callable[[T, T], bool]) -> bool:
     """Match greedily, backtracking only to the most recent wildcard."""
     pattern_index = text_index = 0
-    star, resume_index = -1, 0
+    star = -1
+    resume_index = 0
     while text_index < len(text):
         if pattern_index < len(pattern) and pattern[pattern_index] == wildcard:
-            star, resume_index = pattern_index, text_index
+            star = pattern_index
+            resume_index = text_index
             pattern_index += 1
         elif pattern_index < len(pattern) and same(pattern[pattern_index], text[text_index]):
-            pattern_index, text_index = pattern_index + 1, text_index + 1
+            pattern_index = pattern_index + 1
+            text_index = text_index + 1
         elif star >= 0:
             resume_index += 1
-            pattern_index, text_index = star + 1, resume_index
+            pattern_index = star + 1
+            text_index = resume_index
         else:
             return False
     return all(rest == wildcard for rest in pattern[pattern_index:])

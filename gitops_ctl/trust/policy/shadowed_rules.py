@@ -37,7 +37,8 @@ def find_device_gaps(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
         named = [kind.kind for kind in DEVICE_CONFIG_KINDS if kind in (rule.kinds or ())]
         others = [kind for kind in DEVICE_CONFIG_KINDS if named and kind.kind not in named]
         if laxer := {kind.kind: found for kind in others if (found := _find_laxer_rule(policy, rule, kind))}:
-            covered, open_kinds = " and ".join(named), " and ".join(laxer)
+            covered = " and ".join(named)
+            open_kinds = " and ".join(laxer)
             yield rule, f"{rule} covers {covered} but not {open_kinds}, for which {next(iter(laxer.values()))} decides"
 
 

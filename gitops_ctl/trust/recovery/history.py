@@ -39,11 +39,13 @@ class RecoveredStore(ObjectStore):
         }
 
     def links(self, commit_id: str) -> CommitLinks:
-        links, base = self.stored.links(commit_id), self._bases.get(commit_id)
+        links = self.stored.links(commit_id)
+        base = self._bases.get(commit_id)
         return links if base is None else replace(links, parents=(base, *links.parents[1:]))
 
     def commit(self, object_id: str) -> RawCommit:
-        raw, base = self.stored.commit(object_id), self._bases.get(object_id)
+        raw = self.stored.commit(object_id)
+        base = self._bases.get(object_id)
         return raw if base is None else replace(raw, parents=(base, *raw.parents[1:]))
 
 

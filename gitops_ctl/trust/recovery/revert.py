@@ -47,11 +47,14 @@ def plan_revert(
         Refused: USAGE, a commit cannot be verified here, or a kept commit conflicts without a dropped one.
     """
     assert request.accepted is not None
-    cache, root, before = VerdictCache(), request.root.commit, request.accepted
+    cache = VerdictCache()
+    root = request.root.commit
+    before = request.accepted
     store = follow_recoveries(store, root=root, accepted=before, cache=cache.recoveries)
     graph = MergeGraph(store, root=root, tip=request.tip)
     verifier = build_verifier(store, request=request, cache=cache, graph=graph)
-    tree, dropped = store.links(before).tree, {}
+    tree = store.links(before).tree
+    dropped = {}
     for commit in ahead:
         if commit in chosen:
             reason = "" if chosen[commit] else "by --drop"
@@ -93,7 +96,8 @@ def _find_rejection(verifier: CommitVerifier, graph: MergeGraph, commit: str, *,
 
 
 def _apply_commit(store: ObjectStore, commit: str, *, parent: str, onto: str) -> str:
-    before, after = store.links(parent).tree, store.links(commit).tree
+    before = store.links(parent).tree
+    after = store.links(commit).tree
     if before == onto:
         return after
     index = store.repository.merge_trees(before, onto, after, flags=MergeFlag(0))

@@ -93,7 +93,8 @@ class RecoverySearch:
         Raises:
             BudgetExhausted: this call's budget is spent. Search again with the same `progress`.
         """
-        progress, failed = self.progress, dict[str, CommitRefused]()
+        progress = self.progress
+        failed = dict[str, CommitRefused]()
         for index, commit in enumerate(self.ahead[1 : MAX_SKIPPED + 1], start=1):
             recovery = read_recovery(get_stored(self.store), commit)
             if recovery is None or recovery.base != self.base:
@@ -108,7 +109,8 @@ class RecoverySearch:
                     self._record_failure(commit, error)
             failed[commit] = progress.failed[commit]
         progress.failed = {commit: error for commit, error in failed.items() if commit not in progress.provisional}
-        progress.provisional, progress.passed = set(), {}
+        progress.provisional = set()
+        progress.passed = {}
         return FailedRecovery(*failed.popitem()) if failed else None
 
     def _record_failure(self, commit: str, error: CommitRefused) -> None:
@@ -145,7 +147,8 @@ class RecoverySearch:
         return view, graph, self.new_verifier(view, graph)
 
     def _verify_step(self, verifier: CommitVerifier, step: MainlineStep, *, check: str) -> tuple[VerifiedCommit, ...]:
-        passed, evidence = self.progress.passed.setdefault(check, {}), verifier.scope.reviews.get(step.tip)
+        passed = self.progress.passed.setdefault(check, {})
+        evidence = verifier.scope.reviews.get(step.tip)
         keys = [(step.first_parent, commit, evidence) for commit in (*step.merged, step.tip)]
         for key in keys:
             if key not in passed:
@@ -161,7 +164,8 @@ class RecoverySearch:
         """
         if not self._start_verdicts:
             current, dated = (self.new_verifier(self.store, self.graph) for _ in range(2))
-            first_seen, read = dated.scope.first_seen, self.store.commit
+            first_seen = dated.scope.first_seen
+            read = self.store.commit
             dated.scope = replace(dated.scope, first_seen=lambda item: min(read(item).committer_time, first_seen(item)))
             self._start_verdicts = [
                 self._judge_first(current, check="current"),

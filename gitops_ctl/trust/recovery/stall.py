@@ -66,16 +66,19 @@ def _search(
 
     `is_first_rejected` counts a pending verdict on the first commit as a rejection.
     """
-    cache, is_first = VerdictCache(), is_first_rejected
+    cache = VerdictCache()
+    is_first = is_first_rejected
     base = find_range_start(store, request=request, cache=cache)
     cause: CommitRefused | None = None
     for report in report_history(store, request=request, cache=cache, first_seen=first_seen):
         if report.skipped_by:  # also after a pending commit, which the manager must have rejected
-            cause, is_first = None, False
+            cause = None
+            is_first = False
         elif cause is None and report.refused is not None and (is_first or not report.refused.is_pending):
             cause = report.refused
         elif cause is None and report.on_mainline:
-            base, is_first = report.commit, False
+            base = report.commit
+            is_first = False
         if cause is not None and not cause.is_pending:
             break
     if cause is None:

@@ -101,7 +101,8 @@ def dearmor(signature: bytes, *, kind: str) -> bytes:
             invalid armor header or a wrong checksum.
     """
     lines = signature.rstrip(b"\n").split(b"\n")  # some forges end the header with an empty line
-    begin, end = f"-----BEGIN {kind}-----".encode(), f"-----END {kind}-----".encode()
+    begin = f"-----BEGIN {kind}-----".encode()
+    end = f"-----END {kind}-----".encode()
     if lines[0] != begin or lines[-1] != end or any(line.startswith(b"-----") for line in lines[1:-1]):
         raise SignatureRefused(
             "the signature header must contain exactly one signature block and nothing else",

@@ -29,7 +29,9 @@ from gitops_ctl.trust.signatures.pgp_packets import SIGNATURE_TAG, normalize_pac
 from gitops_ctl.trust.signatures.ssh_key import MIN_RSA_BITS
 
 _RSA = (1, 3)
-_ECDSA, _EDDSA, _ED25519 = 19, 22, 27
+_ECDSA = 19
+_EDDSA = 22
+_ED25519 = 27
 _SIGNING_ALGORITHMS = (*_RSA, _ECDSA, _EDDSA, _ED25519)
 _HASHES = (8, 9, 10)
 """SHA-256, SHA-384, SHA-512."""
@@ -292,7 +294,9 @@ def _require_one_acceptable_packet(data: bytes) -> None:
         raise SignatureRefused(
             f"OpenPGP signatures of version {version} are not supported", code=ErrorCode.UNSUPPORTED_FORMAT
         )
-    kind, algorithm, digest = body[1], body[2], body[3]
+    kind = body[1]
+    algorithm = body[2]
+    digest = body[3]
     if algorithm not in _SIGNING_ALGORITHMS:
         raise SignatureRefused(
             f"OpenPGP signature algorithm {algorithm} is not accepted; use ed25519, ECDSA or RSA",

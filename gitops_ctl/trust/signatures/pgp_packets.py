@@ -27,21 +27,27 @@ def split_packet(data: bytes) -> tuple[int, bytes, bytes]:
     if len(data) < 2 or not data[0] & 0x80:
         raise SignatureRefused("the OpenPGP block is not a packet")
     if data[0] & 0x40:
-        tag, first = data[0] & 0x3F, data[1]
+        tag = data[0] & 0x3F
+        first = data[1]
         if first < 192:
-            start, length = 2, first
+            start = 2
+            length = first
         elif first < 224:
-            start, length = 3, ((first - 192) << 8) + int.from_bytes(data[2:3], "big") + 192
+            start = 3
+            length = ((first - 192) << 8) + int.from_bytes(data[2:3], "big") + 192
         elif first == 255:
-            start, length = 6, int.from_bytes(data[2:6], "big")
+            start = 6
+            length = int.from_bytes(data[2:6], "big")
         else:
             raise SignatureRefused("the OpenPGP packet has a partial length")
     else:
-        tag, form = (data[0] >> 2) & 0x0F, data[0] & 0x03
+        tag = (data[0] >> 2) & 0x0F
+        form = data[0] & 0x03
         if form == 3:
             raise SignatureRefused("the OpenPGP packet has no length")
         size = 1 << form
-        start, length = 1 + size, int.from_bytes(data[1 : 1 + size], "big")
+        start = 1 + size
+        length = int.from_bytes(data[1 : 1 + size], "big")
     if start + length > len(data):
         raise SignatureRefused("the OpenPGP packet ends too early")
     return tag, data[start : start + length], data[start + length :]

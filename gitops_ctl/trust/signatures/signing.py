@@ -115,7 +115,8 @@ class _SshSigner:
         except (SshFormatError, SshUnsupported) as error:
             raise _invalid_key_error(f"the key is not accepted: {error}", subject) from None
         self._keys = KeyRing(ssh={self._key.blob: (self._key, _OWNER)})
-        self._subject, self._clock = subject, clock
+        self._subject = subject
+        self._clock = clock
 
     def __repr__(self) -> str:
         return f"<signer {self.fingerprint}>"
@@ -192,7 +193,8 @@ class _OpenPgpSigner:
             secret: Any = pysequoia.Tsk.from_bytes(data)
             certificate = secret.extract_certificate()
             self._signer = secret.signer(password.decode()) if password else secret.signer()
-            self._public, fingerprint = str(certificate), str(certificate.fingerprint)
+            self._public = str(certificate)
+            fingerprint = str(certificate.fingerprint)
         except Exception:  # noqa: BLE001  the library raises one type for everything, and its words could quote the key
             raise _invalid_key_error(
                 "the OpenPGP secret key cannot be read, or the password is wrong", subject
@@ -202,7 +204,9 @@ class _OpenPgpSigner:
         except CertificateRefused as error:
             raise _invalid_key_error(f"the OpenPGP key is not accepted: {error}", subject) from None
         self._keys = KeyRing(openpgp=dict.fromkeys(list_lookup_names(own), (own,)))
-        self._fingerprint, self._subject, self._clock = fingerprint.upper(), subject, clock
+        self._fingerprint = fingerprint.upper()
+        self._subject = subject
+        self._clock = clock
 
     def __repr__(self) -> str:
         return f"<signer {self._fingerprint}>"

@@ -68,9 +68,11 @@ def parse_certificate(blob: bytes) -> SshCertificate:
     public, application = read_public(wire, name=plain)
     key = SshKey(plain.decode(), encode_string(plain) + blob[start : wire.position], public, application)
     wire.uint64()  # serial
-    kind, key_id = wire.uint32(), wire.string()
+    kind = wire.uint32()
+    key_id = wire.string()
     principals = _parse_strings(wire.string())
-    after, before = wire.uint64(), wire.uint64()
+    after = wire.uint64()
+    before = wire.uint64()
     options = _parse_options(wire.string())
     _parse_options(wire.string())  # extensions never restrict
     wire.string()  # reserved
@@ -93,7 +95,8 @@ def parse_certificate(blob: bytes) -> SshCertificate:
 
 
 def _parse_strings(data: bytes) -> list[bytes]:
-    wire, values = WireReader(data), []
+    wire = WireReader(data)
+    values = []
     while not wire.at_end():
         values.append(wire.string())
         if len(values) > _MAX_PRINCIPALS:
@@ -103,7 +106,8 @@ def _parse_strings(data: bytes) -> list[bytes]:
 
 def _parse_options(data: bytes) -> tuple[str, ...]:
     """Return the names in a certificate's options or extensions. Raise SshFormatError unless they strictly ascend."""
-    wire, names = WireReader(data), list[bytes]()
+    wire = WireReader(data)
+    names = list[bytes]()
     while not wire.at_end():
         name = wire.string()
         wire.string()

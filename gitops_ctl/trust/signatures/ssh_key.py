@@ -64,7 +64,8 @@ class WireReader:
         end = self._at + count
         if end > len(self._data):
             raise SshFormatError("it ends too early")
-        piece, self._at = self._data[self._at : end], end
+        piece = self._data[self._at : end]
+        self._at = end
         return piece
 
     def uint32(self) -> int:
@@ -188,7 +189,8 @@ def _read_ecdsa(wire: WireReader, *, curve: bytes) -> ec.EllipticCurvePublicKey:
 
 
 def _read_rsa(wire: WireReader) -> rsa.RSAPublicKey:
-    exponent, modulus = wire.mpint(), wire.mpint()
+    exponent = wire.mpint()
+    modulus = wire.mpint()
     if not MIN_RSA_BITS <= modulus.bit_length() <= MAX_RSA_BITS:
         raise SshUnsupported(f"an RSA key needs at least {MIN_RSA_BITS} bits, this one has {modulus.bit_length()}")
     return rsa.RSAPublicNumbers(exponent, modulus).public_key()
@@ -203,10 +205,12 @@ def verify_raw(key: SshKey, *, signature: bytes, data: bytes) -> int:
         SshSignatureMismatch: the signature is invalid.
     """
     wire = WireReader(signature)
-    algorithm, body = wire.string(), wire.string()
+    algorithm = wire.string()
+    body = wire.string()
     flags = 0
     if key.is_security_key:
-        flags, counter = wire.take(1)[0], wire.take(4)
+        flags = wire.take(1)[0]
+        counter = wire.take(4)
         data = hashlib.sha256(key.application).digest() + bytes([flags]) + counter + hashlib.sha256(data).digest()
     wire.require_end()
     _require_algorithm(key, algorithm=algorithm)

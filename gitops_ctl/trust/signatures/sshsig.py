@@ -100,7 +100,8 @@ class SshVerifier:
         certificate: SshCertificate | None = None
         if is_certificate(parts.key_blob):
             certificate = parse_certificate(parts.key_blob)
-            key, trusted = certificate.key, _find_certificate_entry(certificate, keys=keys, at=at)
+            key = certificate.key
+            trusted = _find_certificate_entry(certificate, keys=keys, at=at)
         else:
             key, trusted = _find_key(parts.key_blob, keys=keys)
         key_label = f"{key.type} {key.fingerprint}"

@@ -147,7 +147,8 @@ class CommitVerifier:
         """
         if self._merging_principals[0] != step.tip:
             self._merging_principals = (step.tip, {})
-        known, chain = self._merging_principals[1], [commit]
+        known = self._merging_principals[1]
+        chain = [commit]
         while (result := known.get(chain[-1])) is None:
             if chain[-1] == step.tip:
                 message = f"a commit by {self._identify_signer(self._store.commit(step.tip), step=step).owner}"
@@ -181,7 +182,8 @@ class CommitVerifier:
             return self._authorize(principal, raw, step=step)
         except CommitRefused as error:
             # Name the signer and key in every rejection, even if only a permission is missing.
-            person, key = error.details.person or str(principal.owner), error.details.key_seen or principal.fingerprint
+            person = error.details.person or str(principal.owner)
+            key = error.details.key_seen or principal.fingerprint
             error.details = replace(error.details, person=person, key_seen=key)
             raise
 
@@ -248,7 +250,8 @@ class CommitVerifier:
         """Pair each policy with the valid reviewers of a forge's merge, none if unread. A non-merge gets no views."""
         if len(raw.parents) < 2:
             return ()
-        evidence, head = self.scope.reviews.get(raw.id), raw.parents[1]
+        evidence = self.scope.reviews.get(raw.id)
+        head = raw.parents[1]
         return tuple(
             PolicyView(
                 policy,

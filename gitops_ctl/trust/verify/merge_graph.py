@@ -91,7 +91,8 @@ class MergeGraph:
         return self.get_step(order[index], first_parent=order[index - 1])
 
     def _find_first_descendant(self, commit: str, *, order: Sequence[str]) -> int:
-        low, high = 0, len(order) - 1
+        low = 0
+        high = len(order) - 1
         while low < high:
             middle = (low + high) // 2
             if is_ancestor(self._store, commit, order[middle]):

@@ -40,13 +40,15 @@ async def collect_backup(client: KubeClient, *, server: str) -> Backup:
         Refused: BACKUP_INCOMPLETE, there is no GitSource, or a restore is unfinished.
         GitopsError: something cannot be read.
     """
-    installation, created = await fetch_installation(client), to_rfc3339(client.clock.wall())
+    installation = await fetch_installation(client)
+    created = to_rfc3339(client.clock.wall())
     if installation.lease_holder.startswith(RESTORE_HOLDER):
         hint = "run `gitops-ctl restore` again"
         raise Refused("a restore is unfinished, so no file was written", code=ErrorCode.BACKUP_INCOMPLETE, hint=hint)
     own = [obj for kind in RESOURCES if kind in OWN_RESOURCES for obj in await _list(client, RESOURCES[kind])]
     if not any(obj["kind"] == "GitSource" for obj in own):
-        message, hint = f"{server} has no GitSource, so no file was written", "name the cluster with --kubeconfig"
+        message = f"{server} has no GitSource, so no file was written"
+        hint = "name the cluster with --kubeconfig"
         raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE, hint=hint)
     namespaces = {installation.namespace, *map(get_namespace, own)} - {""}
     others = await _collect_access(client, namespaces)

@@ -190,7 +190,8 @@ def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
     again.
     """
     kept = _omit(status, "phase", "plan", "drift", "families", "lastDeviceCheck", "attempt", "outcome", "undo")
-    outcome, grant = get_object(status, "outcome"), get_object(status, "grant")
+    outcome = get_object(status, "outcome")
+    grant = get_object(status, "grant")
     has_failed = get_str(outcome, "result") in ("Failed", "RolledBack")
     if has_failed:
         kept["outcome"] = outcome

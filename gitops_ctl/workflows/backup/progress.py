@@ -56,11 +56,13 @@ def find_open_items(objects: Sequence[JsonObject]) -> Iterator[OpenItem]:
         status = get_object(obj, "status")
         is_current = get_int(status, "observedGeneration") == get_int(obj, "metadata", "generation")
         ready = (get_condition(status, "Ready") or EMPTY) if is_current else EMPTY
-        reason, message = get_str(ready, "reason", default="Pending"), get_str(ready, "message")
+        reason = get_str(ready, "reason", default="Pending")
+        message = get_str(ready, "message")
         if obj["kind"] in DRIVER_BY_CONFIG_KIND:
             progress = assess_progress(obj, commits=(), keeps_spec=True)
             if progress.stage.is_failure or not progress.stage.is_final:
-                reason, message = progress.reason or reason, progress.message or message
+                reason = progress.reason or reason
+                message = progress.message or message
                 yield OpenItem(format_name(obj), reason, message, progress.stage.is_failure)
         elif not (is_current and is_true(status, "Ready")):
             is_stalled = bool(ready) and reason not in _PASSING and not is_true(status, "Reconciling")

@@ -151,7 +151,9 @@ async def apply_restore(client: KubeClient, backup: Backup, plan: RestorePlan, *
 
 
 async def _write_object(client: KubeClient, step: RestoreStep, backup: Backup, uids: dict[str, str]) -> JsonObject:
-    path, manifest, live = get_path(step.saved), build_manifest(step.saved, backup, uids), step.live
+    path = get_path(step.saved)
+    manifest = build_manifest(step.saved, backup, uids)
+    live = step.live
     if live is None:
         collection = path.rpartition("/")[0]
         live = await _retry_denied(client, lambda: client.create(collection, manifest, manager=FIELD_MANAGER))

@@ -30,7 +30,8 @@ def index_resources(sets: Sequence[tuple[DocumentSet, str]]) -> Resources:
     catalog = SchemaCatalog(crds={document.id: document for document, _ in documents if is_crd(document)}.values())
     resources = {}
     for document, target_namespace in documents:
-        item, known = document.id, catalog.is_namespaced(document.gvk)
+        item = document.id
+        known = catalog.is_namespaced(document.gvk)
         namespace = item.namespace or target_namespace
         resource = Resource(document.gvk, catalog.get_plural(document.gvk), bool(namespace) if known is None else known)
         resources[ObjectId(item.group, item.kind, namespace if resource.namespaced else "", item.name)] = resource

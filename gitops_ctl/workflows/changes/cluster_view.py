@@ -110,7 +110,8 @@ async def _read_devices(
     For several devices it also gets the inputs for forecasting waves. A device listed for those is not read again.
     """
     devices = {key: NamespacedName(validate_namespace(key.namespace), validate_name(name)) for key, name in wanted}
-    needed, listed = set(devices.values()), dict[NamespacedName, JsonObject]()
+    needed = set(devices.values())
+    listed = dict[NamespacedName, JsonObject]()
 
     async def read_config(key: NamespacedName) -> None:
         if config := await fetch_config(client, NamespacedName(key.namespace, validate_name(key.name))):

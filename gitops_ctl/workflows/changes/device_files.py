@@ -70,7 +70,8 @@ class DeviceFiles:
     """
 
     def __init__(self, checkout: Checkout, namespace: str) -> None:
-        self.checkout, self._namespace = checkout, namespace
+        self.checkout = checkout
+        self._namespace = namespace
         self.tree = open_work_tree(checkout.path)
         self.resolved = find_resolved_files(self.tree)
         self.edits: FileEdits = {}
@@ -97,7 +98,8 @@ class DeviceFiles:
             if item.id.kind in DRIVER_BY_CONFIG_KIND and view_as(IOSXEConfig, item.obj).spec.device_ref.name == name
         )
         if len(found) > 1:
-            files, hint = format_list([str(item.file) for item in found]), "choose one with -n"
+            files = format_list([str(item.file) for item in found])
+            hint = "choose one with -n"
             raise Refused(f"several devices are named {name}", code=ErrorCode.USAGE, subject=files, hint=hint)
         entry = next((item.id.name for item in configs if is_resolved(item)), name)
         data = next((editor for editor in self._projects if editor.has_device(entry)), None)
@@ -136,7 +138,8 @@ class DeviceFiles:
                 text = splice(text, [edit])
             else:
                 while read(path[:-1]) is ABSENT:
-                    path, value = path[:-1], {path[-1]: value}
+                    value = {path[-1]: value}
+                    path = path[:-1]
                 text = splice_addition(text, YamlEdit(document.index, format_pointer(path), "add", after=value))
         except SpliceRefused as error:
             error.subject = str(document.file)
@@ -199,10 +202,12 @@ def plan_opt_ins(tree: RepositoryTree, devices: Iterable[str]) -> dict[str, byte
             hint = "name a device that `gitops-ctl status` lists, or add it with `gitops-ctl onboard`"
             raise NotFound(f"the repository has no device {device}", hint=hint)
         if len(found) > 1:
-            message, files = f"several devices are named {name}", format_list([str(item.file) for item in found])
+            message = f"several devices are named {name}"
+            files = format_list([str(item.file) for item in found])
             hint = "set allowUnconfirmedWrites: true in the file of the one that you mean"
             raise Refused(message, code=ErrorCode.USAGE, subject=files, hint=hint)
-        document, current = found[0], found[0].get_value(_OPT_IN_POINTER)
+        document = found[0]
+        current = found[0].get_value(_OPT_IN_POINTER)
         if current is not True:
             edit = YamlEdit(document.index, _OPT_IN_POINTER, "add" if current is ABSENT else "replace", after=True)
             edited[document.file.as_posix()] = splice(document.text, [edit])

@@ -118,8 +118,10 @@ def build_diffs(
     written. `namespace` is for documents that name none. The files in `updates` count as already validated.
     """
     validated = {path for update in updates for path in update.plan.changed}
-    enforced, before = list_enforced(changed, namespace), {spec.id: spec for spec in changed.before}
-    devices, replaced = _load_changed_devices(store, changed, namespace), list_replaced(changed, namespace)
+    enforced = list_enforced(changed, namespace)
+    before = {spec.id: spec for spec in changed.before}
+    devices = _load_changed_devices(store, changed, namespace)
+    replaced = list_replaced(changed, namespace)
     diffs = []
     for diff in compare_fleets(changed.before, changed.after, valid_files=validated, with_trees=False):
         key = NamespacedName(diff.namespace or namespace, diff.name)
@@ -235,7 +237,8 @@ def add_released_writes(
     drifts = {key: view_as(IOSXEConfig, view.configs.get(key)).status.drift for key in enforced}
     behind = [key for key, drift in drifts.items() if drift and drift.total]
     for key in dict.fromkeys((*opt_ins, *(key for key in (*consents, *behind) if key in by_key))):
-        diff, live = by_key.get(key, DeviceDiff(*key, key.name)), view.configs.get(key, EMPTY)
+        diff = by_key.get(key, DeviceDiff(*key, key.name))
+        live = view.configs.get(key, EMPTY)
         notes = [_OPT_IN_NOTE] if key in opt_ins else []
         is_enforced = view_as(IOSXEConfig, live).spec.drift_policy == "revert"
         waiting = read_observation(parse_config(live)) if is_enforced else None

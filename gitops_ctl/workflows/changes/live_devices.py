@@ -61,7 +61,8 @@ class LiveDevice:
     def describe_open_change(self) -> str:
         """Say which change of the device is being written, has failed or is held; "" if there is none."""
         for config in (view_as(IOSXEConfig, obj) for obj in self.configs.values()):
-            grant, outcome = config.status.grant, config.status.outcome
+            grant = config.status.grant
+            outcome = config.status.outcome
             change = f"the change {grant.commit[:12]}" if grant and grant.commit else "the last change"
             if config.status.attempt:
                 return f"{change} is being written to {self.key.name}, and its result is not known"

@@ -58,14 +58,17 @@ async def fetch_secret_uses(client: "KubeClient", namespace: str, *, typed_key: 
 
 
 def _list_config_uses(obj: JsonObject, *, typed_key: str) -> list[SecretUse]:
-    config, data = view_as(IOSXEConfig, obj), get_object(obj, "spec", "source", "inline")
+    config = view_as(IOSXEConfig, obj)
+    data = get_object(obj, "spec", "source", "inline")
     users: dict[tuple[str, str], list[LocalUser]] = {}
     for ref in config.spec.secret_refs:
         found = users.setdefault((ref.name, ref.key), [])
         if user := find_login_password(config.kind, data, ref.pointer):
             found.append(user)
-    device, policy = config.spec.device_ref.name, config.spec.drift_policy
-    path, sync = DEVICE_CONFIGS[config.kind].path(*NamespacedName.from_object(obj)), get_owning_sync(obj)
+    device = config.spec.device_ref.name
+    policy = config.spec.drift_policy
+    path = DEVICE_CONFIGS[config.kind].path(*NamespacedName.from_object(obj))
+    sync = get_owning_sync(obj)
     uses = []
     for name, key in sorted(users):
         encryptions = tuple(_list_encryptions(obj, f"{name}/{key}")) if key == typed_key else ()

@@ -96,7 +96,8 @@ def find_nac_files(scope: CheckScope) -> tuple[list[str], list[str]]:
     chosen = select_files(
         scan_worktree(root, excluded=scope.excluded), path="", read=lambda entry: read_entry(entry, root=root)
     )
-    data_files, config_files = [], []
+    data_files = []
+    config_files = []
     for entry in chosen.files:
         content = read_entry(entry, root=root)
         if is_data_file(entry.path, content):
@@ -112,11 +113,13 @@ def check_raw_data(scope: CheckScope, report: CheckReport, *, use_cache: bool) -
     If the scope names a deleted file, every project is reported. `report` supplies the files that the document check
     found. The result also warns of values and encryption types that were changed without effect.
     """
-    data_files, config_files = list(report.data_files), sorted({*report.config_files, *report.cabling_files})
+    data_files = list(report.data_files)
+    config_files = sorted({*report.config_files, *report.cabling_files})
     if "" not in scope.directories or any(problem.code is ErrorCode.YAML_SYNTAX for problem in report.problems):
         # Raw data and its resolved files are in different directories. The report also lacks files with a conflict.
         more_data, more_configs = find_nac_files(scope)
-        data_files, config_files = sorted({*data_files, *more_data}), sorted({*config_files, *more_configs})
+        data_files = sorted({*data_files, *more_data})
+        config_files = sorted({*config_files, *more_configs})
     is_managed = report.documents > 0 or (scope.root / CONTROL_DIRECTORY).is_dir()
     key = digest_file(repr((compute_program_key(), data_files, config_files, is_managed)).encode())
     cache = CheckCache(scope.root, scope="\0nac") if use_cache else None

@@ -102,7 +102,8 @@ async def compare_checkout(client: KubeClient, settings: DiffOptions) -> Checkou
             own = await index.find_awaited_document(sync, discovery=await request.cluster.mapper.get_discovery())
             # An outdated Sync applies nothing, and its settings may not render the checkout at all.
             first = None if find_outdated_field(sync, own) else await compare(request)
-            sync, index = _select_sync(declared, settings), build_index(syncs=SyncLister.from_syncs(declared))
+            sync = _select_sync(declared, settings)
+            index = build_index(syncs=SyncLister.from_syncs(declared))
             second = await compare(replace(request, sync=sync, index=index))
             comparison = second if first is None else merge_comparisons(first, second)
     documents = await asyncio.to_thread(index.load_documents, sync, revision=revision)
@@ -118,7 +119,8 @@ async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOp
 
     try:
         source = parse_git_source(await client.get(GIT_SOURCE.path(name.namespace, name.name)))
-        tip, now = settings.revision or "HEAD", client.clock.wall()
+        tip = settings.revision or "HEAD"
+        now = client.clock.wall()
         return await asyncio.to_thread(open_source_audit, settings.directory, source, tip=tip, now=now)
     except (Forbidden, NotFound, Refused):
         return None
@@ -198,8 +200,10 @@ def _build_render_loader(settings: DiffOptions, audit: "CheckoutAudit | None") -
 
     The loader validates them. With `audit`, it also marks what would be held because of who changed an input.
     """
-    directory, revision = settings.directory, settings.revision
-    validator, load_plain = DocumentValidator(), _build_document_loader(directory, revision=revision, decrypts=True)
+    directory = settings.directory
+    revision = settings.revision
+    validator = DocumentValidator()
+    load_plain = _build_document_loader(directory, revision=revision, decrypts=True)
     open_renderer = functools.cache(lambda: settings.open_renderer(find_repository_root(directory)))
 
     def load(requested: AcceptedRevision, sync: Sync) -> RenderedSet:

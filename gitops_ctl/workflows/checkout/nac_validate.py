@@ -39,7 +39,8 @@ def check_rules(scope: CheckScope) -> list[Diagnostic]:
     """
     if (program := shutil.which(_PROGRAM)) is None:
         raise Refused(f"{_PROGRAM} is not on PATH", code=ErrorCode.USAGE, hint=_INSTALL)
-    data_files, projects = find_nac_files(scope)[0], defaultdict(list)
+    data_files = find_nac_files(scope)[0]
+    projects = defaultdict(list)
     directories = {posixpath.dirname(path) for path in data_files}
     for path in data_files:
         if (home := _find_home(scope.root, path)) is not None:
@@ -68,10 +69,8 @@ def _find_home(root: Path, path: str) -> Path | None:
 
 
 def _run(program: str, home: Path, files: Sequence[Path]) -> JsonObject:
-    arguments, environment = (
-        ("--format", "json", "--", *map(str, files)),
-        {**os.environ, "PYTHONDONTWRITEBYTECODE": "1"},
-    )
+    arguments = ("--format", "json", "--", *map(str, files))
+    environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1"}
     done = run_unconfined(program, arguments, directory=home, environment=environment)
     try:  # a rule may print before the report
         report: JsonObject = json.loads(b"{" + (b"\n" + done.stdout).rpartition(b"\n{")[2])
@@ -89,7 +88,8 @@ def _list_problems(report: JsonObject, root: Path, files: Sequence[str]) -> Iter
 
     A rule judges the merged data, so its findings are reported at the common path of the files.
     """
-    code, place = ErrorCode.NAC_RULE_VIOLATED, posixpath.commonpath(files) or "."
+    code = ErrorCode.NAC_RULE_VIOLATED
+    place = posixpath.commonpath(files) or "."
     for error in get_objects(report, "syntax_errors"):
         file = next((path for path in files if str(root / path) == get_str(error, "file")), place)
         yield Diagnostic(

@@ -52,14 +52,16 @@ def _load_documents(
     if sync := get_object(details, RENDERING_SYNC_KEY):
         rendered = open_renderer(checkout.path).render_with_inputs(parse_sync(sync), commit=commit)
         return rendered.documents, rendered.inputs.files
-    store, path = checkout.store, get_str(details, "path").removeprefix("(root)")
+    store = checkout.store
+    path = get_str(details, "path").removeprefix("(root)")
     return load_set(store, tree=store.links(commit).tree, path=path, cache=DocumentCache(), decrypts=True), ()
 
 
 def _describe_history(
     checkout: Checkout, *, object_id: ObjectId, details: JsonObject, policy_path: str, open_renderer: _OpenRenderer
 ) -> dict[str, JsonValue]:
-    revision, root = get_str(details, "accepted") or "HEAD", get_str(details, "root")
+    revision = get_str(details, "accepted") or "HEAD"
+    root = get_str(details, "root")
     policy_path = policy_path or get_str(details, "policyPath") or POLICY_PATH
     request = checkout.build_range_request(revision, root=root, policy_path=policy_path)
     store = checkout.store

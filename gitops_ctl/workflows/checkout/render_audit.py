@@ -37,12 +37,14 @@ class CheckoutAudit:
     """
 
     def __init__(self, checkout: Checkout, request: RangeRequest) -> None:
-        self._directory, self._cache = checkout.path, DocumentCache()
+        self._directory = checkout.path
+        self._cache = DocumentCache()
         self._history = InputHistoryCache(skips_unknown_authors=True)
         line = _list_first_parents(checkout.store, request)
         if request.authority_since not in (None, *line):  # the checkout is behind it
             request = replace(request, authority_since=request.tip)
-        self._request, tree = request, checkout.store.links(request.tip).tree
+        self._request = request
+        tree = checkout.store.links(request.tip).tree
         provenance = Provenance(request=request, authority=self._audit_authority(checkout.store, tree))
         self.revision = AcceptedRevision(
             NamespacedName("", ""), "", request.url, request.ref, request.tip, tree, Path(), provenance, 0, True, True
@@ -74,7 +76,8 @@ class CheckoutAudit:
     def _audit_authority(self, store: ObjectStore, tree: str) -> Authority:
         if self._request.authority_since == self._request.tip:
             return Authority()
-        documents, history = load_set(store, tree=tree, cache=self._cache), partial(self._open_history, store)
+        documents = load_set(store, tree=tree, cache=self._cache)
+        history = partial(self._open_history, store)
         path = self._request.policy_path
         return open_audit(store, documents, cache=self._cache, policy_path=path, open_history=history).audit()
 
@@ -92,7 +95,8 @@ def open_source_audit(directory: Path, source: GitSource, *, tip: str, now: date
 
     Returns None if the source has no `spec.trust`.
     """
-    trust, accepted = source.spec.trust, source.status.accepted
+    trust = source.spec.trust
+    accepted = source.status.accepted
     if trust is None:
         return None
     with open_checkout(directory) as checkout:

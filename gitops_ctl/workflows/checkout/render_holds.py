@@ -53,7 +53,9 @@ class _Prediction:
     """Compares the objects of Syncs with an earlier commit, to find the changes whose author lacks authority."""
 
     def __init__(self, checkout: Checkout, renderer: CheckoutRenderer, against: str | None) -> None:
-        self._store, self._renderer, self._cache = checkout.store, renderer, DocumentCache()
+        self._store = checkout.store
+        self._renderer = renderer
+        self._cache = DocumentCache()
         request = checkout.build_range_request(f"{against}..HEAD" if against else None)
         # Only the cluster knows what an earlier release accepted without the audit of authority.
         self._fork = find_fork(self._store, request) if request.accepted else request.tip
@@ -61,7 +63,9 @@ class _Prediction:
         self._audit = CheckoutAudit(checkout, replace(request, authority_since=self._fork))
 
     def list_holds(self, output: SyncOutput) -> Iterator[Diagnostic]:
-        declared, auditor, revision = output.declared, self._audit.auditor, self._audit.revision
+        declared = output.declared
+        auditor = self._audit.auditor
+        revision = self._audit.revision
         if output.rendered is not None:
             audit = auditor.audit_output(declared.sync, revision, output.rendered)
             for name, code, denial in self._list_denied_changes(declared, audit):
@@ -80,7 +84,8 @@ class _Prediction:
             return load(self._fork if self._is_strict or step is None else self._audit.find_parent(step))
 
         for item in audit.documents.documents:
-            kind, is_plain = item.id.group_kind, not is_rendered_file(item.file)
+            kind = item.id.group_kind
+            is_plain = not is_rendered_file(item.file)
             denial = audit.find_denial(kind, "edit", is_plain)
             code = ErrorCode.RENDER_NOT_AUTHORIZED if denial else ErrorCode.AUTHORITY_MISSING
             denial = denial or audit.unauthorized.get((kind, item.id.name), "")
@@ -107,7 +112,8 @@ class _Prediction:
         return {}
 
     def _list_secret_holds(self, declared: DeclaredSync) -> Iterator[Diagnostic]:
-        sync, revision = declared.sync, self._audit.revision
+        sync = declared.sync
+        revision = self._audit.revision
         documents = self._load(revision.commit, sync.spec.path)
         audit = self._audit.auditor.audit_secrets(sync, revision, documents)
         encrypted = {item.file for item in (*documents.documents, *documents.duplicates) if item.encrypted}
@@ -132,6 +138,7 @@ def _is_written(document: Document, output: DocumentSet, applied: Mapping[Object
 
 
 def _build_hold(declared: DeclaredSync, name: ObjectId, code: ErrorCode, denial: str, *, is_error: bool) -> Diagnostic:
-    message, document = f"Sync {declared.sync.metadata.name} will hold {name}: {denial}", declared.document
+    message = f"Sync {declared.sync.metadata.name} will hold {name}: {denial}"
+    document = declared.document
     problem = Diagnostic(code, message, document.file, document.line, 1, object=name)
     return problem if is_error else replace(problem, severity="warning")

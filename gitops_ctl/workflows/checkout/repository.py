@@ -70,10 +70,12 @@ def push_branch(repository: UserRepository, url: str) -> None:
 
     A checkout without a remote gets that URL as `origin`, so that later commits can be pushed.
     """
-    remotes, options = repository.list_remotes(), ["--quiet"]
+    remotes = repository.list_remotes()
+    options = ["--quiet"]
     if not repository.has_remote():
         run_git("remote", "add", "--", "origin", url, directory=repository.checkout)
-        remotes, options = {url: "origin"}, ["--quiet", "--set-upstream"]
+        remotes = {url: "origin"}
+        options = ["--quiet", "--set-upstream"]
     hint = "the commit is made; get it onto that branch, by a pull request if need be, and run this command again"
     refspec = f"HEAD:refs/heads/{repository.branch}"
     run_git("push", *options, "--", remotes.get(url, url), refspec, directory=repository.checkout, hint=hint)

@@ -112,7 +112,8 @@ class SupportBundle:
         await asyncio.gather(*(read(*device) for device in failed[:MAX_TRANSCRIPTS]))
 
     async def _read_pod_logs(self, installation: CheckedInstallation, manager: JsonObject) -> None:
-        client, pods = installation.client, list[JsonObject]()
+        client = installation.client
+        pods = list[JsonObject]()
         workers = [
             await installation.list_objects(resources.DEPLOYMENT, labels=item)
             for item in (DEVICE_WORKERS, WORKER_SELECTOR)
@@ -125,7 +126,8 @@ class SupportBundle:
         if len(pods) > MAX_PODS:
             self.gaps.append(f"the logs of {len(pods) - MAX_PODS} more Pods; choose a namespace with -n")
         for pod in pods[:MAX_PODS]:
-            namespace, name = get_str(pod, "metadata", "namespace"), get_str(pod, "metadata", "name")
+            namespace = get_str(pod, "metadata", "namespace")
+            name = get_str(pod, "metadata", "name")
             container = get_str(next(iter(get_objects(pod, "spec", "containers")), EMPTY), "name")
             with self._note_failure(f"the log of {namespace}/{name}"):
                 query = f"container={container}&tailLines={MAX_LOG_LINES}"
@@ -155,7 +157,8 @@ class SupportBundle:
         return describe_report(path, write_report(path, content), held, counts, self.gaps)
 
     def _build_content(self, checks: JsonValue, anonymizer: Anonymizer) -> tuple[JsonObject, dict[str, int]]:
-        texts, replace_messages = anonymizer.texts, partial(anonymizer.replace_json, default=TextKind.MESSAGE)
+        texts = anonymizer.texts
+        replace_messages = partial(anonymizer.replace_json, default=TextKind.MESSAGE)
         for obj in self.objects if texts.is_learning else ():  # the file has no spec, but messages quote from it
             for key, value in _list_texts(obj.get("spec")):
                 texts.replace(value, TextKind.NAME if _NAMING_KEY.search(key) else TextKind.MESSAGE)

@@ -81,7 +81,8 @@ async def _check_volumes(installation: CheckedInstallation) -> AsyncIterator[Doc
 async def _check_fleet_policy(installation: CheckedInstallation) -> DoctorFinding | None:
     containers = get_objects(installation.deployment or EMPTY, "spec", "template", "spec", "containers")
     options = dict(str(word).partition("=")[::2] for container in containers for word in get_list(container, "args"))
-    namespace, name = installation.system_namespace, options.get("--fleet-policy", ManagedTopologyOptions().policy)
+    namespace = installation.system_namespace
+    name = options.get("--fleet-policy", ManagedTopologyOptions().policy)
     subject = f"ConfigMap/{namespace}/{name}"
     policy = await installation.client.find(resources.CONFIG_MAP.path(namespace, name))
     if policy is None:

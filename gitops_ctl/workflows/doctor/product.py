@@ -92,7 +92,8 @@ async def check_admission(installation: CheckedInstallation) -> AsyncIterator[Do
 
 async def check_manager(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Yield a finding if no manager holds the Lease, if its clock is ahead of this machine's, or if its Pods fail."""
-    client, namespace = installation.client, installation.system_namespace
+    client = installation.client
+    namespace = installation.system_namespace
     lease = await client.find(resources.LEASE.path(namespace, MANAGER_LEASE)) or EMPTY
     if absence := describe_manager_absence(lease, now=client.clock.wall()):
         logs = f"read `kubectl -n {namespace} logs deployment/gitops-ctl-manager`"
@@ -123,7 +124,8 @@ def check_quarantine(manager: JsonObject) -> Iterator[DoctorFinding]:
 
 async def check_deployment(installation: CheckedInstallation, deployment: JsonObject) -> AsyncIterator[DoctorFinding]:
     """Yield a finding for each cause that keeps the Pods of a Deployment from running."""
-    subject, namespace = format_subject(deployment), get_str(deployment, "metadata", "namespace")
+    subject = format_subject(deployment)
+    namespace = get_str(deployment, "metadata", "namespace")
     selector = ",".join(
         f"{key}={value}" for key, value in get_object(deployment, "spec", "selector", "matchLabels").items()
     )
@@ -132,7 +134,8 @@ async def check_deployment(installation: CheckedInstallation, deployment: JsonOb
     if failure := get_condition(get_object(deployment, "status"), "ReplicaFailure"):
         fix = "correct the quota, the Pod Security level or the policy that the message names"
         findings.append(DoctorFinding(subject, get_str(failure, "message"), fix))
-    ready, wanted = get_int(deployment, "status", "readyReplicas"), get_int(deployment, "spec", "replicas")
+    ready = get_int(deployment, "status", "readyReplicas")
+    wanted = get_int(deployment, "spec", "replicas")
     if ready < wanted and all(finding.outcome is CheckOutcome.WARNING for finding in findings):
         fix = f"if it has not just started, read `kubectl -n {namespace} describe pods -l {selector}`"
         findings.append(DoctorFinding(subject, f"{ready} of {wanted} Pods are ready", fix))
@@ -142,8 +145,10 @@ async def check_deployment(installation: CheckedInstallation, deployment: JsonOb
 
 def diagnose_pod(pod: JsonObject) -> Iterator[DoctorFinding]:
     """Yield a finding if a Pod is unschedulable, and for each container that is stuck waiting or was OOM-killed."""
-    subject, status = format_subject(pod), get_object(pod, "status")
-    namespace, name = get_str(pod, "metadata", "namespace"), get_str(pod, "metadata", "name")
+    subject = format_subject(pod)
+    status = get_object(pod, "status")
+    namespace = get_str(pod, "metadata", "namespace")
+    name = get_str(pod, "metadata", "name")
     scheduled = get_condition(status, "PodScheduled") or EMPTY
     if get_str(scheduled, "status") == "False":
         fix = "add capacity, or give it the volume, labels or tolerations that the message names"

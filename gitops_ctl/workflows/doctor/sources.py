@@ -38,8 +38,10 @@ async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[Doctor
     listed = get_sync_accounts(admission)
     manager = f"system:serviceaccount:{installation.system_namespace}:{MANAGER_ACCOUNT}"
     for sync in await installation.list_objects(resources.SYNC):
-        subject, view = format_subject(sync), view_as(Sync, sync)
-        namespace, account = view.metadata.namespace, view.spec.service_account_name
+        subject = format_subject(sync)
+        view = view_as(Sync, sync)
+        namespace = view.metadata.namespace
+        account = view.spec.service_account_name
         action = {"namespace": namespace, "verb": "impersonate", "resource": "serviceaccounts", "name": account}
         bootstrap = f"run `gitops-ctl bootstrap` for it with `-n {namespace} --service-account {account}`"
         fix = installation.choose_fix(

@@ -91,11 +91,14 @@ class CommitFollower:
         warn: Callable[[str], None],
     ) -> None:
         self._warn = warn
-        self._report_progress, self._estimator = report_progress, ProgressEstimator(client.clock.boot_s())
+        self._report_progress = report_progress
+        self._estimator = ProgressEstimator(client.clock.boot_s())
         self._configs: dict[NamespacedName, JsonObject] = {}
         self._fleet: PacedFleet | None = None
         self._is_fleet_read = False
-        self._client, self._request, self._report = client, request, report
+        self._client = client
+        self._request = request
+        self._report = report
         self._store = request.checkout.store
         self._commit = FollowedCommit(request.commit, self._is_ancestor)
         self._compare_commits = cache(lambda old, new: is_ancestor(self._store, old, new))
@@ -158,7 +161,8 @@ class CommitFollower:
         may_clear: Callable[[Sequence[FollowStep]], bool],
         is_doubtful: Callable[[FollowStep], bool] = lambda _step: False,
     ) -> list[FollowStep]:
-        clock, steps = self._client.clock, await read()
+        clock = self._client.clock
+        steps = await read()
         changed_s = clock.boot_s()
         while True:
             if self._show(steps, is_doubtful):
@@ -179,13 +183,16 @@ class CommitFollower:
         A waiting step, or one that `is_doubtful` finds possibly outdated, is reported only once it lasts, or if
         `is_last`.
         """
-        now_s, has_moved = self._client.clock.boot_s(), False
+        now_s = self._client.clock.boot_s()
+        has_moved = False
         for step in steps:
             # A write passes through many reasons in a few seconds.
-            key, state = (step.kind, step.namespace, step.name), (step.stage, step.reason)
+            key = (step.kind, step.namespace, step.name)
+            state = (step.stage, step.reason)
             state = (step.stage, "") if step.stage is CommitStage.WRITING else state
             if key not in self._seen or self._seen[key][0] != state:
-                self._seen[key], has_moved = (state, now_s), True
+                self._seen[key] = (state, now_s)
+                has_moved = True
             quiet_s = (
                 _QUIET_WAIT_S if step.stage is CommitStage.WAITING else get_settle_s(step) if is_doubtful(step) else 0.0
             )
@@ -324,10 +331,12 @@ class ProgressEstimator:
                 self._durations_s.append(now_s - self._writing_since_s.get(key, self._observed_s))
         for key in (key for key, stage in stages.items() if stage is CommitStage.WRITING):
             self._writing_since_s.setdefault(key, self._observed_s)
-        self._done, self._observed_s = done, now_s
+        self._done = done
+        self._observed_s = now_s
         if len(done) in (self._shown_done, len(stages)) or now_s - self._shown_s < _PROGRESS_INTERVAL_S:
             return False
-        self._shown_done, self._shown_s = len(done), now_s
+        self._shown_done = len(done)
+        self._shown_s = now_s
         return True
 
     def describe(

@@ -121,8 +121,10 @@ def _block_suspended(step: FollowStep, short_name: str) -> FollowStep:
 
 def assess_source(source: GitSource, commit: FollowedCommit, *, is_fresh: bool) -> FollowStep:
     """Return the stage of the commit in a GitSource. `is_fresh` means that it has fetched since we asked it to."""
-    status, step = source.status, _build_step("GitSource", source)
-    accepted, rejected = status.accepted, status.rejected
+    status = source.status
+    step = _build_step("GitSource", source)
+    accepted = status.accepted
+    rejected = status.rejected
     is_observed = status.observed is not None and commit.is_in(status.observed.revision)
     is_behind_rejection = rejected is not None and commit.is_ancestor(rejected.commit, commit.id)
     if accepted and commit.is_in(accepted.revision) and not is_behind_rejection:
@@ -168,7 +170,8 @@ def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, i
     Held objects of other files do not count, unless the Sync renders. `is_fresh` means that it has reconciled since we
     asked it to; without that, only a suspended Sync is blocked.
     """
-    status, step = sync.status, _build_step("Sync", sync)
+    status = sync.status
+    step = _build_step("Sync", sync)
     applied = replace(step, stage=CommitStage.APPLIED, reason="", message="")
     if commit.is_in(status.last_applied_revision or ""):
         return applied
@@ -189,7 +192,8 @@ def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, i
 
 def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
     """Turn a device's progress into a step, with the commands that a person can run next."""
-    message, advice = progress.message, []
+    message = progress.message
+    advice = []
     if progress.stage is CommitStage.SUPERSEDED or (progress.is_replaced and progress.stage.is_failure):
         advice = ["follow the later commit"]
     elif progress.stage.is_failure:

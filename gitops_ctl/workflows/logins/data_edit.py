@@ -96,7 +96,8 @@ def _edit_file(path: str, text: bytes, by_line: Mapping[int, PasswordEdit]) -> b
         lines[line - 1] = hide_env_tags(lines[line - 1])
     text = b"\n".join(lines)
     try:
-        reader, changes = YamlReader(text), list[YamlEdit]()
+        reader = YamlReader(text)
+        changes = list[YamlEdit]()
         places = dict(_list_places(reader))
         for line, edit in by_line.items():
             if line not in places:

@@ -66,7 +66,10 @@ class RotationPlanner:
     def __init__(
         self, tree: RepositoryTree, store: LoginStore, configs: Mapping[str, RotationConfigSummary], new: NewLogin
     ) -> None:
-        self._tree, self._store, self._configs, self._new = tree, store, configs, new
+        self._tree = tree
+        self._store = store
+        self._configs = configs
+        self._new = new
         self._plan = RotationPlan()
         self._resolved = {} if new.is_stored_only else resolve_devices(tree)
         self._keys: dict[str, str] = {}
@@ -106,7 +109,9 @@ class RotationPlanner:
         With None, the plan records it as `left` or `elsewhere`. `running` is the configuration read from the device, or
         the error of that read.
         """
-        name, device, plan = stored.device, self._find_data(stored), self._plan
+        name = stored.device
+        device = self._find_data(stored)
+        plan = self._plan
         if isinstance(running, TransientError):
             plan.left[name] = LoginState(LoginResult.UNREACHABLE, running.message)
             return None
@@ -153,7 +158,8 @@ class RotationPlanner:
         never changed, so nothing reaches a device before the commit that names its key.
         """
         if encryption not in self._keys:
-            stored, password = dict(self._list_stored_values()), self._new.password
+            stored = dict(self._list_stored_values())
+            password = self._new.password
             same = (key for key, value in stored.items() if is_form_of(value, encryption, password))
             taken = {*stored, *self._plan.values}
             free = (key for number in count(1) if (key := f"{_KEY_PREFIX}{number}") not in taken)
@@ -172,9 +178,12 @@ class RotationPlanner:
         An edit of shared data reaches more devices than it was made for. If one of them is not selected, it would not
         have the new login stored, so that raises Refused.
         """
-        plan, by_name, others = self._plan, {item.device: item for item in selected}, []
+        plan = self._plan
+        by_name = {item.device: item for item in selected}
+        others = []
         for name, config in self._configs.items():
-            before, after = self._resolved.get(config.name), resolved.get(config.name)
+            before = self._resolved.get(config.name)
+            after = resolved.get(config.name)
             keys = {item.key for item in after.secrets} & plan.values.keys() if after else set()
             if not (keys and before and after):
                 continue

@@ -31,7 +31,9 @@ async def try_logins(
     To avoid locking the account, the devices are tried one by one until one accepts the login, and then the rest in
     parallel. If one before that rejects the login or leaves it unanswered, no other is tried.
     """
-    gate, results, waiting = LoginGate(_PARALLEL), dict[str, T | GitopsError](), list(endpoints)
+    gate = LoginGate(_PARALLEL)
+    results = dict[str, T | GitopsError]()
+    waiting = list(endpoints)
 
     async def visit(endpoint: SshEndpoint) -> None:
         try:

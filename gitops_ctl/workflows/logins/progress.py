@@ -80,7 +80,8 @@ class RotationConfigSummary:
     @classmethod
     def from_object(cls, obj: JsonObject) -> "RotationConfigSummary":
         config = view_as(IOSXEConfig, obj)
-        spec, refs = config.spec, config.spec.secret_refs
+        spec = config.spec
+        refs = config.spec.secret_refs
         status = {key: value for key, value in get_object(obj, "status").items() if key != "ownership"}
         return cls(
             name=config.metadata.name,
@@ -99,7 +100,8 @@ class RotationConfigSummary:
     @property
     def is_settled(self) -> bool:
         """True if this generation has been applied to the device and not undone, and no write is under way."""
-        status, outcome = self.status, self.status.outcome
+        status = self.status
+        outcome = self.status.outcome
         is_undone = (status.undo and status.undo.generation == self.generation) or self.is_being_undone
         is_applied = outcome and outcome.generation == self.generation and outcome.result in ("Applied", "Unchanged")
         return bool(is_applied and not is_undone and not status.attempt)
@@ -114,7 +116,8 @@ class RotationConfigSummary:
 
         A consent does not count if the configuration has failed or is halted.
         """
-        plan, grant = self.status.plan, self.status.grant
+        plan = self.status.plan
+        grant = self.status.grant
         has_consent = plan and grant and grant.has_consent("ManagementChange", plan.digest)
         is_stopped = self.status.phase == "Failed" or (grant and grant.state == "Halted")
         return bool(self.status.attempt or self.is_settled or (has_consent and not is_stopped))
@@ -130,7 +133,8 @@ def judge_write(
         is_opted_in: the checkout allows writes without a rollback, which the controller may not know yet.
         is_new_user: the change creates the user.
     """
-    status, grant = config.status, config.status.grant
+    status = config.status
+    grant = config.status.grant
     is_current = key in config.keys and config.drift_policy == "revert"
     if not is_current or grant is None or not config.generation == grant.generation == status.observed_generation:
         return LoginState(LoginResult.PLANNING, "the controller has not taken up the commit yet")
@@ -155,7 +159,9 @@ def _judge_save(config: RotationConfigSummary) -> LoginState:
 
 
 def _find_obstacle(config: RotationConfigSummary, *, is_opted_in: bool) -> LoginState | None:
-    status, grant, outcome = config.status, config.status.grant, config.status.outcome
+    status = config.status
+    grant = config.status.grant
+    outcome = config.status.outcome
     assert grant is not None
     if grant.reason in _HOLD_REASONS:
         return LoginState(LoginResult.PAUSED, grant.message)
@@ -174,7 +180,8 @@ def _find_obstacle(config: RotationConfigSummary, *, is_opted_in: bool) -> Login
 
 
 def _judge_plan(config: RotationConfigSummary, user: str, consented: str, *, is_new_user: bool) -> LoginState:
-    plan, grant = config.status.plan, config.status.grant
+    plan = config.status.plan
+    grant = config.status.grant
     assert grant is not None
     if plan is None or plan.generation != config.generation or plan.blockers:
         return LoginState(LoginResult.PLANNING, "the worker has not planned the change yet")
@@ -192,7 +199,8 @@ def _changes_only_password(status: IOSXEConfigStatus, user: str, *, is_new_user:
 
     It is False if the plan has CLI blocks, or if the status does not list all differences.
     """
-    drift, plan = status.drift, status.plan
+    drift = status.drift
+    plan = status.plan
     if drift is None or plan is None or plan.counts.cli or drift.total != len(drift.entries):
         return False
     own = re.compile(rf"(?:/[\w:-]+)*/username(?:\[[^]]*\])*\[name={re.escape(user)}\](?P<below>/.*)?")

@@ -105,7 +105,8 @@ async def fetch_logins(client: "KubeClient", namespace: str) -> LoginStore:
 
 
 def _read_login(device: JsonObject, secrets: Mapping[str, ObservedSecret]) -> StoredLogin:
-    name, spec = NamespacedName.from_object(device).name, get_object(device, "spec")
+    name = NamespacedName.from_object(device).name
+    spec = get_object(device, "spec")
     declared = view_as(CiscoDevice, device).spec
     secret = declared.credential_secret_ref.name if declared.credential_secret_ref else ""
     if secret not in secrets:

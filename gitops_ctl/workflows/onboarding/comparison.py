@@ -130,7 +130,8 @@ def _read_comparison(config: IOSXEConfig, token: str) -> tuple[Comparison, bool]
 
     With a `token`, the status counts only if it answers that request.
     """
-    status, generation = config.status, config.metadata.generation
+    status = config.status
+    generation = config.metadata.generation
     ready = find_condition(status.conditions, "Ready")
     if config.spec.drift_policy == "pause":
         return Comparison(problem="driftPolicy is pause, so the device is not read"), True

@@ -171,7 +171,8 @@ def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> No
 
 def _describe_import(device: OnboardedDevice, groups: Sequence[str]) -> ImportedDevice:
     assert device.facts is not None
-    imported, profile = device.facts.imported, asdict(device.facts.profile)
+    imported = device.facts.imported
+    profile = asdict(device.facts.profile)
     return ImportedDevice(device.name, imported.configuration, profile=profile, groups=(*device.listed.groups, *groups))
 
 

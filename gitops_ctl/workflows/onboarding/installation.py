@@ -79,7 +79,8 @@ async def apply_tenant(
         trust = view_as(GitSource, existing.source).spec.trust
         root, policy_digest = (trust.root.commit, trust.root.policy_digest) if trust else ("", "")
     else:
-        root, policy_digest = head, checkout.read_policy_digest(head, POLICY_PATH)
+        root = head
+        policy_digest = checkout.read_policy_digest(head, POLICY_PATH)
         tree = checkout.store.links(head).tree
         resources = {**list_resources(checkout.store, tree, path=tenant.path, target_namespace=""), **resources}
 

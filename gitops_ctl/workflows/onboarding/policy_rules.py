@@ -38,7 +38,8 @@ def list_missing_rules(
 
     admins = policy.find_rule(path=POLICY_PATH, verb="trust", kind=POLICY_KIND)
     for needed in DEVICE_RULES:
-        named, verbs = GroupKind.parse(str(get_list(needed, "kinds")[0])), get_list(needed, "verbs")
+        named = GroupKind.parse(str(get_list(needed, "kinds")[0]))
+        verbs = get_list(needed, "verbs")
         first = IOSXE_CONFIG if named == ANY_DEVICE_CONFIG else named
         if admins and (missing := [verb for verb in verbs if not find_rule(verb, first)]):
             yield {**needed, "verbs": missing, "roles": sorted(admins.roles)}

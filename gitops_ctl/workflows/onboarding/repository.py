@@ -159,7 +159,8 @@ def _adopt_working_tree(checkout: Path, draft: Path) -> Iterator[str]:
     for root in contents.list_roots():
         names.update(resolve_files(DirectoryFiles(checkout), root).input_files)
     for name in names:
-        file, copy = checkout / name, draft / name
+        file = checkout / name
+        copy = draft / name
         if file.is_file() and not (copy.is_file() and copy.read_bytes() == file.read_bytes()):
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(file, copy)

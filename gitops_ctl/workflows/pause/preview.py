@@ -72,7 +72,8 @@ async def preview_resume(
     compare the released devices.
     """
     device_syncs = scope.targets
-    after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
+    after = {key: change(holds) for key, holds in before.items()}
+    now = client.clock.wall()
 
     def is_released(sync: NamespacedName | None, target: NamespacedName) -> bool:
         owners = [key for key in (sync, device_syncs.get(target)) if key is not None and key in before]
@@ -93,7 +94,8 @@ async def _build_preview(
     unsent: set[str] = set()
 
     def select(config: JsonObject) -> str:
-        key, live = NamespacedName.from_object(config), LiveConfig(config)
+        key = NamespacedName.from_object(config)
+        live = LiveConfig(config)
         device = NamespacedName(key.namespace, live.spec.device_ref.name)
         path = DEVICE_CONFIGS[live.kind].path(*key)
         if live.lacks_secret:
@@ -120,7 +122,8 @@ async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str
 
     The missing commit may keep a manual change that the preview shows as reverted.
     """
-    sync, token = await client.get(SYNC.path(*key)), REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
+    sync = await client.get(SYNC.path(*key))
+    token = REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
     source = GIT_SOURCE.path(key.namespace, view_as(Sync, sync).spec.source_ref.name)
     if await client.find(source) is None:
         return ""
@@ -145,7 +148,8 @@ def _is_answered(config: JsonObject, token: str) -> bool:
 async def _wait_for_answers(
     client: "KubeClient", paths: Sequence[str], token: str, *, patience_s: float
 ) -> list[JsonObject]:
-    clock, configs = client.clock, []
+    clock = client.clock
+    configs = []
     deadline_s = clock.boot_s() + patience_s
     for path in paths:
         while (config := await client.find(path)) is not None:
@@ -160,8 +164,11 @@ async def _wait_for_answers(
 
 
 def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool) -> None:
-    live, ready = LiveConfig(config), view_as(ConditionEntry, get_ready_condition(config))
-    summary, device, phase = summarize_config(config), live.spec.device_ref.name, live.status.phase
+    live = LiveConfig(config)
+    ready = view_as(ConditionEntry, get_ready_condition(config))
+    summary = summarize_config(config)
+    device = live.spec.device_ref.name
+    phase = live.status.phase
     if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
         return
     awaits_grant = ready.reason in _GRANT_WAITS or ready.reason == live.last_grant.reason
@@ -186,17 +193,20 @@ async def _add_others(client: "KubeClient", preview: ResumePreview, namespace: s
     Their own commands show the details.
     """
     for config in await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace)):
-        key, view = NamespacedName.from_object(config), view_as(NetworkControllerConfig, config)
+        key = NamespacedName.from_object(config)
+        view = view_as(NetworkControllerConfig, config)
         controller = NamespacedName(key.namespace, view.spec.controller_ref.name)
         if view.spec.mode == "apply" and is_released(get_owning_sync(config), controller):
-            count, checked = view.status.drift_count, view.status.last_controller_check
+            count = view.status.drift_count
+            checked = view.status.last_controller_check
             command = f"gitops-ctl explain nccfg/{key.name} -n {key.namespace}"
             preview.lines.append(
                 f"{controller.name} goes back to Git: {count} differences at its last comparison "
                 f"({checked or 'never'}); see `{command}`"
             )
     for rollout in await list_visible_objects(client, ROLLOUT.path(namespace)):
-        key, sync = NamespacedName.from_object(rollout), get_owning_sync(rollout)
+        key = NamespacedName.from_object(rollout)
+        sync = get_owning_sync(rollout)
         names = (get_str(target, "deviceName") for target in get_objects(rollout, "status", "targets"))
         is_running = get_str(rollout, "status", "phase") in ("Paused", "Executing", "Soaking")
         if is_running and any(is_released(sync, NamespacedName(key.namespace, name)) for name in names):

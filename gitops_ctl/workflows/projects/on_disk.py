@@ -34,7 +34,8 @@ def plan_resolved_files(project: ResolvedProject, path: Path, directory: Path, o
 
     `project` is the result of resolving it, and must have no errors. Nothing is written.
     """
-    checkout, directory = find_checkout(path), directory.resolve()
+    checkout = find_checkout(path)
+    directory = directory.resolve()
     # Paths in the plan are relative to the checkout, like those of the data, even if DIR is outside of it.
     return plan_export(
         project,

@@ -97,7 +97,8 @@ def open_resolve_cache(checkout: Path) -> Iterator[ResolveCache]:
 
     A cache that other code of gitops-ctl wrote is discarded.
     """
-    file, program = CheckCache(checkout.resolve(), scope="\0resolve"), compute_program_key()
+    file = CheckCache(checkout.resolve(), scope="\0resolve")
+    program = compute_program_key()
     stored = file.load_as(ResolveCache)
     cache = stored if stored is not None and stored.program == program else ResolveCache(program)
     before = dict(cache.results)

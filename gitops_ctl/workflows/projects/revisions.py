@@ -60,13 +60,12 @@ def _read_specs(
 
     Raw data is resolved and overrides the resolved files. With `prefers_resolved`, it is used only if there are none.
     """
-    specs, problems = read_device_specs(documents), _find_broken_configs(documents, files)
+    specs = read_device_specs(documents)
+    problems = _find_broken_configs(documents, files)
     if specs and prefers_resolved:
         return specs, problems
-    configs, data_files = (
-        (*documents.documents, *documents.duplicates),
-        select_device_files(files, documents.data_files),
-    )
+    configs = (*documents.documents, *documents.duplicates)
+    data_files = select_device_files(files, documents.data_files)
     for discovered in find_projects(files, documents=configs, data_files=data_files, resolve=resolve_files):
         problems += [problem for problem in validate_project(discovered.project) if problem.is_error]
         specs = apply_raw_data(specs, discovered)

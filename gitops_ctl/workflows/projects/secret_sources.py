@@ -35,10 +35,12 @@ async def fetch_origins(
         return config if device in ("", spec.device_ref.name) and spec.secret_refs else None
 
     origins: dict[str, SecretOrigins] = {}
-    problems, reader = [], SecretReader(client, namespace=namespace)
+    problems = []
+    reader = SecretReader(client, namespace=namespace)
     for config in filter(None, await list_configs(client, namespace, keep=keep)):
         refs = [parse(ConfigSecretRef, ref) for ref in get_objects(config, "spec", "secretRefs")]
-        read, name = await read_secret_values(reader, refs), view_as(IOSXEConfig, config).spec.device_ref.name
+        read = await read_secret_values(reader, refs)
+        name = view_as(IOSXEConfig, config).spec.device_ref.name
         origins[name] = origins.get(name, SecretOrigins()).extend(read.values.values(), [read_places(config)])
         problems += [f"key {ref.key} of Secret {namespace}/{ref.name}" for ref in refs if ref.pointer in read.unread]
     return origins, list(dict.fromkeys(problems))

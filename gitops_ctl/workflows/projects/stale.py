@@ -96,7 +96,8 @@ def _check_devices(
     files: ProjectFiles, target: ResolveTarget, paths: Sequence[str], cache: ResolveCache
 ) -> StaleDirectory | None:
     update = plan_update(files, target, cache)
-    plan, command = update.plan, format_resolve_command(target.root, target.directory)
+    plan = update.plan
+    command = format_resolve_command(target.root, target.directory)
     # A value that fails validation does not make a file stale: a later release may validate more.
     if error := _describe_first_error((*update.project.problems, *plan.problems)):
         return StaleDirectory(target.root, target.directory, tuple(paths), command, error)

@@ -82,7 +82,8 @@ def is_config_pending(summary: JsonObject) -> bool:
 def explain_config(obj: JsonObject, verdict: DeviceVerdict | None = None) -> JsonObject:
     """Return the facts that `explain` shows for a device configuration: its verdict, differences and status."""
     summary = summarize_config_state(obj, verdict or judge_device(obj, now=None))
-    live, written = LiveConfig(obj), _describe_write(obj)
+    live = LiveConfig(obj)
+    written = _describe_write(obj)
     status = get_json(live.status)
     explanation = {
         **{name: summary[name] for name in _EXPLAINED_VERDICT},

@@ -52,7 +52,8 @@ def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) 
 
     If its controller has no worker, its own status is stale, so the summary has the controller's readiness instead.
     """
-    name, status = get_str(obj, "spec", "controllerRef", "name"), get_object(obj, "status")
+    name = get_str(obj, "spec", "controllerRef", "name")
+    status = get_object(obj, "status")
     missing = f"no worker has reported; is there a NetworkController {name}?"
     ready = _assess_readiness(obj, pending="the worker has not reported yet" if controller else missing)
     if controller is not None and not get_int(controller, "status", "worker", "readyReplicas"):
@@ -79,10 +80,12 @@ def is_controller_pending(summary: JsonObject) -> bool:
 
 def format_controller_details(summary: JsonObject) -> Iterator[str]:
     """Yield the lines that `status` prints for a NetworkControllerConfig's first five differences from Git, if any."""
-    total, shown = get_int(summary, "changeCount"), get_objects(summary, "changes")[:_STATUS_DRIFT_ENTRIES]
+    total = get_int(summary, "changeCount")
+    shown = get_objects(summary, "changes")[:_STATUS_DRIFT_ENTRIES]
     if not total:
         return
-    namespace, name = get_str(summary, "namespace"), get_str(summary, "name")
+    namespace = get_str(summary, "namespace")
+    name = get_str(summary, "name")
     yield from ("", f"{NETWORK_CONTROLLER_CONFIG.gvk.kind}/{namespace}/{name}: {total} different on the controller")
     yield from (f"  {_format_change(entry)}" for entry in shown)
     if total > len(shown):

@@ -103,9 +103,11 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
 
 def explain_operation(obj: JsonObject) -> dict[str, JsonValue]:
     """Return the facts that `explain` shows for a TalosOperation, by label: its step, wait and progress."""
-    summary, status = summarize_operation(obj), get_object(obj, "status")
+    summary = summarize_operation(obj)
+    status = get_object(obj, "status")
     observed = get_object(status, "observed")
-    cilium, proxy = get_object(observed, "cilium"), get_object(observed, "kubeProxy")
+    cilium = get_object(observed, "cilium")
+    proxy = get_object(observed, "kubeProxy")
     rows = get_objects(status, "machines")
     details: dict[str, JsonValue] = {
         "cluster": get_str(summary, "cluster"),

@@ -33,13 +33,16 @@ async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObj
 def summarize_object(kind: Resource, obj: JsonObject) -> JsonObject:
     """Summarize a GitSource or Sync. The keys are part of the JSON output."""
     # Both kinds have the same keys. The fields that a kind lacks are empty in its view.
-    source, sync = view_as(GitSource, obj), view_as(Sync, obj).status
-    accepted, observed = source.status.accepted, source.status.observed
+    source = view_as(GitSource, obj)
+    sync = view_as(Sync, obj).status
+    accepted = source.status.accepted
+    observed = source.status.observed
     ready = view_as(ConditionEntry, get_ready_condition(obj))
     readiness = str(ready.status) or "Unknown"
     resolved = next((item for item in sync.conditions if item.type == RESOLVED_FILES_STALE), None)
     if readiness == "True" and resolved and resolved.reason in _READY_BY_RESOLVED_FILES:
-        ready, readiness = resolved, _READY_BY_RESOLVED_FILES[resolved.reason]
+        ready = resolved
+        readiness = _READY_BY_RESOLVED_FILES[resolved.reason]
     return {
         "kind": kind.gvk.kind,
         "namespace": source.metadata.namespace,

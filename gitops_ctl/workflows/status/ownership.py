@@ -46,7 +46,8 @@ def describe_ownership(
 ) -> dict[str, JsonValue]:
     """Return the facts about an object that its Sync and GitSource have. The keys are part of the JSON output."""
     ready = view_as(ConditionEntry, get_ready_condition(get_json(sync)))
-    trust, accepted = source.spec.trust, source.status.accepted
+    trust = source.spec.trust
+    accepted = source.status.accepted
     steps = [step for step in _RENDER_STEPS if step in get_json(sync.spec.render)]
     return {
         "owner": f"Sync/{sync.metadata.namespace}/{sync.metadata.name}",

@@ -46,7 +46,8 @@ def is_running(item: JsonObject) -> bool:
 
 def summarize_model(obj: JsonObject) -> JsonObject:
     """Return the stable JSON summary of one ModelDeployment."""
-    status, ready = get_object(obj, "status"), get_ready_condition(obj)
+    status = get_object(obj, "status")
+    ready = get_ready_condition(obj)
     return {
         "kind": _MODEL_KIND,
         "namespace": get_str(obj, "metadata", "namespace"),
@@ -65,7 +66,8 @@ def summarize_model(obj: JsonObject) -> JsonObject:
 def source_summary(obj: JsonObject) -> JsonObject:
     """Return the JSON summary of a TopologySource for `status`."""
     status = get_object(obj, "status")
-    ready, valid = get_ready_condition(obj), get_condition(status, "Valid") or EMPTY
+    ready = get_ready_condition(obj)
+    valid = get_condition(status, "Valid") or EMPTY
     cause = get_str(valid, "message")
     message = get_str(ready, "message")
     if cause not in message:
@@ -89,7 +91,8 @@ def source_summary(obj: JsonObject) -> JsonObject:
 
 def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
     """Return the stable JSON summary of a managed ClusterQueue. During a drain, the message starts with its age."""
-    status, queue = get_object(obj, "status"), ManagedQueue.from_json(obj)
+    status = get_object(obj, "status")
+    queue = ManagedQueue.from_json(obj)
     ready = get_condition(status, CONDITION) or EMPTY
     age = drain_age_s(queue, now=now) if is_draining(queue) else None
     message = get_str(ready, "message")

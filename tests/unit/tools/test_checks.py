@@ -51,6 +51,17 @@ def test_one_bad_case_makes_a_test_bad_and_a_skipped_one_is_bad() -> None:
     assert read_outcomes(report) == ({"test_D01_z"}, {"test_G01_x", "test_G02_y"})
 
 
+def test_comments_and_blank_lines_do_not_count_towards_a_limit():
+    step = "    # why\n    x = 1\n\n"
+    assert list(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{step * 40}" * 12)) == []
+    assert len(list(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{step * 41}"))) == 1
+
+
+@pytest.mark.parametrize(("line", "count"), [("a, b = x, y", 1), ("a, b = b, a", 0), ("a, b = pair", 0)])
+def test_only_a_swap_may_join_assignments(line, count):
+    assert len(list(find_violations(Path("gitops_ctl/a.py"), line))) == count
+
+
 def test_a_file_and_a_function_that_outgrow_their_room_are_named() -> None:
     body = "".join(f"    x{i} = {i}\n" for i in range(41))
     assert list(find_violations(Path("gitops_ctl/a.py"), "x = 1\n" * 500)) == []

@@ -25,8 +25,10 @@ class PublicTarget(system_pb2_grpc.SystemServicer):
     """
 
     def __init__(self, *, faults: GnoiFaults, guard: CallGuard) -> None:
-        self._faults, self._guard = faults, guard
-        self.boot_time, self.is_pending = time.time(), False
+        self._faults = faults
+        self._guard = guard
+        self.boot_time = time.time()
+        self.is_pending = False
         self.calls: list[str] = []
 
     async def Time(self, request: Any, context: Any) -> system_pb2.TimeResponse:

@@ -103,7 +103,8 @@ class ValuesLookup:
     ) -> JsonObject | None:
         if observed.cilium is None:
             return None  # the host to keep is unknown, so leave an existing proposal as it is
-        result, timer = await self._search(cluster, operation, observed), operation.state.timer("await-cni")
+        result = await self._search(cluster, operation, observed)
+        timer = operation.state.timer("await-cni")
         if result.plan is None or not result.plan.edits or timer is None:
             return None
         rationale = "\n".join(
@@ -174,7 +175,8 @@ class ValuesLookup:
         locator: ValuesLocator,
         desired: DesiredValues,
     ) -> _SearchResult:
-        name, url = get_str(source, "metadata", "name"), get_str(source, "spec", "url")
+        name = get_str(source, "metadata", "name")
+        url = get_str(source, "spec", "url")
         try:
             plan = plan_values(
                 self._read_files(open_snapshot, commit), locator=locator, desired=desired, origin=_origin(source)

@@ -137,7 +137,8 @@ def _list_voters(observed: ClusterObservation) -> frozenset[str]:
 
 
 def _check_selectors(inputs: StepInputs) -> Iterator[ClusterProblem]:
-    rollout, known = inputs.operation.maintenance, {machine.name for machine in inputs.machines}
+    rollout = inputs.operation.maintenance
+    known = {machine.name for machine in inputs.machines}
     for patch in rollout.patches if isinstance(rollout, ConfigRollout) else ():
         if unknown := [name for name in patch.machines if name not in known]:
             message = f"the patch {patch.name} names {format_list(unknown)}, which is no TalosMachine of this cluster"

@@ -25,7 +25,8 @@ def get_target_cluster(obj: JsonObject) -> str:
 
 def parse_config_patch(obj: JsonObject) -> ConfigPatch:
     """Parse a TalosConfigPatch."""
-    name, targets = get_str(obj, "metadata", "name"), get_object(obj, "spec", "targets")
+    name = get_str(obj, "metadata", "name")
+    targets = get_object(obj, "spec", "targets")
     text = get_str(obj, "spec", "patch")
     return ConfigPatch(name, text, get_strings(targets, "roles"), get_strings(targets, "machines"))
 

@@ -46,7 +46,9 @@ def parse_trees(text: bytes) -> list[ConfigTree]:
         PatchRefused: the text is not valid YAML, is too large or deep, or uses a part of YAML that cannot be written
             back.
     """
-    composer, counter, trees = BoundedComposer(text, depth=_MAX_DEPTH), count(), []
+    composer = BoundedComposer(text, depth=_MAX_DEPTH)
+    counter = count()
+    trees = []
     try:
         while composer.check_node():
             trees.append(_convert(composer.get_node(), counter, depth=0))
@@ -58,7 +60,8 @@ def parse_trees(text: bytes) -> list[ConfigTree]:
 
 def format_tree(tree: ConfigTree) -> bytes:
     """Serialize a tree as one YAML document without a `---` line. Scalars that were quoted stay strings."""
-    start, end = (yaml.StreamStartEvent(), yaml.DocumentStartEvent()), (yaml.DocumentEndEvent(), yaml.StreamEndEvent())
+    start = (yaml.StreamStartEvent(), yaml.DocumentStartEvent())
+    end = (yaml.DocumentEndEvent(), yaml.StreamEndEvent())
     text: str = yaml.emit([*start, *_list_events(tree), *end], indent=4, width=2**30, allow_unicode=True)
     return text.removesuffix("...\n").encode() if text.endswith("\n...\n") else text.encode()
 

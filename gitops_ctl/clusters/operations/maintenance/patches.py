@@ -163,7 +163,8 @@ def _merge_document(
         if index is not None:
             del documents[index]
         return
-    path, base = str(patch.get("kind", "")), documents[index] if index is not None else {}
+    path = str(patch.get("kind", ""))
+    base = documents[index] if index is not None else {}
     _delete(path, base, patch, remaining=[other for other in remaining if get_identity(other) == get_identity(patch)])
     _merge_mapping(path, base, patch)
     if index is None and (base.keys() - _IDENTITY or not _has_deletion(patch)):

@@ -101,7 +101,8 @@ def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> Cl
     """
     for kind, request in cluster.maintenance.items():
         entry = next((entry for entry in cluster.record.maintenance if entry.kind == kind), None)
-        signed, name = authorization.maintenance.get(kind), f"spec.{request.field}"
+        signed = authorization.maintenance.get(kind)
+        name = f"spec.{request.field}"
         is_signed = signed is not None and signed.request == request
         is_used = signed is not None and all(_is_recorded(cluster.record, kind, commit) for commit in signed.commits)
         is_current = entry is not None and (entry.digest == request.digest or (is_signed and is_used))

@@ -67,7 +67,8 @@ def conclude_checks(failures: Iterable[ClusterProblem]) -> StepOutcome:
     problems = list(dict.fromkeys(failures))
     if not problems:
         return pass_step()
-    reason, message = problems[0].reason, messages.describe_problems(problems)
+    reason = problems[0].reason
+    message = messages.describe_problems(problems)
     if all(problem.reason in TRANSIENT_REASONS for problem in problems):
         return wait_step(message, Timeout("reachable", REACHABLE_S, reason, message), reason=reason)
     return pause_step(reason, message)
@@ -88,7 +89,8 @@ def request_for_cluster(inputs: StepInputs, action: Action, message: str) -> Ste
     receipt = inputs.operation.receipts.get(request.id)
     claims = [claim for claim in inputs.operation.claims if claim.startswith(f"{request.prefix}#")]
     if receipt is not None and receipt.result is RequestResult.REFUSED and claims == [request.id]:
-        request, receipt = new_request(inputs, action), None
+        request = new_request(inputs, action)
+        receipt = None
     if receipt is None:
         return replace(wait_step(message, worker_timeout(f"{request.id} has no receipt")), requests=(request,))
     if receipt.result is RequestResult.DONE:
@@ -161,7 +163,8 @@ def _start(inputs: StepInputs, context: MachinesContext, machine: Machine, obser
 
     A machine that already has the desired configuration moves on to verification.
     """
-    entry, actual = context.progress[machine.name], observed.machines.get(machine.name)
+    entry = context.progress[machine.name]
+    actual = observed.machines.get(machine.name)
     if actual is None or not actual.reachable:
         _wait(context, unobserved_problem(machine, actual), timer="gate/api", seconds=REACHABLE_S)
     elif (problem := check_change(inputs, machine, actual)) is not None:
@@ -177,17 +180,20 @@ def _start(inputs: StepInputs, context: MachinesContext, machine: Machine, obser
 
 
 def _request_change(inputs: StepInputs, context: MachinesContext, actual: ObservedMachine) -> None:
-    entry, state = context.progress[actual.name], MachinePhase.APPLYING
+    entry = context.progress[actual.name]
+    state = MachinePhase.APPLYING
     action = Action.STAGE if needs_reboot(inputs, actual) else Action.CONFIGURE
     if is_staged(actual):
-        action, state = Action.REBOOT, MachinePhase.REBOOTING
+        action = Action.REBOOT
+        state = MachinePhase.REBOOTING
         rollout = inputs.operation.maintenance
         is_drained = entry.state in (
             MachinePhase.DRAINED,
             MachinePhase.PREPARING,
         )  # the latter: a second reboot request
         if isinstance(rollout, ConfigRollout) and rollout.drain and not is_drained:
-            action, state = Action.DRAIN, MachinePhase.DRAINING
+            action = Action.DRAIN
+            state = MachinePhase.DRAINING
     context.progress[entry.name] = replace(
         entry,
         state=MachinePhase.PREPARING if entry.state is MachinePhase.PREPARING else state,
@@ -207,7 +213,8 @@ def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, obse
     Until then, record a wait, or a request to uncordon its Node. The machine fails if it has an unexpected
     configuration, or does not recover in time.
     """
-    entry, actual = context.progress[machine.name], observed.machines.get(machine.name)
+    entry = context.progress[machine.name]
+    actual = observed.machines.get(machine.name)
     active = actual.hash_active if actual is not None else ""
     if active not in ("", entry.hash_before, entry.hash_desired):
         message = f"{entry.name}: its configuration is not the one that was applied"

@@ -45,7 +45,8 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 def check_versions(version: str, observed: ClusterObservation) -> Iterator[ClusterProblem]:
     """Yield each reason why this cluster cannot be upgraded to `version`."""
-    target, lowest = parse_minor(version), parse_minor(observed.lowest_version)
+    target = parse_minor(version)
+    lowest = parse_minor(observed.lowest_version)
     if target is None or target not in REMOVED:
         yield ClusterProblem(
             _UNSUPPORTED, f"gitops-ctl knows the upgrades to 1.{min(REMOVED)} through 1.{max(REMOVED)} only"

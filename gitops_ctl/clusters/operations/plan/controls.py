@@ -37,7 +37,9 @@ def check_cancellation(inputs: StepInputs) -> OperationState | None:
     `breakLock` ends a paused operation. `cancel` or a changed target ends a migration that has not set the cluster's
     mode yet, and maintenance between two machines.
     """
-    controls, operation, state = inputs.authorization.controls, inputs.operation, inputs.state
+    controls = inputs.authorization.controls
+    operation = inputs.operation
+    state = inputs.state
     if controls.break_lock and state.phase is Phase.PAUSED:
         claims = sorted(operation.claims - frozenset(operation.receipts))
         status = StatusMessage("LockBroken", messages.describe_lock_broken(operation, state.progress, claims))
@@ -92,7 +94,8 @@ def _may_cancel(inputs: StepInputs) -> bool:
     pull request: Cilium and kube-proxy then run side by side. Maintenance can while it is paused or between two
     machines, if every request that the worker has started has a result.
     """
-    operation, state = inputs.operation, inputs.state
+    operation = inputs.operation
+    state = inputs.state
     if operation.maintenance is not None:
         is_busy = state.phase is not Phase.PAUSED and any(entry.state in IN_FLIGHT for entry in state.progress)
         return not is_busy and operation.claims <= operation.receipts.keys()

@@ -122,7 +122,8 @@ def plan(inputs: MigrationInputs) -> MigrationDecision:
 
     It does no I/O. A cluster that is being deleted gets an empty decision.
     """
-    cluster, operations = inputs.cluster, inputs.operations
+    cluster = inputs.cluster
+    operations = inputs.operations
     if cluster.deleted:
         return MigrationDecision()
     if (record := _update_record(inputs)) is not None:
@@ -152,7 +153,8 @@ def _update_record(inputs: MigrationInputs) -> ClusterRecord | None:
     It makes one change: it notes a consent that predates the cluster, updates the hash of the authorized Helm spec, or
     releases a stale lock.
     """
-    cluster, authorization = inputs.cluster, inputs.authorization
+    cluster = inputs.cluster
+    authorization = inputs.authorization
     if (inherited := detect_inherited_consent(cluster, authorization)) is not None:
         return replace(cluster.record, inherited=inherited)
     is_known = bool(authorization.revision or authorization.unavailable_reason)
@@ -180,7 +182,8 @@ def _plan_queued(operation: ClusterOperation, cluster: Cluster) -> tuple[Cluster
 
 
 def _plan_current(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
-    record, authorization = inputs.cluster.record, inputs.authorization
+    record = inputs.cluster.record
+    authorization = inputs.authorization
     if not authorization.revision and not authorization.unavailable_reason:
         return MigrationDecision()  # this process has not polled the sources yet
     if operation.state.phase is Phase.PENDING:
@@ -201,7 +204,9 @@ def _plan_pending(inputs: MigrationInputs, operation: ClusterOperation) -> Migra
     It waits without an accepted revision, and for the lock or a leftover control. It is cancelled if it is not
     authorized or its target has changed.
     """
-    record, state, controls = inputs.cluster.record, operation.state, inputs.authorization.controls
+    record = inputs.cluster.record
+    state = operation.state
+    controls = inputs.authorization.controls
     if not inputs.authorization.revision:
         return _decide(
             inputs, operation, replace(state, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
@@ -228,7 +233,8 @@ def _plan_pending(inputs: MigrationInputs, operation: ClusterOperation) -> Migra
 
 
 def _plan_running(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
-    state, controls = operation.state, inputs.authorization.controls
+    state = operation.state
+    controls = inputs.authorization.controls
     if not inputs.authorization.revision:
         return _decide(inputs, operation, _suspend(inputs, operation))
     if all(step.name != state.step for step in list_steps(operation)):
@@ -297,13 +303,15 @@ def _run_step(inputs: MigrationInputs, operation: ClusterOperation) -> Migration
 
     That is the operation's next state, or the cluster's new mode if the step needs it set first.
     """
-    step, step_inputs = current_step(operation), _step_inputs(inputs, operation)
+    step = current_step(operation)
+    step_inputs = _step_inputs(inputs, operation)
     if steps_since_mode(operation) >= 0 and inputs.cluster.record.mode is not operation.target:
         # Also in later steps: if the cluster's status was lost, the worker would reject every request.
         return MigrationDecision(record=replace(inputs.cluster.record, mode=operation.target))
     if step.evaluate is None:
         return _decide(inputs, operation, _advance(inputs, operation, pass_step()))
-    observed, now = fresh_observation(step_inputs), inputs.now
+    observed = fresh_observation(step_inputs)
+    now = inputs.now
     if observed is None:
         return _decide(inputs, operation, _wait_for_worker(inputs, operation))
     state = operation.state
@@ -333,7 +341,8 @@ def _wait_for_worker(inputs: MigrationInputs, operation: ClusterOperation) -> Op
 
 def _apply_outcome(inputs: MigrationInputs, operation: ClusterOperation, outcome: StepOutcome) -> OperationState:
     """Return the state that follows from a step's outcome."""
-    before, operation = operation, replace(operation, state=_merge_outcome(operation, outcome))
+    before = operation
+    operation = replace(operation, state=_merge_outcome(operation, outcome))
     match outcome.verdict:
         case StepVerdict.PASS:
             return _advance(inputs, operation, outcome)
@@ -362,7 +371,8 @@ def _merge_outcome(operation: ClusterOperation, outcome: StepOutcome) -> Operati
 def _wait(
     inputs: MigrationInputs, operation: ClusterOperation, outcome: StepOutcome, *, before: ClusterOperation
 ) -> OperationState:
-    state, now = operation.state, inputs.now
+    state = operation.state
+    now = inputs.now
     expired = find_expired(state, outcome.timeouts, now=now)
     if expired is not None:
         return _pause(inputs, operation, StatusMessage(expired.reason, expired.message))

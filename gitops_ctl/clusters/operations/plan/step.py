@@ -163,7 +163,8 @@ def next_request_number(operation: ClusterOperation) -> int:
 
 def fresh_observation(inputs: StepInputs) -> ClusterObservation | None:
     """Return the observation that answers this step's observe request, or None if it has not arrived."""
-    observe, observed = inputs.state.request(Action.OBSERVE), inputs.operation.observed
+    observe = inputs.state.request(Action.OBSERVE)
+    observed = inputs.operation.observed
     if (
         observe is None
         or observed is None

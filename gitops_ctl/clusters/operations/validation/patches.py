@@ -66,7 +66,8 @@ def check_rollouts(documents: Sequence[Document], namespace: str) -> Iterator[Di
     A patch whose name is invalid or taken, or that exceeds a limit of the rollout, is an error too. `namespace` is the
     default for documents without one.
     """
-    clusters, patches = {}, dict[tuple[str, str], list[Document]]()
+    clusters = {}
+    patches = dict[tuple[str, str], list[Document]]()
     for document in (document for document in documents if document.id.group == ICHOR_GROUP):
         if document.id.kind == "TalosCluster":
             clusters[document.id.namespace or namespace, document.id.name] = document

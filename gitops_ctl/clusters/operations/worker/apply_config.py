@@ -213,11 +213,9 @@ async def _read_state(request: WorkerRequest, watch: MachineWatch) -> ReadBackSt
             configuration = await read_configuration(machine, base=None)
     except GitopsError:
         return ReadBackState.UNREADABLE
-    hashes, old, new = (
-        (configuration.hash_active, configuration.hash_persistent),
-        request.hash_before,
-        request.hash_desired,
-    )
+    hashes = (configuration.hash_active, configuration.hash_persistent)
+    old = request.hash_before
+    new = request.hash_desired
     if hashes == ((old, new) if request.action is Action.STAGE else (new, new)):
         return ReadBackState.DESIRED
     is_unchanged = hashes == ((old, new) if request.action is Action.REBOOT else (old, old))

@@ -455,7 +455,9 @@ class ClusterRunner:
         is_due = self._clock.boot_s() - self._written_s >= self._deps.intervals.write_s
         if self._target_snapshot is None or not is_due or self._is_observation_imminent():
             return
-        snapshots, target, fulfilled = self.snapshots(), self._target_snapshot, self._fulfilled_request()
+        snapshots = self.snapshots()
+        target = self._target_snapshot
+        fulfilled = self._fulfilled_request()
         desired_mode = self.desired_mode(operation.target, find_edit(operation))
 
         def write(obj: JsonObject, _: ClusterOperation, owned: WorkerFields) -> bool:

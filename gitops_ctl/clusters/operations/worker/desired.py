@@ -159,7 +159,9 @@ def build_operation_machine(
     `snapshots` are those of all machines, `nodes` the Nodes by name, and `mirrors` the mirror Pods of the static Pods.
     An error in computing the desired configuration becomes the entry's `problem`.
     """
-    configuration, identity, problem = snapshot.configuration, snapshot.identity, snapshot.problem
+    configuration = snapshot.configuration
+    identity = snapshot.identity
+    problem = snapshot.problem
     node = nodes.get(snapshot.spec.node, EMPTY)
     hash_desired: str | None = None
     pending: tuple[PendingConfigPath, ...] = ()
@@ -223,7 +225,8 @@ def _evaluate_gates(
     gates = [_gate("api", ""), _gate("services", _format_names("not running and healthy", snapshot.failing))]
     if snapshot.spec.is_control_plane and desired_mode.edit is None:
         enabled = desired_mode.mode == "enabled"
-        is_set, is_rendered = snapshot.proxy_enabled is enabled, bool(snapshot.rendered) is enabled
+        is_set = snapshot.proxy_enabled is enabled
+        is_rendered = bool(snapshot.rendered) is enabled
         gates += [
             _gate("proxy", "" if is_set else "the bootstrap kube-proxy setting does not match the mode yet"),
             _gate("manifest", "" if is_rendered else "the kube-proxy manifest does not match the mode yet"),

@@ -109,6 +109,7 @@ def _require_allowed(active: bytes, desired: bytes, mode: Mode) -> None:
         raise PatchRefused("they change whether kube-proxy runs, which only a migration may; use spec.cni.kubeProxy")
     if mode is Mode.REPLACED and any(map(is_kube_prism_path, list_changed_paths(active, desired))):
         raise PatchRefused("they change KubePrism, through which Cilium reaches the API server without kube-proxy")
-    before, after = list_component_versions(active), list_component_versions(desired)
+    before = list_component_versions(active)
+    after = list_component_versions(desired)
     if changed := [name for name, version in before.items() if after[name] != version]:
         raise PatchRefused(f"they change the version of {format_list(changed)}, which only an upgrade may")

@@ -365,9 +365,12 @@ class RequestExecutor:
             cause: GitopsError = PreconditionFailed("NotRendered", "no control plane renders kube-proxy")
             try:
                 client = await self._access.target.client()
-                rendered, present = await self._read_rendered(), await read_kube_proxy(client)
+                rendered = await self._read_rendered()
+                present = await read_kube_proxy(client)
             except GitopsError as error:
-                rendered, present, cause = {}, None, error
+                rendered = {}
+                present = None
+                cause = error
             if rendered and present is not None:
                 return await self._restore_missing(request, client, present, rendered)
             if self._own.clock.boot_s() >= end_s:

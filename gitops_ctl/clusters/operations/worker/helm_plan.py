@@ -108,7 +108,8 @@ def _choose_address(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, prism_
     """
     if spec.values.get("k8sServiceHost") or get_str(spec.values, "k8sServiceHostRef", "name"):
         return EMPTY
-    live, reference = observe_cilium(cilium), find_host_reference(cilium.daemonset)
+    live = observe_cilium(cilium)
+    reference = find_host_reference(cilium.daemonset)
     port = live.service_port or ""
     if reference:
         return {

@@ -61,7 +61,8 @@ class ObservedStatusWriter:
             await self._send(TALOS_CLUSTER, obj, {"cni": {"helm": new}} if new else {}, manager=_HELM_MANAGER)
 
     async def _apply(self, resource: Resource, obj: JsonObject, status: JsonObject, *, content: JsonObject) -> None:
-        uid, now_s = get_str(obj, "metadata", "uid"), self._client.clock.boot_s()
+        uid = get_str(obj, "metadata", "uid")
+        now_s = self._client.clock.boot_s()
         at_s, last = self._last.get(uid, (now_s, {}))
         if now_s - at_s < _CACHE_TTL_S and is_same_observation(last, content):
             return

@@ -45,7 +45,8 @@ def list_new_images(active: bytes, desired: bytes) -> Iterator[tuple[str, bool]]
 
     The image of kube-proxy is left out, because the machine does not start it itself.
     """
-    before, after = split_documents(active), split_documents(desired)
+    before = split_documents(active)
+    after = split_documents(desired)
     for component in COMPONENTS:
         image = component.find_image(after)
         if image and image != component.find_image(before) and component.name != "kube-proxy":
@@ -58,7 +59,8 @@ def list_removed_settings(config: bytes, version: str) -> Iterator[str]:
     Each is formatted as `component --flag` or `component --flag=name`. Components that already have that minor version
     are skipped.
     """
-    documents, minor = split_documents(config), parse_minor(version)
+    documents = split_documents(config)
+    minor = parse_minor(version)
     removed = REMOVED.get(minor or 0, {})
     for component in COMPONENTS:
         if parse_minor(parse_image_version(component.find_image(documents))) == minor:

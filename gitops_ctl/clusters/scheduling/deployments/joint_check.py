@@ -31,7 +31,8 @@ class JointCheckReconciler:
     """
 
     def __init__(self, caches: DeploymentCaches, writer: ReplicaWriter) -> None:
-        self._caches, self._writer = caches, writer
+        self._caches = caches
+        self._writer = writer
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Create or activate the AdmissionCheck if `key` is its key. Otherwise `key` is a Workload.
@@ -52,7 +53,9 @@ class JointCheckReconciler:
     async def _activate_check(self) -> float | None:
         if not self._caches.checks.synced.is_set():
             return RETRY_S
-        client, gvk, metadata = self._writer.client, ADMISSION_CHECK.gvk, {"name": JOINT_CHECK}
+        client = self._writer.client
+        gvk = ADMISSION_CHECK.gvk
+        metadata = {"name": JOINT_CHECK}
         check = self._caches.checks.cache.get(CHECK_KEY)
         if check is None:
             spec = {"controllerName": JOINT_CONTROLLER}

@@ -51,7 +51,8 @@ class Deployment:
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
-        metadata, spec = get_object(obj, "metadata"), get_object(obj, "spec")
+        metadata = get_object(obj, "metadata")
+        spec = get_object(obj, "spec")
         roles = (
             DeploymentRole(
                 name=get_str(role, "name"),
@@ -116,7 +117,8 @@ class ReplicaMember:
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
-        metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
+        metadata = get_object(obj, "metadata")
+        status = get_object(obj, "status")
         owner = next(filter(_is_deployment_owner, get_objects(metadata, "ownerReferences")), EMPTY)
         replica = get_str(metadata, "labels", names.REPLICA_LABEL)
         gates = get_objects(obj, "spec", "schedulingGates")
@@ -198,8 +200,10 @@ class QueuedWorkload:
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
-        metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
-        reserved, has_quota = get_condition(status, "QuotaReserved") or EMPTY, is_true(status, "QuotaReserved")
+        metadata = get_object(obj, "metadata")
+        status = get_object(obj, "status")
+        reserved = get_condition(status, "QuotaReserved") or EMPTY
+        has_quota = is_true(status, "QuotaReserved")
         checks = {get_str(check, "name"): check for check in get_objects(status, "admissionChecks")}
         joint = checks.pop(names.JOINT_CHECK, EMPTY)
         is_active = get_bool(obj, "spec", "active", default=True)

@@ -14,7 +14,8 @@ class NotEnabledController(ManagedController):
     """Reports `NamespaceNotEnabled` in each ModelDeployment's status and as an Event. Creates no Pods."""
 
     def __init__(self, writer: ReplicaWriter, *, emit: Emit, namespace: str, timing: InformerTiming | None) -> None:
-        self._writer, self._emit = writer, emit
+        self._writer = writer
+        self._emit = emit
         self._informer = Informer(
             writer.client, MODEL_DEPLOYMENT, trim=strip_managed_fields, namespace=namespace, timing=timing
         )

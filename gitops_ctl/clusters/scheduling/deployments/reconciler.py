@@ -52,8 +52,11 @@ class DeploymentReconciler:
     """Creates and replaces the Pods of ModelDeployments, answers their admission check, and writes their status."""
 
     def __init__(self, caches: DeploymentCaches, writer: ReplicaWriter, emit: Emit) -> None:
-        self._caches, self._writer, self._emit = caches, writer, emit
-        self._client, self._clock = writer.client, writer.client.clock
+        self._caches = caches
+        self._writer = writer
+        self._emit = emit
+        self._client = writer.client
+        self._clock = writer.client.clock
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Create and remove one ModelDeployment's replicas, answer the admission check, and write the status.
@@ -97,7 +100,8 @@ class DeploymentReconciler:
         return _Plan(obj, deployment, plan, plan_admission(deployment, staying, now=now))
 
     async def _execute(self, namespace: str, plan: _Plan) -> DeploymentObstacle | None:
-        writer, admission = self._writer, plan.admission
+        writer = self._writer
+        admission = plan.admission
         for replica in plan.replicas.remove:
             await writer.remove_replica(namespace, replica)
         if plan.deployment is None:
@@ -158,7 +162,8 @@ class DeploymentReconciler:
             log.debug("the successor exceeds a quota until its predecessor is gone", error=error.message)
 
     async def _write_result(self, plan: _Plan, obstacle: DeploymentObstacle | None) -> None:
-        obj, now = plan.obj, self._clock.wall()
+        obj = plan.obj
+        now = self._clock.wall()
         if obj is None or is_terminating(obj):
             return
         if plan.deployment is None:

@@ -155,7 +155,8 @@ def _inventory_lines(profile: NodeProfile, live: LiveCluster) -> Iterator[Explan
     obj = next((source for source in live.sources if get_str(source, "metadata", "name") == profile.source), None)
     if obj is None:
         return
-    status, source = get_object(obj, "status"), TopologySource.from_json(obj)
+    status = get_object(obj, "status")
+    source = TopologySource.from_json(obj)
     if not source.writes:
         yield ExplanationLine("inventory", f"the Node's own labels (source {source.name} writes none)")
         return

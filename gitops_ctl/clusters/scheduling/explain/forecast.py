@@ -277,7 +277,8 @@ class _SourceEvaluator:
         decision = plan_source(obj, read, cluster, now=self.now, options=self.options).decision
         if decision is None:
             return _SourceResult(("False", "Terminating"))
-        ready, valid = decision.conditions[0], decision.conditions[1]
+        ready = decision.conditions[0]
+        valid = decision.conditions[1]
         if isinstance(read, SnapshotFailure) or not decision.succeeded:
             message = valid.message or ready.message
             return _SourceResult((ready.status, ready.reason), message, labels=_NO_LABELS if decision.removes else kept)
@@ -303,7 +304,8 @@ class _SourceEvaluator:
         decision = plan_source(obj, None, SourceInputs(nodes, (), ()), now=self.now, options=self.options).decision
         if decision is None:
             return _SourceResult(("False", "Terminating"))
-        ready, valid = decision.conditions[0], decision.conditions[1]
+        ready = decision.conditions[0]
+        valid = decision.conditions[1]
         return _SourceResult((ready.status, ready.reason), valid.message)
 
     def _read(self, obj: JsonObject) -> str | SnapshotFailure | None:
@@ -371,7 +373,8 @@ def _merge(
     existing = {get_str(obj, "metadata", "name"): obj for obj in live}
     declared = {get_str(obj, "metadata", "name"): obj for obj in desired}
     for name in sorted(existing.keys() | declared.keys()):
-        old, new = existing.get(name), declared.get(name)
+        old = existing.get(name)
+        new = declared.get(name)
         if new is None:
             assert old is not None
             yield name, (DocumentChange.REMOVED if _owner(old) in owners else DocumentChange.ELSEWHERE, old)
@@ -416,7 +419,8 @@ def _owner(obj: JsonObject) -> str:
     """Return the owner ID of the Sync in an object's annotation; empty if it is missing or names another object."""
     owner_id = get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID)
     owner, _, identity = owner_id.partition(":")
-    namespace, name = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")
+    namespace = get_str(obj, "metadata", "namespace")
+    name = get_str(obj, "metadata", "name")
     return owner if identity.endswith(f":{namespace}/{name}") else ""
 
 
@@ -425,7 +429,8 @@ def _published_labels(node: JsonObject, sources: Iterable[TopologySource]) -> La
 
     Other labels, as from a NodeFeatureRule, are not included.
     """
-    labels, set_by_nfd = get_labels(node), get_str(node, "metadata", "annotations", PROJECTED).split(",")
+    labels = get_labels(node)
+    set_by_nfd = get_str(node, "metadata", "annotations", PROJECTED).split(",")
     return {
         level: labels[level]
         for source in sources
@@ -456,7 +461,8 @@ def _source_change(obj: JsonObject, change: DocumentChange, evaluated: _SourceRe
 
 def _label_changes(before: Mapping[str, Labels], after: Mapping[str, Labels]) -> Iterator[LabelChange]:
     for node in sorted(before):
-        old, new = before[node], after[node]
+        old = before[node]
+        new = after[node]
         for key in sorted({key for key, _ in old.items() ^ new.items()} - {PROFILE}):
             yield LabelChange(node, key, old.get(key, ""), new.get(key, ""))
 

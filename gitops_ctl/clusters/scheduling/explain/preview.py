@@ -144,7 +144,8 @@ def build_preview(
     profiles = {name: compute_profile(labels, after.sources, options=options) for name, labels in after.nodes.items()}
     names = {name: profile.name for name, profile in profiles.items()}
     new = relabel_nodes(after, names)
-    old_flavors, new_flavors = compute_flavors(live, options=options), compute_flavors(new, options=options)
+    old_flavors = compute_flavors(live, options=options)
+    new_flavors = compute_flavors(new, options=options)
     inputs = predict_inputs(QueueInputs((), frozenset(), new, after.resources), new_flavors)
     outdated = list_outdated_flavors(new_flavors, after.live_flavors, queues, options=options)
     left = {name: list_left_flavors(after.nodes[name], new[name], options=options) for name in new}

@@ -26,7 +26,8 @@ class FlavorIndex:
     def update(self, node: str, labels: Labels | None) -> frozenset[str]:
         """Record a Node's labels, or None if it was deleted. Return the names of its previous and current flavors."""
         flavors = compute_node_flavors(labels, options=self._options).flavors if labels is not None else ()
-        before, after = self._by_node.pop(node, {}), {identity.name: identity.accelerator for identity in flavors}
+        before = self._by_node.pop(node, {})
+        after = {identity.name: identity.accelerator for identity in flavors}
         self._labels.pop(node, None)
         for name in before.keys() - after.keys():
             self._by_flavor[name].discard(node)
@@ -36,7 +37,8 @@ class FlavorIndex:
             self._by_flavor.setdefault(name, set()).add(node)
         self._known.update(after)
         if labels is not None and after:
-            self._labels[node], self._by_node[node] = labels, after
+            self._labels[node] = labels
+            self._by_node[node] = after
         # The labels of the CPU and of each accelerator have different writers, so each can disappear separately.
         earlier = {**self._lost.pop(node, {}), **before}
         lost = {name: accelerator for name, accelerator in earlier.items() if accelerator not in after.values()}

@@ -240,7 +240,8 @@ def _build_notes(identity: FlavorIdentity, labels: Labels) -> dict[str, str]:
 
 
 def _spec_difference(live: JsonObject, flavor: DesiredFlavor) -> str:
-    actual, desired = dict(node_labels(live)), dict(flavor.identity.node_labels)
+    actual = dict(node_labels(live))
+    desired = dict(flavor.identity.node_labels)
     rest = (get_str(live, "spec", "topologyName"), list(get_list(live, "spec", "nodeTaints")))
     is_rest_same = rest == (flavor.identity.topology, [])
     if is_rest_same and actual == desired:

@@ -80,7 +80,8 @@ class FlavorReconciler:
             # A deletion cannot be taken back. The end of the pin enqueues the flavor again.
             step = plan_metadata(self._deps.flavor_index.flavor(name), live)
 
-        client, path = self._deps.client, RESOURCE_FLAVOR.path("", name)
+        client = self._deps.client
+        path = RESOURCE_FLAVOR.path("", name)
         if step.action in (FlavorAction.CREATE, FlavorAction.UPDATE, FlavorAction.DELETE, FlavorAction.RECREATE):
             self._deps.require_leader()
         match step.action:

@@ -40,7 +40,8 @@ def build_mirror_controller(
             builder.queue.add(change.key)
 
     async def reconcile(key: NamespacedName) -> None:
-        node, mirrored = nodes.cache.get(key), devices.cache.get(key)
+        node = nodes.cache.get(key)
+        mirrored = devices.cache.get(key)
         if node is None or mirrored is None or node.labels.get(PROFILE, "") == mirrored:
             return
         patch: JsonObject = {"metadata": {"labels": {PROFILE: node.labels.get(PROFILE)}}}

@@ -109,7 +109,8 @@ class ProfileReconciler:
         """
         if PROFILE in node.labels:
             return 0.0
-        now_s, waiting = self._deps.clock.boot_s(), self._waiting.get(key)
+        now_s = self._deps.clock.boot_s()
+        waiting = self._waiting.get(key)
         if self._has_pending_labels(key, node):
             since_s = waiting.since_s if waiting is not None else now_s
             self._waiting[key] = _Wait(since_s)

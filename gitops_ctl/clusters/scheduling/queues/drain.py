@@ -39,7 +39,8 @@ def vacated_flavors(
             while another grows or is added then counts as a move.
         members: each Node's flavor in the plan.
     """
-    old, new = flavor_quotas(groups), flavor_quotas(plan)
+    old = flavor_quotas(groups)
+    new = flavor_quotas(plan)
     staying = old.keys() & new.keys()
     if before is None:
         grows = any(quota > old.get(name, Fraction(0)) for name, quota in new.items())

@@ -216,7 +216,8 @@ def _plan_migrating(context: _QueueContext) -> QueueDecision:
 
     It also waits while Nodes lack labels or there is no valid plan. Invalid migration annotations are reported.
     """
-    phase, saved = context.managed.annotations[PHASE], context.managed.annotations.get(SAVED_POLICY)
+    phase = context.managed.annotations[PHASE]
+    saved = context.managed.annotations.get(SAVED_POLICY)
     is_known = phase in (DRAINING, SWITCHED) and saved in (*POLICIES, UNSET)
     # Editing the policy never bypasses the hold, even while there is no plan to switch to.
     kept = save_git_policy(context.queue) if is_known else context.managed

@@ -268,7 +268,8 @@ def build_removal_patch(live: JsonObject, desired: JsonObject) -> JsonObject | N
     An apply removes only fields that its manager owns exclusively. After a restore from backup or a manual edit, our
     fields have other owners.
     """
-    annotations, spec = get_object(desired, "metadata", "annotations"), get_object(desired, "spec")
+    annotations = get_object(desired, "metadata", "annotations")
+    spec = get_object(desired, "spec")
     stale_keys = [
         key
         for key in _OWNED_ANNOTATIONS

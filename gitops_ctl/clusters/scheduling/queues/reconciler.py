@@ -153,7 +153,8 @@ class QueueReconciler:
 
     async def _write(self, live: JsonObject, desired: JsonObject) -> JsonObject:
         """Update the queue with a resourceVersion precondition. A rejection is also emitted as an Event."""
-        client, path = self._deps.client, CLUSTER_QUEUE.path("", get_str(live, "metadata", "name"))
+        client = self._deps.client
+        path = CLUSTER_QUEUE.path("", get_str(live, "metadata", "name"))
         self._deps.require_leader()
         try:
             if (patch := build_removal_patch(live, desired)) is not None:
@@ -172,7 +173,8 @@ class QueueReconciler:
     # Desired state.
 
     def _compute_desired(self, queue: ManagedQueue, state: _QueueState) -> DesiredQueue:
-        deps, caches = self._deps, self._deps.caches
+        deps = self._deps
+        caches = self._deps.caches
         nodes = caches.node_labels()
         pool = pool_nodes(queue, nodes, options=deps.options)
         topologies = frozenset(key.name for key in caches.topologies.cache)
@@ -229,7 +231,8 @@ class QueueReconciler:
         return UnsettledNodes(node, missing, now_s - state.unsettled_since_s)
 
     def _check_convergence(self, pool: Mapping[str, Labels], pinned: frozenset[str]) -> PoolConvergence:
-        caches, profiles = self._deps.caches, self._deps.profiles
+        caches = self._deps.caches
+        profiles = self._deps.profiles
         active: dict[str, Labels] = {}
         expected: dict[str, str] = {}
         for name in pool:
@@ -278,7 +281,8 @@ class QueueReconciler:
         if desired is None or not self._needs_write(obj, desired, state):
             return
         deps = self._deps
-        status, name = get_object(obj, "status"), get_str(obj, "metadata", "name")
+        status = get_object(obj, "status")
+        name = get_str(obj, "metadata", "name")
         now = deps.clock.wall()
         entries = merge_conditions(
             status, desired=[desired], generation=get_int(obj, "metadata", "generation"), now=now

@@ -43,7 +43,8 @@ class KueueWorkload:
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
         """Parse a Workload."""
-        namespace, status = get_str(obj, "metadata", "namespace"), get_object(obj, "status")
+        namespace = get_str(obj, "metadata", "namespace")
+        status = get_object(obj, "status")
         pod_sets = get_objects(obj, "spec", "podSets")
         assigned = get_objects(status, "admission", "podSetAssignments")
         reserved, evicted = (get_condition(status, kind) or EMPTY for kind in ("QuotaReserved", "Evicted"))

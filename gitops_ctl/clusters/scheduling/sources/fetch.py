@@ -127,7 +127,8 @@ async def _read_data(
     client: KubeClient, kind: str, reference: JsonObject, *, reason: FailureReason = "WebhookReadFailed"
 ) -> JsonObject:
     plural = "secrets" if kind == "Secret" else "configmaps"
-    namespace, name = get_str(reference, "namespace"), get_str(reference, "name")
+    namespace = get_str(reference, "namespace")
+    name = get_str(reference, "name")
     try:
         obj = await client.get(f"/api/v1/namespaces/{namespace}/{plural}/{name}")
     except NotFound:

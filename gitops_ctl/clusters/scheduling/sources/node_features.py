@@ -94,7 +94,9 @@ def plan_features(
     deletes = tuple(item for item in known if is_owned(item, source.uid) and not _is_desired(item, wanted))
     gone = {get_str(item, "metadata", "name") for item in deletes}
     existing = {name: item for item in known if (name := get_str(item, "metadata", "name")) not in gone}
-    creates, updates, foreign = [], [], []
+    creates = []
+    updates = []
+    foreign = []
     for name, (node, labels) in wanted.items():
         live = existing.get(name)
         if live is None:

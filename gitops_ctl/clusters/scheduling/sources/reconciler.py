@@ -117,7 +117,9 @@ class TopologySourceReconciler:
 
     async def _read_inputs(self, obj: JsonObject, step: LifecycleStep) -> SourceInputs | None:
         """Return the planner's inputs, or None if the caches are too incomplete for this source."""
-        nodes, sources, features = self._deps.nodes(), self._deps.sources(), self._deps.features()
+        nodes = self._deps.nodes()
+        sources = self._deps.sources()
+        features = self._deps.features()
         if step is LifecycleStep.REMOVE_FEATURES:
             # The finalizer is removed next, so a NodeFeature that the cache has missed would be orphaned.
             features = await self._list_features()

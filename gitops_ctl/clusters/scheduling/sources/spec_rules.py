@@ -158,7 +158,8 @@ def _webhook_problems(config: JsonObject, options: SchedulingOptions) -> Iterato
         yield "webhook.url", problem
     for name in _DURATIONS:
         yield from _duration_problems(config, "webhook", name)
-    poll, timeout = get_nanoseconds(config, "pollInterval"), get_nanoseconds(config, "timeout")
+    poll = get_nanoseconds(config, "pollInterval")
+    timeout = get_nanoseconds(config, "timeout")
     if poll is not None and timeout is not None and timeout > poll:
         yield "webhook.timeout", "must not be longer than pollInterval"
     if options.short_staleness == "refuse" and _is_short(config):
@@ -207,7 +208,8 @@ def get_nanoseconds(config: JsonObject, name: str) -> int | None:
 
 
 def _is_short(webhook: JsonObject) -> bool:
-    poll, staleness = get_nanoseconds(webhook, "pollInterval"), get_nanoseconds(webhook, "maxStaleness")
+    poll = get_nanoseconds(webhook, "pollInterval")
+    staleness = get_nanoseconds(webhook, "maxStaleness")
     return poll is not None and staleness is not None and staleness < poll
 
 

@@ -69,7 +69,8 @@ class TopologyReconciler:
 
         Return the seconds after which to retry a deletion that has to wait, or None.
         """
-        deps, name = self._deps, key.name
+        deps = self._deps
+        name = key.name
         if not deps.caches.check_ready("profiles") or not deps.caches.check_ready("flavors"):
             return None
         live = deps.caches.topologies.cache.get(key)
@@ -115,7 +116,8 @@ class TopologyReconciler:
         return any(not cached.is_deleted and deps.profiles.get(key, cached).name == profile for key, cached in nodes)
 
     async def _retire(self, name: str, profile: str) -> float | None:
-        client, path = self._deps.client, TOPOLOGY.path("", name)
+        client = self._deps.client
+        path = TOPOLOGY.path("", name)
         try:
             live = await client.get(path)
         except NotFound:

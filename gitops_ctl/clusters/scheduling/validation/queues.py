@@ -109,7 +109,8 @@ def build_adoption_apply(live: JsonObject, ours: JsonObject, theirs: JsonObject)
         ours: the fields that the previous document in Git owned, in the format of `managedFields`.
         theirs: the fields that were written with a client-side tool, in the same format.
     """
-    spec, from_git = get_object(live, "spec"), get_object(ours, "f:spec")
+    spec = get_object(live, "spec")
+    from_git = get_object(ours, "f:spec")
     owned = from_git.keys() | get_object(theirs, "f:spec").keys()
     kept = {name: spec[name] for name in _ADOPTED_FIELDS if f"f:{name}" in owned and name in spec}
     if not kept:

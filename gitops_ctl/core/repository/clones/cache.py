@@ -159,7 +159,8 @@ class CloneCache:
             keep: other objects and refs to keep, as for `collect_garbage`.
             collector: builds the new generation.
         """
-        path, clone = request.repository, request.repository.parent
+        path = request.repository
+        clone = request.repository.parent
         with self._lock:
             try:
                 packs = len(list_pack_files(path))

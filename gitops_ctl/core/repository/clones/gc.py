@@ -91,7 +91,8 @@ def _walk_reachable(store: ObjectStore, tips: tuple[str, ...]) -> Iterator[str]:
             seen.add(tree)
             yield tree
             for digits, binary_id in _ENTRY.findall(store.read(tree).data):
-                object_id, kind = binary_id.hex(), int(digits, 8) & _KIND_BITS
+                object_id = binary_id.hex()
+                kind = int(digits, 8) & _KIND_BITS
                 if kind == DIRECTORY:
                     pending.append(object_id)
                 elif kind != GITLINK and object_id not in seen:

@@ -113,7 +113,8 @@ def _fetch_until_sufficient(request: FetchRequest, download: FetchRoundRunner) -
             tip, tag = _read_incoming_tip(store, request)
             if is_sufficient(store, request, tip) or request.url.scheme == "file" or not is_truncated(store, tip):
                 return tip, tag
-            commit_count, reached = len(list_reachable(store, (tip,))), _measure_depth(store, tip)
+            commit_count = len(list_reachable(store, (tip,)))
+            reached = _measure_depth(store, tip)
         if commit_count > request.limits.commits:
             message = f"the history of {request.url.display} has more than {request.limits.commits} commits to verify"
             raise TransientError(message, code=ErrorCode.FETCH_TOO_LARGE, subject=request.url.display)
@@ -152,7 +153,9 @@ def _read_incoming_tip(store: ObjectStore, request: FetchRequest) -> tuple[str, 
 
 def _measure_depth(store: ObjectStore, tip: str) -> int:
     """Return how many levels of parents the clone has from `tip` on, counting `tip` and using shortest paths."""
-    depth, seen, level = 0, {tip}, [tip]
+    depth = 0
+    seen = {tip}
+    level = [tip]
     while level:
         depth += 1
         parents = {parent for commit in level for parent in store.links(commit).parents}

@@ -42,7 +42,8 @@ def get_tip(refs: dict[str, str], ref: str) -> RemoteTip:
 
     `refs` has the object IDs that a server advertised, by full ref name.
     """
-    object_id, peeled = refs.get(ref), refs.get(f"{ref}^{{}}")
+    object_id = refs.get(ref)
+    peeled = refs.get(f"{ref}^{{}}")
     return RemoteTip(commit=peeled or object_id, tag=object_id if peeled else None)
 
 

@@ -153,7 +153,8 @@ class FetchRequest:
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
         """Decode the request in the child."""
-        limits, credentials = get_object(obj, "limits"), get_object(obj, "credentials")
+        limits = get_object(obj, "limits")
+        credentials = get_object(obj, "credentials")
         timeout = limits.get("timeout_s")
         return cls(
             url=parse_url(get_str(obj, "url"), allow_file=get_bool(obj, "allowFile")),
@@ -235,7 +236,9 @@ def error_from_json(obj: JsonObject) -> GitopsError:
     """Return the exception that `error_to_json` encoded in a child process. An unknown type becomes InternalError."""
     kind = _ERRORS.get(get_str(obj, "kind"), InternalError)
     code = ErrorCode.__members__.get(get_str(obj, "code"), ErrorCode.FETCH_FAILED)
-    message, subject, hint = get_str(obj, "message"), get_str(obj, "subject"), get_str(obj, "hint")
+    message = get_str(obj, "message")
+    subject = get_str(obj, "subject")
+    hint = get_str(obj, "hint")
     if issubclass(kind, TransientError):
         wait: JsonValue = obj.get("retryAfter")
         seconds = float(wait) if isinstance(wait, (int, float)) else None

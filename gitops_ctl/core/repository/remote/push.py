@@ -144,7 +144,8 @@ def parse_push_response(response: JsonObject, request: PushRequest) -> PushResul
         PushRefused: the server rejected the push.
         InternalError: the response is invalid.
     """
-    url, branch = request.remote.url.display, request.target.removeprefix("refs/heads/")
+    url = request.remote.url.display
+    branch = request.target.removeprefix("refs/heads/")
     if "lost" in response:
         actual = get_str(response, "lost").replace(ZERO_ID, "")
         message = f"the branch {branch} of {url} is at {actual or 'nothing'}, not at {request.expected or 'nothing'}"

@@ -31,7 +31,8 @@ def serve(handle: Callable[[JsonObject, FetchRequest], JsonObject], *, local_err
     die_with_parent()
     message: JsonObject = json.load(sys.stdin.buffer)
     request = FetchRequest.from_json(get_object(message, "request"))
-    limits, url = request.limits, request.url.display
+    limits = request.limits
+    url = request.url.display
     try:
         apply_limits(memory_bytes=limits.memory_bytes, cpu_s=max(int(limits.timeout_s), 1) + 1, file_bytes=limits.bytes)
         response: JsonObject = {"ok": handle(message, request)}

@@ -142,7 +142,8 @@ class ChildTransport:
     async def _acquire_child(self, module: str) -> Child:
         """Return a child process that runs `module`: the waiting spare if it is a live fetch child, or a new one."""
         if module == FETCH_MODULE and self._spare is not None:
-            starting, self._spare = self._spare, None
+            starting = self._spare
+            self._spare = None
             # The spare was started in the background. If that failed, try again below.
             with suppress(OSError):
                 child = await starting
@@ -160,7 +161,8 @@ class ChildTransport:
     async def close(self) -> None:
         """Stop the spare child and keep no more."""
         self._keeps_spare = False
-        starting, self._spare = self._spare, None
+        starting = self._spare
+        self._spare = None
         if starting is not None:
             with suppress(OSError):
                 await (await starting).close()
@@ -184,7 +186,8 @@ async def _run_child(child: Child, document: bytes, *, request: FetchRequest) ->
 
 
 def _exit_error(output: ChildOutput, request: FetchRequest) -> GitopsError:
-    url, code = request.url.display, output.returncode
+    url = request.url.display
+    code = output.returncode
     if -code in LIMIT_SIGNALS:
         message = (
             f"the fetch from {url} was killed by signal {-code}: it exceeded a memory, CPU time or file size limit"
@@ -201,5 +204,6 @@ def _exit_error(output: ChildOutput, request: FetchRequest) -> GitopsError:
 def _redact_error(error: GitopsError, known: tuple[str, ...]) -> GitopsError:
     """Redact credentials from an error, in case the server echoed one."""
     error.args = (redact_text(error.message, known=known), *error.args[1:])
-    error.subject, error.hint = redact_text(error.subject, known=known), redact_text(error.hint, known=known)
+    error.subject = redact_text(error.subject, known=known)
+    error.hint = redact_text(error.hint, known=known)
     return error

@@ -30,7 +30,8 @@ class CertificateSession(GnoiSession):
 
     async def list_certificates(self) -> dict[str, bytes]:
         """Return the device's certificates in PEM, by ID. Raises the same as `verify`."""
-        stub, subject = cert_pb2_grpc.CertificateManagementStub(self._channel), str(self._target)
+        stub = cert_pb2_grpc.CertificateManagementStub(self._channel)
+        subject = str(self._target)
         try:
             response = await self._read(stub.GetCertificates, cert_pb2.GetCertificatesRequest())
         except TimeoutError:

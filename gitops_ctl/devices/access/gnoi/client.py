@@ -102,7 +102,8 @@ class GnoiSession:
             GitopsError: GnoiUnavailable, GnoiUnsupported, GnoiNotProvisioned, or a BlockedError for an invalid
                 response.
         """
-        secrets, subject = self._target.secrets, str(self._target)
+        secrets = self._target.secrets
+        subject = str(self._target)
         try:
             response = await self._read(self._os.Verify, os_pb2.VerifyRequest())
         except TimeoutError:
@@ -124,7 +125,9 @@ class GnoiSession:
 
         The device ends the stream with a hash of its own, which may be MD5, so the digest is computed here.
         """
-        secrets, subject, digest = self._target.secrets, str(self._target), hashlib.sha256()
+        secrets = self._target.secrets
+        subject = str(self._target)
+        digest = hashlib.sha256()
         request = file_pb2.GetRequest(remote_file=path)
         call = file_pb2_grpc.FileStub(self._channel).Get(request, metadata=self._target.metadata)
         try:

@@ -65,7 +65,8 @@ def build_read_error(
     error: grpc.aio.AioRpcError, *, method: str, subject: str, secrets: tuple[str, ...] = ()
 ) -> GitopsError:
     """Return the error for a failed read call, with `secrets` redacted."""
-    code, details = error.code(), sanitize_text(error.details() or "", secrets=secrets)
+    code = error.code()
+    details = sanitize_text(error.details() or "", secrets=secrets)
     if _is_unprovisioned(details):
         return GnoiNotProvisioned(f"{method}: the device is not provisioned for gNOI: {details}", subject=subject)
     if code.name in _UNAVAILABLE_CODES:
@@ -88,7 +89,8 @@ def classify_rpc_error(
     error: grpc.aio.AioRpcError, *, method: str, sent_bytes: int = 0, secrets: tuple[str, ...] = ()
 ) -> CallRejected | CallUnknown:
     """Return the outcome of a failed mutating call: unknown, unless the status proves it never began."""
-    code, details = error.code(), sanitize_text(error.details() or "", secrets=secrets)
+    code = error.code()
+    details = sanitize_text(error.details() or "", secrets=secrets)
     if code.name in _NOT_STARTED_CODES:
         kind = NOT_PROVISIONED if _is_unprovisioned(details) else code.name
         return CallRejected(kind, f"{method}: the device returned {code.name}: {details}", sent_bytes)

@@ -203,7 +203,8 @@ class InstallStream:
             return self._build_unknown(f"the image became unreadable: {sanitize_text(str(error))}")
 
     async def _send_content(self) -> CallOutcome | None:
-        digest, sent = hashlib.sha256(), 0
+        digest = hashlib.sha256()
+        sent = 0
         async for chunk in self._content.chunks(CHUNK_BYTES):
             await self._limits.limiter.acquire(len(chunk))
             await self._write(os_pb2.InstallRequest(transfer_content=chunk))

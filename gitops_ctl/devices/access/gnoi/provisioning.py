@@ -82,7 +82,8 @@ class CertificateSigner:
         if not isinstance(public_key, rsa.RSAPublicKey) or public_key.key_size < KEY_BITS:
             message = f"the device sent no valid CSR for an RSA key of {KEY_BITS} bits"
             raise Refused(message, code=ErrorCode.GNOI_ANSWER_UNUSABLE)
-        template, issuer = self.material.template, self.material.chain[0]
+        template = self.material.template
+        issuer = self.material.chain[0]
         name = x509.NameAttribute(NameOID.COMMON_NAME, self.parameters["common_name"])
         subject = template.subject if _get_attribute(template, name.oid) else x509.Name([*template.subject, name])
         validity = template.not_valid_before_utc, template.not_valid_after_utc
@@ -103,7 +104,8 @@ def parse_provisioning_material(data: Mapping[str, bytes]) -> ProvisioningMateri
     Raises:
         Refused: GNOI_MATERIAL_INVALID.
     """
-    template, bundle = _parse_certificates(data, "tls.crt")[0], _parse_certificates(data, "ca.crt")
+    template = _parse_certificates(data, "tls.crt")[0]
+    bundle = _parse_certificates(data, "ca.crt")
     chain: list[x509.Certificate] = []
     while not chain or not is_issued_by(chain[-1], chain[-1]):
         below = chain[-1] if chain else template
@@ -112,7 +114,8 @@ def parse_provisioning_material(data: Mapping[str, bytes]) -> ProvisioningMateri
             raise _build_error("ca.crt lacks a CA of the chain from tls.crt to its root: add every one")
         chain.append(issuer)
     digest = digest_bytes(data["tls.crt"] + data["ca.crt"])
-    bootstrap, key = data.get("bootstrap.crt", b""), data.get("ca.key", b"")
+    bootstrap = data.get("bootstrap.crt", b"")
+    key = data.get("ca.key", b"")
     return ProvisioningMaterial(template, tuple(bundle), tuple(chain), digest, bootstrap, key)
 
 

@@ -183,7 +183,8 @@ class ImageSpool:
             size = os.fstat(file.fileno()).st_size
         except OSError:
             # An unreadable file is downloaded again.
-            actual, size = "", 0
+            actual = ""
+            size = 0
         except BaseException:
             file.close()
             raise
@@ -219,7 +220,8 @@ class ImageSpool:
             raise _build_mismatch_error(wrong.message)
 
         self._reserve(spec.sha256, expected or 0)
-        digest, size = hashlib.sha256(), 0
+        digest = hashlib.sha256()
+        size = 0
         with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "wb", 0) as file:
             async for chunk in download.chunks:
                 size += len(chunk)
@@ -324,7 +326,8 @@ def _sync_and_rename(file: FileIO, path: Path, name: Path) -> None:
 
 
 def _hash_file(file: BinaryIO) -> str:
-    digest, offset = hashlib.sha256(), 0
+    digest = hashlib.sha256()
+    offset = 0
     while block := os.pread(file.fileno(), _BLOCK_BYTES, offset):
         digest.update(block)
         offset += len(block)

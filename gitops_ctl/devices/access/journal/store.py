@@ -322,7 +322,8 @@ class ClaimJournal:
 
     def _index(self, record: JournalClaim, digest: str) -> None:
         self._claims[record.key] = record
-        self._sequence, self._digest = record.sequence, digest
+        self._sequence = record.sequence
+        self._digest = digest
         self._sequences[record.key.device_uid] = record.sequence
 
     def _load_or_set_problem(self, new_id: str) -> None:
@@ -330,9 +331,11 @@ class ClaimJournal:
         try:
             self._load(new_id)
         except JournalUnavailable as error:
-            self.id, self.problem = self.id or new_id, error.message
+            self.id = self.id or new_id
+            self.problem = error.message
         except OSError as error:
-            self.id, self.problem = self.id or new_id, error.strerror or str(error)
+            self.id = self.id or new_id
+            self.problem = error.strerror or str(error)
 
     def _load(self, new_id: str) -> None:
         path = self._directory / LOG_FILE
@@ -348,7 +351,8 @@ class ClaimJournal:
             self._dirty = torn > 0
         else:
             # A journal without a header cannot contain any records.
-            self.id, self._is_new = new_id, True
+            self.id = new_id
+            self._is_new = True
             self._rewrite([])
         # If the disk is full, the repair is repeated before the next record, and compaction can wait.
         with suppress(OSError):
@@ -378,7 +382,8 @@ class ClaimJournal:
             line, digest = records.encode_record(claim, digest)
             lines.append(line)
         data = b"".join(lines)
-        new_path, log = self._directory / _NEW_FILE, self._directory / LOG_FILE
+        new_path = self._directory / _NEW_FILE
+        log = self._directory / LOG_FILE
         handle = self._disk.open(new_path, os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_APPEND)
         try:
             self._write(handle, data)
@@ -390,12 +395,17 @@ class ClaimJournal:
                 new_path.unlink()
             raise
         # The old file is unlinked from here on, so nothing may be written to it.
-        old, self._handle = self._handle, handle
-        self._length, self._digest, self._dirty, self._replaced = len(data), digest, False, True
+        old = self._handle
+        self._handle = handle
+        self._length = len(data)
+        self._digest = digest
+        self._dirty = False
+        self._replaced = True
         _close(self._disk, old)
         self._repair()
         if self._is_new:
-            self._is_new, self.problem = False, ""
+            self._is_new = False
+            self.problem = ""
 
     def _sync_directory(self) -> None:
         handle = self._disk.open(self._directory, os.O_RDONLY)

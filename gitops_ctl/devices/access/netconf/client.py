@@ -143,7 +143,8 @@ class NetconfSession:
         Raises:
             Unavailable, UnusableResponse: the session is of no further use.
         """
-        wait_s, stuck = self._limits.write_s, Unavailable("the session does not respond", subject=self.name)
+        wait_s = self._limits.write_s
+        stuck = Unavailable("the session does not respond", subject=self.name)
         receive = partial(self._session.receive_notification, wait_s)
         while (notification := await self._thread.run(receive, limit_s=2 * wait_s, timeout_error=stuck)) is None:
             pass
@@ -194,7 +195,8 @@ class NetconfClient:
 
     @asynccontextmanager
     async def _open(self, endpoint: SshEndpoint) -> AsyncIterator[NetconfSession]:
-        limits, jump_host = self._limits, endpoint.jump_host
+        limits = self._limits
+        jump_host = endpoint.jump_host
         open_s = limits.open_s * (2 if jump_host else 1)
         route = f" through the jump host {jump_host.address}" if jump_host else ""
         async with self._slots:
@@ -275,7 +277,8 @@ async def open_with_either_login(
     the logins to one device run one at a time, and a device that has rejected both is sent only one of them in each
     later try.
     """
-    login, choice = endpoint.login, endpoint.login.choice
+    login = endpoint.login
+    choice = endpoint.login.choice
     async with AsyncExitStack() as stack:
         async with _LOGIN_LOCKS.setdefault(choice, asyncio.Lock()) if login.next else nullcontext():
             while True:

@@ -78,7 +78,8 @@ class NetconfFramer:
             if size is None:
                 return None
             if size == 0:
-                message, self._message = bytes(self._message), bytearray()
+                message = bytes(self._message)
+                self._message = bytearray()
                 return message
             if len(self._message) + size > self._max_bytes:
                 raise FramingError(f"a message of more than {self._max_bytes} bytes")

@@ -64,17 +64,20 @@ class SessionKeeper:
     async def _open(self, endpoint: SshEndpoint, *, is_new: bool, is_kept: bool) -> AsyncIterator[NetconfSession]:
         async with AsyncExitStack() as closer:
             if self._kept is not None and not is_new and self._kept[0] == endpoint and self._kept[1].is_open:
-                session, self._kept = self._kept[1], None
+                session = self._kept[1]
+                self._kept = None
                 closer.push_async_exit(self._closer.pop_all())
             else:
                 await self._close()  # first, because a device has few sessions
                 session = await closer.enter_async_context(self._client.session(endpoint))
             yield session
             if is_kept:
-                self._kept, self._closer = (endpoint, session), closer.pop_all()
+                self._kept = (endpoint, session)
+                self._closer = closer.pop_all()
 
     async def _close(self) -> None:
-        device, self._kept = self._kept[0].name if self._kept else "", None
+        device = self._kept[0].name if self._kept else ""
+        self._kept = None
         with log_and_suppress(GitopsError, action="close the kept session", device=device):
             await self._closer.aclose()
 

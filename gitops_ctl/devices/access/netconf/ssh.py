@@ -113,7 +113,8 @@ class SshConnection:
 
         Raises Unavailable if the jump host forbids forwarding or cannot connect.
         """
-        transport, where = self._transport, f"port {target.port} of {target.address}"
+        transport = self._transport
+        where = f"port {target.port} of {target.address}"
         assert transport is not None
         try:
             return transport.open_channel(
@@ -177,7 +178,8 @@ class SshConnection:
 
         Connections to a jump host are not delayed, because a whole fleet is reached through it.
         """
-        endpoint, jump_host = self._endpoint, self._endpoint.jump_host
+        endpoint = self._endpoint
+        jump_host = self._endpoint.jump_host
         if not self._is_jump_host:
             self._aborted.wait(SSH_SPACER.reserve((jump_host and jump_host.address, endpoint.address, endpoint.port)))
         if self._aborted.is_set():

@@ -81,7 +81,8 @@ class _LoginAttempts(AuthHandler):
             self._signature = SHA1_SIGNATURE
 
     def send_password(self) -> None:
-        username, password = self._login.username, self._login.password
+        username = self._login.username
+        password = self._login.password
         if self._attempt(lambda done: self.auth_none(username, done)):
             return
         if _PROMPT in self._methods:
@@ -141,7 +142,8 @@ class _LoginAttempts(AuthHandler):
             self.interactive_handler = lambda *_: [self._login.password] * len(prompts)
             super()._parse_userauth_info_request(m)
         else:
-            self._asks_for_more, self._is_answered = not is_named, True
+            self._asks_for_more = not is_named
+            self._is_answered = True
             self.auth_event.set()
 
     def _finalize_pubkey_algorithm(self, key_type: str) -> str:

@@ -132,7 +132,8 @@ class PinnedTransport(paramiko.Transport):
 
     def _list_sha1_needs(self) -> list[str]:
         needs = []
-        exchanges, signatures = set(self.offered_exchanges), set(self._offered_signatures)
+        exchanges = set(self.offered_exchanges)
+        signatures = set(self._offered_signatures)
         if exchanges.isdisjoint(self.preferred_kex) and (sha1 := sorted(exchanges & _SHA1_EXCHANGES.keys())):
             needs.append(f"offers only SHA-1 key exchange ({', '.join(sha1)})")
         if signatures.isdisjoint(self.preferred_keys) and self._pins_rsa and SHA1_SIGNATURE in signatures:

@@ -74,7 +74,10 @@ class NetworkComparison:
     def __init__(
         self, before: NetworkState, after: NetworkState, impact: ChangeImpact, excuses: LossExcuses = LossExcuses()
     ) -> None:
-        self.before, self.after, self._impact, self._excuses = before, after, impact, excuses
+        self.before = before
+        self.after = after
+        self._impact = impact
+        self._excuses = excuses
         self._now = {entry.key: entry for entry in after.entries}
         self._changed = [(old, new) for old in before.entries if old.is_up and (new := self._now.get(old.key)) != old]
         down = [old for old, new in self._changed if new is None or not new.is_up or has_lost_peer(old, new)]
@@ -139,7 +142,8 @@ class NetworkComparison:
     @cached_property
     def withdrawn(self) -> float:
         """How many prefixes the device may have stopped advertising without any fault."""
-        old, new = self.before.intent.list_origins(), self.after.intent.list_origins()
+        old = self.before.intent.list_origins()
+        new = self.after.intent.list_origins()
         statements = 0.0
         if old is not None and new is not None:
             statements = math.inf if old.redistributed - new.redistributed else len(old.single - new.single)

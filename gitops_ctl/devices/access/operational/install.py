@@ -130,7 +130,8 @@ def explain_unproven_add(
     if not reading.is_complete or history.now is None:
         return f"the install history cannot be read: {reading.gap_summary or 'the device does not report its time'}"
     files = {file for name, file in history.files if name == version}
-    first, last = min(requests) + (history.now - now) - CLOCK_TOLERANCE, history.now + CLOCK_TOLERANCE
+    first = min(requests) + (history.now - now) - CLOCK_TOLERANCE
+    last = history.now + CLOCK_TOLERANCE
     matching = [add for add in history.adds if add.file in files and first <= add.started_at <= add.ended_at <= last]
     succeeded = sum(item.succeeded for item in matching)
     if succeeded == len(matching) == len(requests):

@@ -67,7 +67,8 @@ class NetworkIntent:
 
         That is so if it removes one of the entry's `list_conditions`. It is False if either configuration is unknown.
         """
-        old, new = before.list_conditions(entry), self.list_conditions(entry)
+        old = before.list_conditions(entry)
+        new = self.list_conditions(entry)
         return old is not None and new is not None and bool(old - new)
 
 

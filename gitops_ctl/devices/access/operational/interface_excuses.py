@@ -32,7 +32,9 @@ class InterfaceExcuses:
     def __init__(
         self, before: NetworkState, after: NetworkState, impact: ChangeImpact, is_ended: Callable[[HealthEntry], bool]
     ) -> None:
-        self._before, self._after, self._impact = before, after, impact
+        self._before = before
+        self._after = after
+        self._impact = impact
         self._up = {entry.name: entry for entry in before.entries if entry.type == "Interface" and entry.is_up}
         self._now = {entry.name: entry for entry in after.entries if entry.type == "Interface"}
         self._down = {name for name in self._up if name not in self._now or not self._now[name].is_up}

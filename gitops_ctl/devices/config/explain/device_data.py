@@ -73,7 +73,9 @@ def list_path_keys(path: str, value: str, profile: DeviceProfile) -> tuple[DataK
     """
     if not (trail := parse_trail(path, profile)):
         return ()
-    root, dialect, tables = ConfigNode(profile.schema), profile.dialect, profile.dialect.tables
+    root = ConfigNode(profile.schema)
+    dialect = profile.dialect
+    tables = profile.dialect.tables
     dialect.narrow_tree(root, [trail])
     dialect.add_owner(root, trail)
     set_node(root, trail, value)

@@ -132,7 +132,8 @@ def _pair_specs(
                 yield candidates.pop(0), new
             else:
                 unpaired.append(new)
-        before, after = [old for candidates in waiting.values() for old in candidates], unpaired
+        before = [old for candidates in waiting.values() for old in candidates]
+        after = unpaired
     renamed = {new.id._replace(name=new.former_name): new for new in after if new.former_name}
     pairs = [(old, renamed.pop(old.id, None)) for old in before]
     yield from pairs
@@ -209,7 +210,8 @@ class _FleetComparer:
 
         Return None if the whole configurations must be compared, for example because another key has an error.
         """
-        before, after = old.configuration, new.configuration
+        before = old.configuration
+        after = new.configuration
         keys = before.keys() | after.keys()
         changed = {key for key in keys if canonical_json(before.get(key)) != canonical_json(after.get(key))}
         if not changed or (old.driver, old.declared_profile) != (new.driver, new.declared_profile):
@@ -331,7 +333,8 @@ def list_spec_differences(live: JsonObject, desired: JsonObject) -> Iterator[tup
 
     Below `source.inline`, the path ends in a key of the data. CLI text and data that cannot be mapped are redacted.
     """
-    old, new = read_device_spec(live), read_device_spec(desired)
+    old = read_device_spec(live)
+    new = read_device_spec(desired)
     if canonical_json(old.configuration) != canonical_json(new.configuration):
         changes = fold_entries(compare_specs(old, new).data.changes)
         for change in changes:

@@ -80,7 +80,8 @@ class DeclaredSpec:
 def read_device_spec(obj: JsonObject, *, file: str = "") -> DeclaredSpec:
     """Return the `DeclaredSpec` of a configuration object, which need not be valid. Its kind defaults to IOSXEConfig."""
     obj = {"kind": "IOSXEConfig", **obj}
-    spec, annotations = get_object(obj, "spec"), get_object(obj, "metadata", "annotations")
+    spec = get_object(obj, "spec")
+    annotations = get_object(obj, "metadata", "annotations")
     config = view_config(obj)
     # The settings are read from the JSON, so that a value of the wrong type is shown too.
     values = {"driftPolicy": "report", "deviceRef": config.spec.device_ref.name}

@@ -53,7 +53,8 @@ class DriftReader:
 
     @classmethod
     def from_object(cls, obj: JsonObject) -> "DriftReader":
-        spec, status = read_device_spec(obj), view_config(obj).status
+        spec = read_device_spec(obj)
+        status = view_config(obj).status
         profile = build_profile(spec.driver, status.device_release or "", status.device_platform or "")
         return cls(spec.configuration, spec.secrets, profile)
 
@@ -84,14 +85,16 @@ class DriftReader:
         """Convert one entry of `status.drift` into a change in Network as Code keys, without regard to the others."""
         entry = view_as(DriftEntry, stored)
         operation: Operation = entry.operation
-        old, new = entry.observed or "", entry.desired or ""
+        old = entry.observed or ""
+        new = entry.desired or ""
         key = self.name_place(entry.path, entry.pointer, new or old)
         declared = self._declared.find(key)
         is_secret = bool(entry.secret) or REDACTED in (old, new)
         if entry.unverified:
             note = UNVERIFIED_NOTE
         elif cause := entry.resent:
-            operation, note = "create", RESEND_CAUSES.get(cause, cause)
+            operation = "create"
+            note = RESEND_CAUSES.get(cause, cause)
         else:
             note = RESTORED_NOTE if entry.restores else SECRET_NOTES.get(operation, "") * is_secret
         note = "; ".join(filter(None, (note, get_str(stored, "location"))))
@@ -131,14 +134,16 @@ class DriftReader:
 
         That is so for a move, an unverified or resent value, and an entry whose value or path is truncated or redacted.
         """
-        path, values = entry.path, (entry.observed or "", entry.desired or "")
+        path = entry.path
+        values = (entry.observed or "", entry.desired or "")
         if entry.unverified or entry.resent or entry.operation == "move":
             return ()
         is_truncated = any(len(value) >= MAX_DRIFT_VALUE_LENGTH for value in values)
         return () if is_truncated or (REDACTED in path and not entry.pointer) else parse_trail(path, self.profile)
 
     def _find_change(self, entry: DriftEntry, changes: Mapping[str, DataChange]) -> DataChange | None:
-        path, value = entry.path, entry.desired or entry.observed or ""
+        path = entry.path
+        value = entry.desired or entry.observed or ""
         own = format_key(self.name_place(path, entry.pointer, value))
         if own in changes:
             return changes[own]

@@ -45,7 +45,9 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
 
     Those that come from earlier differences on the device are in the notes of the diff instead.
     """
-    old, new, changes = write.old, write.new, write.diff.changes
+    old = write.old
+    new = write.new
+    changes = write.diff.changes
     blocks = [text for name, text in new.cli.items() if old is None or old.cli.get(name) != text]
     if not changes and not blocks:
         return
@@ -68,14 +70,16 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
         yield WriteObstacle("ManagementChange", f"this changes management access without a rollback, {consent}")
     removals = sum(change.operation == "remove" for change in changes)
     if old.settings["driftPolicy"] == "revert" and removals > MASS_REMOVAL_ENTRIES:
-        before, after = _list_entries(_render(old)), _list_entries(_render(new))
+        before = _list_entries(_render(old))
+        after = _list_entries(_render(new))
         if (removed := len(before - after)) > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
             yield WriteObstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {consent}")
 
 
 def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:
     tree = _render(write.old or write.new)
-    driver, address = load_driver(write.new.driver), view_as(CiscoDevice, write.device).spec.address
+    driver = load_driver(write.new.driver)
+    address = view_as(CiscoDevice, write.device).spec.address
     management = driver.find_management_path(None if tree is None else driver.build_redacted(tree), address, "")
     return any(map(management.is_cut_by, changes)) or any(map(management.is_cut_by_cli, blocks))
 

@@ -45,8 +45,11 @@ class LiveConfig:
 
     def __init__(self, obj: JsonObject) -> None:
         view = view_config(obj)
-        self.json, self.kind = obj, view.kind
-        self.metadata, self.spec, self.status = view.metadata, view.spec, view.status
+        self.json = obj
+        self.kind = view.kind
+        self.metadata = view.metadata
+        self.spec = view.spec
+        self.status = view.status
         self.generation = self.metadata.generation
         self.last_grant = self.status.grant or _NO_GRANT
         self.grant = self.last_grant if self.last_grant.generation == self.generation else _NO_GRANT

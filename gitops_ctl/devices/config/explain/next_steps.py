@@ -37,8 +37,10 @@ class DeviceSteps:
     """
 
     def __init__(self, live: LiveConfig) -> None:
-        self._live, self._device = live, live.spec.device_ref.name
-        self._namespace, self._name = live.metadata.namespace, live.metadata.name
+        self._live = live
+        self._device = live.spec.device_ref.name
+        self._namespace = live.metadata.namespace
+        self._name = live.metadata.name
         self.commit = live.grant.commit or ""
 
     def list_for_failure(self) -> tuple[NextStep, ...]:
@@ -76,7 +78,8 @@ class DeviceSteps:
             return (self._build_step("To see what will be written, and to go on:", "resume", self._device),)
         if reason == GrantReason.SUSPENDED and (sync := get_owning_sync(self._live.json)):
             return (build_cluster_step("To go on:", "resume", f"gsync/{sync.name}", namespace=sync.namespace),)
-        grant, plan = self._live.grant, self._live.last_plan
+        grant = self._live.grant
+        plan = self._live.last_plan
         digest = plan.digest
         if reason == GrantReason.RESTORED:
             return (self._build_diff_step(), self._build_consent_step("write exactly this", "after-restore", digest))
@@ -102,7 +105,8 @@ class DeviceSteps:
     def list_for_obstacle(self, reason: str) -> tuple[NextStep, ...]:
         """Return the commands to suggest for a device that cannot be read or written for `reason`; usually a retry."""
         if reason == GrantReason.DEVICE_BLOCKED:
-            outcome, blockers = self._live.outcome, self._live.last_plan.blockers
+            outcome = self._live.outcome
+            blockers = self._live.last_plan.blockers
             reason = blockers[0].reason if blockers and not is_present(outcome) else outcome.reason
         if reason == ConfigReason.OPT_IN_MISSING:
             return (build_checkout_step("To write without a rollback:", "commit", "--allow-unconfirmed", self._device),)

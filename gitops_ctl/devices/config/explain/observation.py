@@ -61,7 +61,8 @@ def read_observation(
     file location, for notes. With `now`, a comparison that is too old is reported.
     """
     empty = DeviceDiff(config.metadata.namespace, config.metadata.name, config.spec.device_ref.name)
-    status, drift = config.status, config.status.drift or DriftStatus()
+    status = config.status
+    drift = config.status.drift or DriftStatus()
     if config.spec.drift_policy == "pause":
         return replace(empty, error="driftPolicy is pause, so the device is not read")
     if status.plan is None or status.plan.generation != config.metadata.generation:
@@ -94,7 +95,8 @@ def list_status_notes(status: IOSXEConfigStatus) -> list[str]:
     notes = [
         f"CLI block {block.name} is {block.state}" for block in status.cli if block.state in ("Sending", "Unknown")
     ]
-    drift, plan = status.drift or DriftStatus(), status.plan
+    drift = status.drift or DriftStatus()
+    plan = status.plan
     is_due = (
         drift.total or (plan and plan.saves_startup and status.unsaved) or any(b.state != "Sent" for b in status.cli)
     )
@@ -151,7 +153,9 @@ def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
 
     The list is empty if the status has no plan.
     """
-    plan, drift, notes = status.plan, status.drift, []
+    plan = status.plan
+    drift = status.drift
+    notes = []
     if plan is None:
         return []
     if drift is not None and drift.total > len(drift.entries):

@@ -119,7 +119,8 @@ _NOT_REACHED: Final = _Finding(CommitStage.WAITING, message="the commit has not 
 def list_commits(config: JsonObject) -> set[str]:
     """Return the commits that the status of an IOSXEConfig has a record of."""
     live = LiveConfig(config)
-    grant, written = live.last_grant, (write.commit for write in live.status.history)
+    grant = live.last_grant
+    written = (write.commit for write in live.status.history)
     commits = (live.status.last_applied_commit, grant.commit, grant.halt.commit if grant.halt else None, *written)
     return set(filter(None, commits))
 
@@ -136,7 +137,8 @@ def assess_progress(
         keeps_spec: they changed only the metadata, such as a consent, so the spec of an earlier commit is followed.
     """
     live = LiveConfig(config)
-    origin, is_decided = live.last_grant.commit or "", is_present(live.grant)
+    origin = live.last_grant.commit or ""
+    is_decided = is_present(live.grant)
     if is_decided and (origin in commits or (keeps_spec and origin not in later)):
         finding = _assess_secret(live) or _assess_current_spec(live)
     elif (recorded := _find_record(live, commits)) is not None:
@@ -169,7 +171,8 @@ def _assess_secret(live: LiveConfig) -> _Finding | None:
     """
     if not live.has_unsent_secret:
         return None
-    ready, phase = live.last_ready, live.status.phase
+    ready = live.last_ready
+    phase = live.status.phase
     if phase in WRITING_PHASES:
         return _quote_ready(CommitStage.WRITING, ready)
     if phase == "Failed":
@@ -186,7 +189,8 @@ def _assess_secret_wait(live: LiveConfig) -> _Finding:
 
     It waits for its turn among the writes, for an obstacle at the worker, or for the manager's permission.
     """
-    ready, grant = live.last_ready, live.last_grant
+    ready = live.last_ready
+    grant = live.last_grant
     if ready.reason == ConfigReason.SLOT_PENDING:
         return _quote_ready(CommitStage.WAITING, ready)._replace(message=grant.message)
     if ready.reason != grant.reason:
@@ -198,7 +202,8 @@ def _assess_secret_wait(live: LiveConfig) -> _Finding:
 
 def _assess_current_spec(live: LiveConfig) -> _Finding:
     """Return how far the object's current spec got on its device. The status must have a grant for its generation."""
-    grant, is_observed = live.grant, live.status.observed_generation == live.generation
+    grant = live.grant
+    is_observed = live.status.observed_generation == live.generation
     ready = live.last_ready if is_observed else view_as(ConditionEntry, None)
     phase = live.status.phase if is_present(ready) else None
     if live.spec.drift_policy == "pause":

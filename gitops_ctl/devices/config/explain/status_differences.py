@@ -23,8 +23,10 @@ def describe_write(obj: JsonObject) -> JsonObject:
     `differences` has the drift entries, each with its `key` in the data. `changes` has the lines of `nac diff
     --observed`, and `notes` what else the write does or waits for.
     """
-    live, reader = LiveConfig(obj), DriftReader.from_object(obj)
-    entries, notes = list(map(get_json, live.drift.entries)), _list_notes(live)
+    live = LiveConfig(obj)
+    reader = DriftReader.from_object(obj)
+    entries = list(map(get_json, live.drift.entries))
+    notes = _list_notes(live)
     if is_present(live.last_plan) and not is_present(live.plan):
         # The pointers lead into data that the object no longer has.
         notes.insert(
@@ -48,7 +50,8 @@ def name_kept_values(obj: JsonObject) -> JsonObject:
 
     Each is named by its key in the data. The second list is `retainedKeys`. An empty list is left out.
     """
-    status, reader = view_config(obj).status, DriftReader.from_object(obj)
+    status = view_config(obj).status
+    reader = DriftReader.from_object(obj)
     rewritten = [{**entry, "key": reader.describe_entry(entry).key} for entry in map(get_json, status.rewritten)]
     retained = [format_key(reader.name_place(path)) for path in status.retained]
     return {name: value for name, value in (("rewritten", rewritten), ("retainedKeys", retained)) if value}
@@ -59,7 +62,8 @@ def _list_notes(live: LiveConfig) -> list[str]:
 
     Only the status fields that they need are parsed. If those are invalid, the one note says that the status is newer.
     """
-    status, entries = get_json(live.status), [{"operation": entry.operation} for entry in live.drift.entries]
+    status = get_json(live.status)
+    entries = [{"operation": entry.operation} for entry in live.drift.entries]
     fields = {name: status[name] for name in _NOTE_FIELDS if name in status}
     drift: JsonObject = {"total": live.drift.total, "entries": entries}
     try:

@@ -80,7 +80,8 @@ def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObjec
     - `pending`: the number of changes that a write would send; None if that is not known.
     """
     live = LiveConfig(obj)
-    verdict, is_old = judge_device(obj, now=now, source=source), is_stale(live, now)
+    verdict = judge_device(obj, now=now, source=source)
+    is_old = is_stale(live, now)
     reachability = UNKNOWN_REACHABILITY if is_old else _assess_reachability(live)
     is_outdated = is_old or get_str(reachability, "ready") == "False"
     return {
@@ -94,7 +95,8 @@ def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObjec
 
 
 def _assess_reachability(live: LiveConfig) -> JsonObject:
-    reason, is_failed = live.last_ready.reason, live.status.phase == "Failed"
+    reason = live.last_ready.reason
+    is_failed = live.status.phase == "Failed"
     answer = "no" if reason == TransactionReason.MANAGEMENT_LOST else REFUSALS.get(reason)
     if answer and not (is_failed and live.last_outcome.result == "RolledBack"):
         return {"ready": "False", "text": answer}

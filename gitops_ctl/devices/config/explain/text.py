@@ -31,7 +31,8 @@ def format_commands(diff: DataDiff) -> list[str]:
 def format_configuration(spec: DeclaredSpec) -> list[str]:
     """Return a whole configuration as commands. CLI blocks are only named, because they may hold secrets."""
     dialect = spec.profile.dialect
-    before, after = DataNode("mapping"), build_data_tree(dialect.tables, spec.configuration, spec.secrets)
+    before = DataNode("mapping")
+    after = build_data_tree(dialect.tables, spec.configuration, spec.secrets)
     lines = format_commands(DataDiff(before, after, tuple(diff_data(before, after)), dialect))
     return [*lines, *(f"! CLI block {name!r} is sent as text" for name in spec.cli)]
 
@@ -40,7 +41,8 @@ def format_yang_change(change: Change) -> str:
     """Return one line for a change: `+`, `-` or `~`, then its YANG path and its values."""
     if change.restores:
         return f"{format_yang_change(replace(change, restores=False))} (restored: the device had this before)"
-    desired, observed = _format_value(change.desired), _format_value(change.observed)
+    desired = _format_value(change.desired)
+    observed = _format_value(change.observed)
     match change.operation:
         case "create":
             return f"+ {change.path}{desired and f': {desired}'}"

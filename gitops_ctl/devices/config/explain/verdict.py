@@ -127,8 +127,10 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
 
     The grant comes first, because there may be no worker to repeat what it says.
     """
-    grant, ready = live.grant, view_as(ConditionEntry, get_ready_condition(live.json))
-    reason, is_reconciling = grant.reason, is_true(get_json(live.status), "Reconciling")
+    grant = live.grant
+    ready = view_as(ConditionEntry, get_ready_condition(live.json))
+    reason = grant.reason
+    is_reconciling = is_true(get_json(live.status), "Reconciling")
     if reason in WARNING_REASONS:
         return DeviceVerdict("False", reason, grant.message, grant.since or "")
     readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
@@ -180,7 +182,8 @@ def _add_steps(live: LiveConfig, verdict: DeviceVerdict) -> DeviceVerdict:
     """
     if verdict.ready in ("True", PARTIAL):
         return verdict
-    steps, phase = DeviceSteps(live), live.status.phase
+    steps = DeviceSteps(live)
+    phase = live.status.phase
     if live.grant.state == "Halted":
         message = _describe_halt(live) if verdict.reason == GrantReason.COMMIT_FAILED else ""
         verdict = replace(verdict, state="Halted", message=message or verdict.message, commit=steps.commit)

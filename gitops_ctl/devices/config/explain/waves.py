@@ -105,7 +105,8 @@ def read_device_change(key: NamespacedName, config: JsonObject) -> PendingChange
     It is harmless only if the plan for its current generation says so.
     """
     live = LiveConfig(config)
-    device, checks = NamespacedName(key.namespace, live.spec.device_ref.name or key.name), live.spec.checks
+    device = NamespacedName(key.namespace, live.spec.device_ref.name or key.name)
+    checks = live.spec.checks
     return PendingChange(
         device, bool(live.plan.harmless), group=checks.group.members if checks and checks.group else ()
     )
@@ -138,7 +139,8 @@ async def fetch_paced_fleet(
     syncs = {sync for config in configs if (sync := get_owning_sync(config))}
     if len(syncs) != 1:
         return None
-    (sync,), size = syncs, 0
+    (sync,) = syncs
+    size = 0
     devices: dict[NamespacedName, DeviceState] = {}
     try:
         for namespace in sorted({get_str(config, "metadata", "namespace") for config in configs}):

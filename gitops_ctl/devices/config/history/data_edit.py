@@ -66,7 +66,10 @@ class DataEditor:
         files: Files,
         resolve: Callable[[Files], ResolvedDevice | None],
     ) -> None:
-        self._device, self._target, self._files, self._resolve = device, target, files, resolve
+        self._device = device
+        self._target = target
+        self._files = files
+        self._resolve = resolve
         self._dialect = target.profile.dialect
         self._declared = self._build_tree(device)
         self._edit = DataEdit()
@@ -174,7 +177,8 @@ class DataEditor:
                 self._write_key(key, files)
         except SpliceRefused as error:
             return f"{error.subject} cannot be edited in place: {error.message}"
-        accepted, device = [*self._accepted, *keys], self._resolve(files)
+        accepted = [*self._accepted, *keys]
+        device = self._resolve(files)
         data = self._build_tree(device) if device else self._declared
         changes = list(diff_data(self._declared, data))
         is_exact = all(any(_is_part(change, key) for key in accepted) for change in changes)
@@ -182,7 +186,9 @@ class DataEditor:
             _is_met(data, key, self._target.data.find(key), before=self._declared) for key in accepted
         ):
             return self._explain_failure(keys[0])
-        self._accepted, self._edit.files, self._edit.changes = accepted, files, changes
+        self._accepted = accepted
+        self._edit.files = files
+        self._edit.changes = changes
         return ""
 
     def _explain_failure(self, key: DataKey) -> str:
@@ -200,7 +206,8 @@ class DataEditor:
             entry = self._list_entries(files)[position]  # read again, because each edit moves lines and items
             if (own := entry.data.find(key)) is None:
                 continue
-            pointer, old = f"{entry.pointer}/configuration{own.pointer}", get_value(entry.configuration, own.pointer)
+            pointer = f"{entry.pointer}/configuration{own.pointer}"
+            old = get_value(entry.configuration, own.pointer)
             if wanted and not isinstance(value, list | dict) and not isinstance(old, list | dict):
                 self._splice(files, entry, YamlEdit(entry.document, pointer, "replace", after=value))
             else:
@@ -214,13 +221,15 @@ class DataEditor:
 
     def _build_addition(self, entry: DeviceEntry, key: DataKey, value: Any) -> YamlEdit:
         """Return the YAML edit that adds a value to the device's own data, with any missing parents."""
-        known, nodes = count_steps(entry.data, key), [self._target.data.find(key[: n + 1]) for n in range(len(key))]
+        known = count_steps(entry.data, key)
+        nodes = [self._target.data.find(key[: n + 1]) for n in range(len(key))]
         path = [node for node in nodes[known:] if node is not None]
         for parent, child in reversed(list(pairwise(path))):
             whole = get_value(self._target.imported.configuration, parent.pointer)
             names = {item.name: build_raw_value(whole[item.name]) for item in parent.members.values() if item.is_name}
             value = {**names, child.name: [value] if child.kind == "entry" else value}
-        top, above = path[0], (entry.data.find(key[:known]) or entry.data).pointer
+        top = path[0]
+        above = (entry.data.find(key[:known]) or entry.data).pointer
         if not entry.configuration:
             value = {top.name: [value] if top.kind == "entry" else value}
             return YamlEdit(entry.document, f"{entry.pointer}/configuration", "add", after=value)
@@ -292,7 +301,8 @@ def _is_met(data: DataNode, key: DataKey, wanted: DataNode | None, *, before: Da
     A flag that is off has no node on the device, so a change from `true` to `false` counts as lacking it.
     """
     if wanted is None:
-        now, earlier = data.find(key), before.find(key)
+        now = data.find(key)
+        earlier = before.find(key)
         return now is None or (now.items == ("false",) and earlier is not None and earlier.items == ("true",))
     return all(
         (node := data.find(item.key)) is not None and node.items == item.items for item in (wanted, *wanted.walk())

@@ -70,7 +70,10 @@ class HistoryReader:
         locations: Sequence[str] = (),
         git: Callable[..., str] = run_git_unattended,
     ) -> None:
-        self._client, self._namespace, self._locations, self._git = client, namespace, locations, git
+        self._client = client
+        self._namespace = namespace
+        self._locations = locations
+        self._git = git
 
     async def list_changes(
         self, names: Sequence[str] = (), *, since: datetime | None = None, limit: int = DEFAULT_CHANGES
@@ -125,7 +128,8 @@ class HistoryReader:
         return answer
 
     def _read_locations(self, query: HistoryQuery) -> list[HistoryAnswer]:
-        answers, namespace = [], self._namespace
+        answers = []
+        namespace = self._namespace
         for location in self._locations:
             with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
                 repository = open_location(location, NamespacedName("*", ""), Path(scratch), self._git)
@@ -169,7 +173,8 @@ class HistoryReader:
         return join_parts(outputs)
 
     async def _run_operation(self, device: NamespacedName, user: str, query: HistoryQuery) -> str:
-        client, gvk = self._require_client(), DEVICE_OPERATION.gvk
+        client = self._require_client()
+        gvk = DEVICE_OPERATION.gvk
         spec: JsonObject = {
             "deviceRef": {"name": device.name},
             "operation": {"kind": "History", "commands": ["history"], "history": query.to_dict()},
@@ -182,7 +187,8 @@ class HistoryReader:
             "metadata": {"generateName": "history-"},
             "spec": spec,
         }
-        operation, started_s = await client.create(DEVICE_OPERATION.path(device.namespace), body), client.clock.boot_s()
+        operation = await client.create(DEVICE_OPERATION.path(device.namespace), body)
+        started_s = client.clock.boot_s()
         while not (status := view_as(DeviceOperation, operation).status).completion_time:
             limit_s = RUN_WITHIN_S if status.phase else _START_S
             if client.clock.boot_s() - started_s >= limit_s:

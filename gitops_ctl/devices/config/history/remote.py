@@ -22,7 +22,9 @@ class HistoryRemote:
     """Pushes the history to one Git server. Its Secret is read for each push, so a new credential needs no restart."""
 
     def __init__(self, repository: HistoryRepository, url: GitUrl, secrets: SecretReader) -> None:
-        self._repository, self._url, self._secrets = repository, url, secrets
+        self._repository = repository
+        self._url = url
+        self._secrets = secrets
         self._transport = ChildTransport()
 
     async def push(self, device: NamespacedName) -> None:
@@ -32,7 +34,8 @@ class HistoryRemote:
         first. That happens after the loss of a volume, or if another worker had the device. A damaged branch is
         not pushed, and raises HistoryDamaged.
         """
-        repository, request = self._repository, await self._build_request(device)
+        repository = self._repository
+        request = await self._build_request(device)
         tip = await asyncio.to_thread(repository.find_tip, device)
         theirs = (await self._transport.resolve(request)).commit
         if not tip or theirs == tip:

@@ -256,7 +256,9 @@ def _cuts_network(links: _Links, members: Set[NamespacedName], busy: Set[Namespa
 
 def _count_parts(links: _Links, nodes: Collection[NamespacedName], down: Set[NamespacedName]) -> int:
     """Count the parts of the network that `nodes` are in while the devices in `down` forward nothing."""
-    unreached, seen, parts = set(nodes), set(down), 0
+    unreached = set(nodes)
+    seen = set(down)
+    parts = 0
     while unreached:
         parts += 1
         queue = [unreached.pop()]

@@ -236,7 +236,8 @@ class _GrantPlanner:
 
         With the drift policy `revert`, it also waits if the device's identity, address or credentials differ from Git.
         """
-        device, policy = self._fleet.devices.get(config.device), self._fleet.policy
+        device = self._fleet.devices.get(config.device)
+        policy = self._fleet.policy
         if device is None:
             return GrantDecision(
                 "Waiting", GrantReason.DEVICE_NOT_FOUND, f"the inventory has no device {config.device}"
@@ -387,7 +388,8 @@ class _GrantPlanner:
 
     def _admit(self, config: ConfigState) -> GrantDecision:
         """Give a write slot to a new change and return that decision, or one to wait for the canary or a free slot."""
-        wave, is_proven = self._waves.get(config), self._waves.is_proven(config)
+        wave = self._waves.get(config)
+        is_proven = self._waves.is_proven(config)
         is_joining = self._slots.is_taken(config) or self._groups.has_started(config)
         if not is_proven and not is_joining and (wave.has_active_write or self._canaries.awaits_better(config)):
             message = "waiting for the first device of this commit to succeed"
@@ -437,8 +439,10 @@ class _GrantPlanner:
 
         It also stores the failure that halts the commit, if any, because later plans read it from there.
         """
-        declaration, stored = self._fleet.declarations[config.key], config.current_grant
-        commit, signer = self._waves.find_commit(config), self._waves.find_signer(config)
+        declaration = self._fleet.declarations[config.key]
+        stored = config.current_grant
+        commit = self._waves.find_commit(config)
+        signer = self._waves.find_signer(config)
         # `since` times a slot and a worker's silence, so it restarts when either begins.
         is_same_state = stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason)
         # A success keeps its halt only under a grant that says so; the next generation must not inherit it.

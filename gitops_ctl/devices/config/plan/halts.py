@@ -127,7 +127,8 @@ def _get_held(config: ConfigState) -> Halt | None:
 
 def _get_ended(config: ConfigState) -> Halt | None:
     """Return the halt in an object's grant if the object has since succeeded with the failed change, which ends it."""
-    grant, outcome = config.current_grant, config.outcome
+    grant = config.current_grant
+    outcome = config.outcome
     if grant is None or grant.halt is None or outcome is None or not config.is_settled:
         return None
     halt = grant.halt
@@ -141,7 +142,8 @@ def _get_ended(config: ConfigState) -> Halt | None:
 
 def _find_unrecorded(config: ConfigState) -> Halt | None:
     """Return the halt for a failed write whose spec was replaced before any grant recorded the failure, or None."""
-    write, grant = config.failed_write, config.grant
+    write = config.failed_write
+    grant = config.grant
     if write is None or write.commit is None or grant is None or grant.reason in SETTLED_REASONS:
         return None
     is_unrecorded = grant.generation == write.generation != config.generation

@@ -51,7 +51,8 @@ class NoticeDelay:
         is_many = len(grants) - len(others) > LARGE_CHANGE
         is_over = self.until_s is not None and now_s >= self.until_s
         if (self.until_s is None and is_many) or (is_over and self._steps >= _FAST_STEPS):
-            self.until_s, self._steps = now_s + PERIOD_S, 0
+            self.until_s = now_s + PERIOD_S
+            self._steps = 0
         elif is_over and not is_many:
             self.until_s = None
         if self.until_s is None:

@@ -79,7 +79,8 @@ def forecast_waves(
     waves: list[list[NamespacedName]] = []
     has_one_site = len({cabling.get_site(device) for members in changes for device in members}) == 1
     while waiting:
-        pacer, later = Pacer(lambda: cabling), []
+        pacer = Pacer(lambda: cabling)
+        later = []
         widened = pace.narrow(successes) if doubles or not successes else pace
         wave: list[NamespacedName] = []
         while waiting and len(wave) < widened.limit:

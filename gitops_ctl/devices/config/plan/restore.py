@@ -16,7 +16,8 @@ def decide_restore_state(config: ConfigState, declaration: DeclaredConfig) -> Re
     Returns None if no restore concerns it. It is `Released` once the device has the spec, needs no change, is only
     compared and lacks no CLI block, or a consent names its plan. Until then it is `Held`.
     """
-    grant, plan = config.grant, config.plan
+    grant = config.grant
+    plan = config.plan
     stored = grant.restore if grant is not None else None
     if declaration.problem or (stored == "Released" and grant is not None and grant.commit == declaration.commit):
         return stored
@@ -33,7 +34,8 @@ def decide_restore_state(config: ConfigState, declaration: DeclaredConfig) -> Re
 def describe_restore_hold(config: ConfigState, declaration: DeclaredConfig) -> str:
     """Return why a configuration's planned write is held after a backup restore, and the command to release it."""
     assert config.plan is not None
-    counts, void = config.plan.counts, declaration.void_consents.get(HALTED_CHANGE)
+    counts = config.plan.counts
+    void = declaration.void_consents.get(HALTED_CHANGE)
     blocks = f", of which {counts.cli} are CLI blocks that the device may have already" if counts.cli else ""
     command = f"gitops-ctl consent after-restore {config.plan.digest} {shlex.quote(declaration.file)}"
     return (

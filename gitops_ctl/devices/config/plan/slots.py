@@ -94,7 +94,8 @@ class SlotTable:
         Unprotected devices come first, then those in fewer risk groups, then, with `devicesAtOnce`, fewer neighbors.
         Among equals, more `missed_specs` come first.
         """
-        policy, labels = self._fleet.policy, self._get_device(config).labels
+        policy = self._fleet.policy
+        labels = self._get_device(config).labels
         is_protected = policy is not None and bool(get_protection(policy, labels))
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
         if config.key not in self._fleet.paces:

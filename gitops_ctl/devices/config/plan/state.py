@@ -72,7 +72,8 @@ def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Gra
     These are the devices with permission to write, before or after `grants` are stored. While a write waits, so are the
     devices under upgrade: the capacity that one of them frees is then offered to that write before the next upgrade.
     """
-    reserved, is_waiting = set(), False
+    reserved = set()
+    is_waiting = False
     for config in fleet.configs:
         if config.key in fleet.declarations:
             stored = None if config.has_spent_slot else config.current_grant

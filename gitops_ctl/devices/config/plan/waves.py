@@ -142,7 +142,8 @@ def restore_failure(config: ConfigState, fleet: FleetState) -> ConfigState:
     An edit outside Git starts a new generation, which has no outcome. That must not release the other devices. A
     configuration that has an outcome other than `Blocked` is returned unchanged.
     """
-    write, has_result = config.failed_write, config.outcome is not None and config.outcome.result != "Blocked"
+    write = config.failed_write
+    has_result = config.outcome is not None and config.outcome.result != "Blocked"
     if write is None or has_result or _find_failed_commit(config, fleet) is None:
         return config
     outcome = Outcome(generation=config.generation, result=write.result, reason=write.reason, at=write.at)
@@ -151,7 +152,8 @@ def restore_failure(config: ConfigState, fleet: FleetState) -> ConfigState:
 
 def _find_failed_commit(config: ConfigState, fleet: FleetState) -> str | None:
     """Return the commit of the last write, if that failed and Git still declares the same spec."""
-    write, declaration = config.failed_write, fleet.declarations.get(config.key)
+    write = config.failed_write
+    declaration = fleet.declarations.get(config.key)
     if write is None or declaration is None or write.commit != declaration.commit:
         return None
     return write.commit
@@ -195,7 +197,8 @@ class CanaryChoice:
         """The rank of the least critical device of each commit that has no plan yet."""
         best: dict[str | None, Rank] = {}
         for config in filter(self._expects_plan, self._fleet.configs):
-            commit, rank = self._fleet.declarations[config.key].commit, self._slots.rank(config)
+            commit = self._fleet.declarations[config.key].commit
+            rank = self._slots.rank(config)
             best[commit] = min(rank, best.get(commit, rank))
         return best
 
@@ -203,7 +206,8 @@ class CanaryChoice:
         """Return True if a configuration under `devicesAtOnce` is to be written, but its worker has no plan yet."""
         if config.key not in self._decided or config.key not in self._fleet.paces:
             return False
-        declaration, decision = self._fleet.declarations[config.key], self._decided[config.key]
+        declaration = self._fleet.declarations[config.key]
+        decision = self._decided[config.key]
         if declaration.is_outdated:  # the Sync has not applied it yet
             return declaration.drift_policy == "revert"
         is_unplanned = config.plan is None and config.outcome is None

@@ -59,7 +59,8 @@ def list_cables(documents: Iterable[Document]) -> list[Cable]:
 
     Links of a routing protocol are left out. The list is empty if a graph is invalid.
     """
-    names, graphs = {}, []
+    names = {}
+    graphs = []
     for document in documents:
         if document.id.kind == DEVICE_KIND:
             identity = view_as(CiscoDevice, document.tree).spec.physical_identity or ""
@@ -173,7 +174,8 @@ def _find_point_to_point(owners: dict[str, list[_Owner]]) -> Iterator[tuple[_End
 
 
 def _compare_ends(near: _End, far: _End) -> Iterator[Diagnostic]:
-    ours, theirs = _list_settings(near.interface), _list_settings(far.interface)
+    ours = _list_settings(near.interface)
+    theirs = _list_settings(far.interface)
     for name in (name for name in ours if name in theirs and ours[name].value != theirs[name].value):
         message = (
             f"the ends of a link differ in their {name}: {near} has {ours[name].value}, {far} has {theirs[name].value}"

@@ -65,7 +65,8 @@ def _validate_devices(devices: Sequence[ResolvedDevice]) -> list[list[tuple[Obje
 
 
 def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> Iterator[ObjectDiagnostic]:
-    configuration, secrets = device.configuration, frozenset(device.secret_pointers)
+    configuration = device.configuration
+    secrets = frozenset(device.secret_pointers)
     profile = read_profile(device.driver, device.declared_profile)
     # A Sync rejects a literal `${`, so no file with one may be written.
     diagnostics = [

@@ -23,7 +23,8 @@ def build_raw_schema(key: str, *, definition: str = "configuration") -> Schema:
 
     Files are merged, so only the names of list items are required. `definition` names the shared subschema.
     """
-    profile, rules = build_product_profile(key), load_product_model(key).module.select_rules("")
+    profile = build_product_profile(key)
+    rules = load_product_model(key).module.select_rules("")
     configuration = _accept_expressions(build_json_schema(profile.dialect.tables))
     interface = _add_interface_keys(
         configuration["properties"].get("interfaces", {}), has_ranges=rules.has_interface_ranges

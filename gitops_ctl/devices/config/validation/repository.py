@@ -33,7 +33,8 @@ def check_projects(
     resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository that is still deployed by
     Terraform can be checked too.
     """
-    reports, cables = [], list_cables(documents)
+    reports = []
+    cables = list_cables(documents)
     for discovered in find_projects(files, documents=documents, data_files=data_files, resolve=resolve):
         problems = tuple(_check_project(discovered, files, cables, needs_resolved_files=needs_resolved_files))
         paths = (
@@ -49,7 +50,8 @@ def check_projects(
 def _check_project(
     discovered: DiscoveredProject, files: ProjectFiles, cables: Sequence[Cable], *, needs_resolved_files: bool
 ) -> Iterator[Diagnostic]:
-    project, root = discovered.project, discovered.project.root
+    project = discovered.project
+    root = discovered.project.root
     if lost := [problem for item in discovered.documents if (problem := report_lost_source(files, item.file, root))]:
         yield from _fold(lost)
         return

@@ -38,11 +38,13 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     If there are errors, only those are returned. A file that `nac resolve` wrote gets no warnings, because they are
     reported at its raw data. Pointers lead into the document.
     """
-    config, driver = view_config(document.tree), get_driver_name(document.tree)
+    config = view_config(document.tree)
+    driver = get_driver_name(document.tree)
     if problem := describe_unusable_driver(driver, document.id.kind):
         message, _, hint = problem.partition("; ")
         return [ObjectDiagnostic(ErrorCode.RULE, message, "/spec/driver", hint or "change the kind")]
-    configuration, pointers = get_inline(config), [ref.pointer for ref in config.spec.secret_refs]
+    configuration = get_inline(config)
+    pointers = [ref.pointer for ref in config.spec.secret_refs]
     secrets = frozenset(pointers)
     profile = read_profile(driver, get_json(config.spec.yang_profile))
     diagnostics = [*_find_nulls(document), *_prefix_pointers(find_unresolved(configuration))]
@@ -86,7 +88,8 @@ def _find_nulls(document: Document) -> Iterator[ObjectDiagnostic]:
 def _check_expectations(expectations: Sequence[Expectation], config_kind: str) -> Iterator[ObjectDiagnostic]:
     pings = 0
     for position, expected in enumerate(expectations):
-        kind, name = expected.type, expected.name
+        kind = expected.type
+        name = expected.name
         pointer = f"/spec/checks/expect/{position}"
         if config_kind == "IOSXRConfig" and kind in ("EIGRP", "HSRP", "VRRP"):
             message = f"the state of {kind} is not read on IOS XR"

@@ -204,7 +204,8 @@ def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
 
     Even the first two need the manager's grant.
     """
-    status, generation = inputs.status, inputs.plan.generation
+    status = inputs.status
+    generation = inputs.plan.generation
     if inputs.is_read_only:
         return ConfigDecision(ConfigAction.NONE, IN_SYNC)
     if status.grant is None or not status.grant.permits_write(generation):
@@ -231,7 +232,8 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
 
     The cause is a blocker, a missing grant or consent, a backoff after repeated repairs, or the wait for its turn.
     """
-    plan, grant = inputs.plan, inputs.status.grant
+    plan = inputs.plan
+    grant = inputs.status.grant
     if (blocked := _find_blocker(inputs)) is not None:
         return ConfigDecision(ConfigAction.BLOCK, blocked)
     if grant is None or not grant.permits_write(plan.generation):
@@ -273,7 +275,8 @@ def _find_blocker(inputs: DecisionInputs) -> Readiness | None:
 
     A missing opt-in to unconfirmed writes counts only once there is a grant for this generation.
     """
-    plan, grant = inputs.plan, inputs.status.grant
+    plan = inputs.plan
+    grant = inputs.status.grant
     if inputs.is_read_only:
         return Readiness(
             "Pending", ConfigReason.WORKER_READ_ONLY, f"{_count_changes(plan)}; the worker runs with --read-only"

@@ -56,7 +56,8 @@ class ChassisCheck:
         self._seen = self._seen and (*self._seen[:2], "")
 
     def record(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> None:
-        self._seen, self._expires_s = (endpoint, identity, digest), now_s + RECHECK_S
+        self._seen = (endpoint, identity, digest)
+        self._expires_s = now_s + RECHECK_S
 
     def forget(self) -> None:
         self._seen = None

@@ -61,7 +61,8 @@ def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[Conf
         yield ConfigEvent(
             "Warning", ConfigReason.DRIFT_DETECTED, f"{new.drift.total} different from Git: {format_list(paths)}{user}"
         )
-    ready, before = _find_ready(new), _find_ready(old)
+    ready = _find_ready(new)
+    before = _find_ready(old)
     if ready is None or (before is not None and before.reason == ready.reason):
         return
     if _needs_attention(new, ready):

@@ -29,7 +29,10 @@ class HistoryService:
         read: HistoryAnswerer,
         list_devices: Callable[[], Awaitable[Collection[str]]],
     ) -> None:
-        self._worker, self._recorder, self._read, self._list_devices = deps.worker, recorder, read, list_devices
+        self._worker = deps.worker
+        self._recorder = recorder
+        self._read = read
+        self._list_devices = list_devices
         self._history = deps.history
         self._lock = asyncio.Lock()
         self._unsent: dict[str, list[str]] = {}
@@ -43,7 +46,8 @@ class HistoryService:
             if query.part >= len(parts := self._unsent.get(query.answer or "", [])):
                 raise NotFound("the network worker no longer has the rest of its answer")
             return parts[query.part]
-        current, worker = await self._list_devices(), self._worker
+        current = await self._list_devices()
+        worker = self._worker
         names = sorted(name for name in current if name in (query.devices or [name]))
         if self._history and (outdated := self._history.list_outdated().intersection(names)):
             await self._recorder.catch_up(sorted(outdated), refresh=True)

@@ -156,7 +156,8 @@ class KnownSecretFiles:
 
         If the volume fails, that is logged, and only the former values are lost.
         """
-        values, mask = list(dict.fromkeys(current)), SecretMask(key)
+        values = list(dict.fromkeys(current))
+        mask = SecretMask(key)
         with self._lock:
             known = self._read(device, mask)
             if set(values) <= set(known):

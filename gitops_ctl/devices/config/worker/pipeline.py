@@ -169,7 +169,8 @@ class ConfigPipeline:
                 candidate = await self._create_planner()
                 await candidate.render(self._store.get_profile())
                 planner = None if candidate.unread_secrets else candidate
-        is_undo, key = record.trigger == "Undo", await self._deps.fetch_mask_key()
+        is_undo = record.trigger == "Undo"
+        key = await self._deps.fetch_mask_key()
         undone = await self._read_undo_record(record.generation, key) if is_undo else None
         secrets = planner.mask.values if planner else await self._deps.remember_secrets(self._device_key.name, ())
         self._store.on_attempt()  # a device that does not answer must not hold up the recovery of others
@@ -187,13 +188,15 @@ class ConfigPipeline:
         """
         if hold := await self._store.fetch_hold():
             raise ConfigBlocked(hold.reason, hold.message, retry_s=CLUSTER_RETRY_S)
-        store, planner = self._store, await self._create_planner()
+        store = self._store
+        planner = await self._create_planner()
         if (undone := await self._read_undo_record(store.generation, planner.mask_key)) is None:
             raise UndoImpossible("the change had CLI blocks, or the worker was restarted during it or lost its volume")
         if blocker := next(iter(planner.unread_secrets.values()), None):
             raise ConfigBlocked(blocker.reason, blocker.message, retry_s=CLUSTER_RETRY_S)
         await planner.render(store.get_profile())
-        steps, record = await planner.prepare_undo(undone), undone.build_write()
+        steps = await planner.prepare_undo(undone)
+        record = undone.build_write()
         async with self._access_device() as device, self._record_result(device, record):
             writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
             delay_s = await writer.undo(undone, steps)
@@ -219,7 +222,8 @@ class ConfigPipeline:
 
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Compare the device with the spec, record the result, and write if that is the decision."""
-        store, check = self._store, await self._compare(device, planner)
+        store = self._store
+        check = await self._compare(device, planner)
         await self._finish_pending_check(device)
         await self._save_after_undo(device)
         is_new_drift = (
@@ -246,7 +250,9 @@ class ConfigPipeline:
 
         The next entry is credited to the write `record` if that was applied or is still unfinished.
         """
-        store, recorder, earlier = self._store, self._recorder, self._store.status.history
+        store = self._store
+        recorder = self._recorder
+        earlier = self._store.status.history
         try:
             yield
         finally:
@@ -266,7 +272,8 @@ class ConfigPipeline:
         A success is stored only if the status shows an earlier result. If the device does not answer, the check is
         tried again next time.
         """
-        store, pending_check = self._store, self._schedule.pending_check
+        store = self._store
+        pending_check = self._schedule.pending_check
         if pending_check is None or self._worker.clock.boot_s() < pending_check.due_s:
             return
         check = pending_check.check
@@ -280,7 +287,8 @@ class ConfigPipeline:
 
         Other failed saves are repeated under the manager's grant, which a halted device does not get.
         """
-        store, undo = self._store, self._store.status.undo
+        store = self._store
+        undo = self._store.status.undo
         is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
         is_due = is_undone and store.status.unsaved and store.spec.write_startup and not self._worker.read_only
         if is_due and not await store.fetch_hold():
@@ -343,7 +351,8 @@ class ConfigPipeline:
 
     def _plan_next_check(self, planner: ConfigPlanner, decision: ConfigDecision) -> float:
         """Note in the schedule what the decision waits for, and return the seconds until the next check."""
-        schedule, interval_s = self._schedule, self._draw_interval()
+        schedule = self._schedule
+        interval_s = self._draw_interval()
         if decision.readiness.reason in SECRET_REASONS:
             # The Secrets are read often. The device is read again only when they change, or at its usual time.
             schedule.unusable_secrets = UnusableSecrets(planner.secrets_state, self._worker.clock.boot_s() + interval_s)
@@ -362,8 +371,10 @@ class ConfigPipeline:
 
         Before a write that is no drift repair, that status is not stored now, but with the write's first step.
         """
-        store, now = self._store, self._worker.clock.wall()
-        comparison, decision = planner.hide_secrets(check.comparison), check.decision
+        store = self._store
+        now = self._worker.clock.wall()
+        comparison = planner.hide_secrets(check.comparison)
+        decision = check.decision
         retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
         observed = {
             "plan": check.plan,
@@ -409,7 +420,8 @@ class ConfigPipeline:
 
     async def _report_unsent(self, result: statuses.UnsentResult, readiness: Readiness) -> None:
         """Show why the device was not compared or written. An earlier failure of this generation is shown instead."""
-        store, status = self._store, self._store.status
+        store = self._store
+        status = self._store.status
         if store.spec.drift_policy == "revert":
             now = self._worker.clock.wall()
             status = statuses.set_unsent_outcome(status, result, readiness, store.generation, now)
@@ -430,7 +442,8 @@ class ConfigPipeline:
     async def _build_record(
         self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, stored_filter: str, declared_digest: str
     ) -> WriteRecord:
-        store, grant = self._store, self._store.status.grant
+        store = self._store
+        grant = self._store.status.grant
         group = store.spec.checks.group if store.spec.checks and trigger == "Change" else None
         return WriteRecord(
             generation=store.generation,
@@ -485,7 +498,8 @@ async def _observe_device(
     release = (observation.release or known.release).strip()[:_MAX_RELEASE_LENGTH]
     profile = build_profile(store.driver, release, observation.platform)
     if profile != known or profile != rendered:
-        first, subtree = subtree, await planner.render(profile)
+        first = subtree
+        subtree = await planner.render(profile)
         if profile != known and store.status.ownership:
             # In one write, so that the stored ownership is always that of the stored profile.
             update = {**statuses.format_profile(profile), "ownership": await planner.move_ownership(known)}

@@ -134,7 +134,8 @@ class ConfigPlanner:
             InvalidSpec: the mapping tables refuse the configuration, or the stored ownership is unreadable.
         """
         if profile != self._profile:
-            self._profile, self._desired = profile, None
+            self._profile = profile
+            self._desired = None
         inputs = self._digest_inputs()
         if (known := self._memo.filter.find(inputs)) is not None:
             return self._driver.decode(known)
@@ -343,7 +344,8 @@ class ConfigPlanner:
         return release_keys(ownership, self._store.sibling_keys - self._store.inline.keys())
 
     def _summarize(self, plan: ConfigPlan) -> PlanSummary:
-        store, profile = self._store, self._profile
+        store = self._store
+        profile = self._profile
         secrets = list_secret_blockers(plan, profile.dialect, store.spec.secret_refs)
         unwritable = self._driver.list_unwritable(plan.edit, profile)
         incomplete = [describe_losses(plan.losses)] if plan.losses else []

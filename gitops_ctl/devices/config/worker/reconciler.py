@@ -98,7 +98,9 @@ class ConfigReconciler:
             schedule = self._schedules[key] = ConfigSchedule(inputs, pending_check=pending_check)
         if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
             return left_s
-        schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
+        schedule.due_s = 0.0
+        schedule.awaits_grant = False
+        schedule.lacks_rollback = False
         delay_s = await ConfigPipeline(self._deps, store, schedule, self._executor, self._recorder).run()
         schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
 

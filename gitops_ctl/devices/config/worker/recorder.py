@@ -125,7 +125,9 @@ class HistoryRecorder:
         fetch_origins: Callable[[str], Awaitable[SecretOrigins]],
     ) -> None:
         self._fetch_origins = fetch_origins
-        self._deps, self._history, self._on_change = deps, history, on_change
+        self._deps = deps
+        self._history = history
+        self._on_change = on_change
         self._worker = deps.worker
         self._devices: dict[str, _FollowedDevice] = {}
         self._tasks: set[asyncio.Task[None]] = set()
@@ -203,10 +205,12 @@ class HistoryRecorder:
 
         It does not wait for more than 50. `refresh` makes each device due, unless its login was recently rejected.
         """
-        clock, devices = self._worker.clock, [self._devices[name] for name in names if name in self._devices]
+        clock = self._worker.clock
+        devices = [self._devices[name] for name in names if name in self._devices]
         for followed in devices if refresh else ():
             if followed.login_at_s <= clock.boot_s():
-                followed.problem, followed.poll_at_s = None, 0.0
+                followed.problem = None
+                followed.poll_at_s = 0.0
         behind = [followed for followed in devices if followed.is_behind]
         for followed in behind:
             followed.reader.trigger()
@@ -217,9 +221,11 @@ class HistoryRecorder:
 
     def describe_coverage(self, names: Sequence[str]) -> tuple[tuple[HistoryGap, ...], datetime]:
         """Return why some of these devices have no current entry, and the time up to which the others are recorded."""
-        gaps, complete_until = [], self._worker.clock.wall()
+        gaps = []
+        complete_until = self._worker.clock.wall()
         for name in names:
-            key, followed = NamespacedName(self._worker.namespace, name), self._devices.get(name)
+            key = NamespacedName(self._worker.namespace, name)
+            followed = self._devices.get(name)
             if followed is None:
                 gaps.append(HistoryGap(key, "Paused", "not read, because its driftPolicy is pause"))
             elif followed.problem is not None:
@@ -237,7 +243,9 @@ class HistoryRecorder:
         return task
 
     async def _read(self, name: str) -> float:
-        key, followed, clock = NamespacedName(self._worker.namespace, name), self._devices[name], self._worker.clock
+        key = NamespacedName(self._worker.namespace, name)
+        followed = self._devices[name]
+        clock = self._worker.clock
         if (left_s := followed.login_at_s - clock.boot_s()) > 0:
             return left_s
         await clock.sleep(_SETTLE_S if followed.users else 0)
@@ -249,7 +257,8 @@ class HistoryRecorder:
             if not self._deps.devices.is_ready or (context is not None and context.lock.locked()):
                 return _SETTLE_S
             interval_s = POLL_S * (1 - self._worker.client.draw() / 10)
-            followed.poll_at_s, followed.digest = clock.boot_s() + interval_s, ""
+            followed.poll_at_s = clock.boot_s() + interval_s
+            followed.digest = ""
             try:
                 with followed.count_read():
                     async with access_device(self._deps, key) as device:
@@ -282,9 +291,12 @@ class HistoryRecorder:
         return _back_off(followed.failures)
 
     async def _record(self, device: DeviceAccess, followed: _FollowedDevice) -> None:
-        name, write = device.context.key.name, followed.write
+        name = device.context.key.name
+        write = followed.write
         own = {"", device.endpoint.login.username} if write else {""}
-        earlier, followed.users, began = followed.users, set(), self._worker.clock.wall()
+        earlier = followed.users
+        followed.users = set()
+        began = self._worker.clock.wall()
         try:
             if followed.read_at is None:
                 await self._continue_former_name(device)
@@ -297,12 +309,15 @@ class HistoryRecorder:
                 if users != followed.changed_by:
                     self._note_change(name, followed, users)
             raise
-        followed.write, followed.problem, followed.read_at = None, None, began
+        followed.write = None
+        followed.problem = None
+        followed.read_at = began
         self._worker.count_result("history", True)
         if self._history.push is not None and (entry is not None or not followed.is_pushed):
             if not self._unpushed:  # otherwise the pusher is at work, or waits after a failure
                 self._pusher.trigger()
-            followed.is_pushed, self._unpushed[name] = True, None
+            followed.is_pushed = True
+            self._unpushed[name] = None
         if entry is not None and entry.is_outside_change:
             self._note_change(name, followed, entry.origin.users)
 
@@ -315,7 +330,8 @@ class HistoryRecorder:
         return ()
 
     def _note_change(self, name: str, followed: _FollowedDevice, users: tuple[str, ...]) -> None:
-        followed.changes, followed.changed_by = followed.changes + 1, users
+        followed.changes = followed.changes + 1
+        followed.changed_by = users
         self._on_change(name)
 
     async def _continue_former_name(self, device: DeviceAccess) -> None:
@@ -323,7 +339,8 @@ class HistoryRecorder:
 
         Nothing happens if another chassis now has that name.
         """
-        key, declared = device.context.key, device.context.device
+        key = device.context.key
+        declared = device.context.device
         former = key._replace(name=declared.annotations.get(ANNOTATION_RENAMED_FROM, "") if declared else "")
         if self._history.rename is None or not is_subdomain(former.name):
             return
@@ -375,7 +392,8 @@ class HistoryRecorder:
             masked = replace(origin, users=_mask_users(origin.users, mask))
             return self._history.append(device.context.key, content, masked, self._worker.clock.wall(), mask_again)
 
-        entry, followed.digest = await asyncio.to_thread(store), digest
+        entry = await asyncio.to_thread(store)
+        followed.digest = digest
         if self._indexer is not None:
             self._indexer.note_read(device.context.key, is_changed=entry is not None)
         return entry
@@ -385,7 +403,8 @@ class HistoryRecorder:
 
         This comes before the read, so that no change falls between the two.
         """
-        name, now_s = device.context.key.name, self._worker.clock.boot_s()
+        name = device.context.key.name
+        now_s = self._worker.clock.boot_s()
         is_full = len(self._subscribed) >= self._history.max_subscriptions
         if is_full or name in self._subscribed or now_s < followed.subscribe_at_s:
             return

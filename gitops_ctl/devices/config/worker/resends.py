@@ -33,7 +33,8 @@ def limit_resends(write: FinishedWrite, status: IOSXEConfigStatus) -> FinishedWr
     This concerns a write that was taken back through no fault of the change, or refused without a cause. If it has
     tries left, it becomes `Blocked`, which is retried. Otherwise it is a failure. Any other write is returned as it is.
     """
-    record, outcome = write.record, write.outcome
+    record = write.record
+    outcome = write.outcome
     if outcome.attempt is not None or record.reported == "Failed" or not any(record.counts.values()):
         return write
     is_taken_back = outcome.result is TransactionResult.BLOCKED and outcome.was_live

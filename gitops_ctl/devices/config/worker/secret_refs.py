@@ -25,7 +25,8 @@ class SecretValues:
 async def read_secret_values(reader: SecretReader, refs: Sequence[ConfigSecretRef]) -> SecretValues:
     """Return the value of each reference, or why it is unusable. Each Secret is read once."""
     secrets: dict[str, ObservedSecret | PlanBlocker | None] = {}
-    values, unread = {}, {}
+    values = {}
+    unread = {}
     for ref in refs:
         if ref.name not in secrets:
             try:

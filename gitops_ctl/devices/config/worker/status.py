@@ -99,7 +99,8 @@ def set_readiness(
     status: IOSXEConfigStatus, readiness: Readiness, generation: int, now: datetime, note: str = ""
 ) -> IOSXEConfigStatus:
     """Return the status with the phase, conditions and observed generation set. `note` is added to the message."""
-    reason, message = readiness.reason, f"{readiness.message} ({note})" if note else readiness.message
+    reason = readiness.reason
+    message = f"{readiness.message} ({note})" if note else readiness.message
     if readiness.state == "Ready" and (loss := describe_loss(status, generation)):
         message += f"; {loss}"
     desired = [Condition("Ready", "True" if readiness.state == "Ready" else "False", reason, message)]
@@ -237,7 +238,8 @@ def record_write(
 
     `interval_s` is the drift detection interval, on which the backoff after repeated repairs is based.
     """
-    record, outcome = write.record, write.outcome
+    record = write.record
+    outcome = write.outcome
     cli = mark_blocks(
         status.cli,
         sent=outcome.cli_sent,
@@ -294,7 +296,9 @@ def _record_undo(status: IOSXEConfigStatus, write: FinishedWrite, now: datetime)
 
     An undo that is `Blocked`, or whose failure is already reported, changes nothing.
     """
-    record, outcome, undone = write.record, write.outcome, write.undone
+    record = write.record
+    outcome = write.outcome
+    undone = write.undone
     is_undone = outcome.result is TransactionResult.APPLIED
     if write.result == "Blocked" or (record.reported == "Failed" and not is_undone):
         return status

@@ -131,9 +131,11 @@ class GroupReader:
         return members
 
     def _build_member(self, name: str, obj: JsonObject) -> GroupMember:
-        status, group = parse(IOSXEConfigStatus, get_object(obj, "status")), self._record.group
+        status = parse(IOSXEConfigStatus, get_object(obj, "status"))
+        group = self._record.group
         if status.attempt and (record := decode_record(status.attempt)).group == group:
-            attempt, self._generations[name] = decode_attempt(record.transaction), record.generation
+            attempt = decode_attempt(record.transaction)
+            self._generations[name] = record.generation
             is_undone = attempt.step is TransactionStep.ROLLING_BACK
             return GroupMember(name, attempt, failure=f"{attempt.cause}: {attempt.detail}" if is_undone else "")
         config = view_config(obj)

@@ -147,7 +147,8 @@ class ConfigStore:
         """
         name, _, uid = self._metadata.annotations.get(ANNOTATION_TAKES_OVER, "").partition("/")
         if is_subdomain(name) and uid and self.status.last_device_check is None and not self.status.ownership:
-            former, deps = NamespacedName(self.key.namespace, name), self._deps
+            former = NamespacedName(self.key.namespace, name)
+            deps = self._deps
             device = self.spec.device_ref.name
             status = await deps.takeovers.fetch_status(self._client, former, uid, self.status, device=device)
             await self.update(status)
@@ -304,7 +305,8 @@ class ConfigStore:
         return True
 
     def _accept(self, obj: JsonObject, stored: IOSXEConfigStatus) -> None:
-        self._stored, self.status = stored, self.status.model_copy(update={"grant": stored.grant})
+        self._stored = stored
+        self.status = self.status.model_copy(update={"grant": stored.grant})
         self.request = get_reconcile_request(obj)
         self._metadata = view_config(obj).metadata
 
@@ -322,7 +324,8 @@ def build_status_patch(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> JsonOb
 
     It is empty if nothing differs, or only a `lastDeviceCheck` that is still recent enough.
     """
-    before, after = old.to_dict(), new.to_dict()
+    before = old.to_dict()
+    after = new.to_dict()
     patch: dict[str, JsonValue] = {}
     for name in (before.keys() | after.keys()) - {"grant"}:
         value = after.get(name)
@@ -339,7 +342,8 @@ def _is_check_time_recent(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> boo
     """
     if old.last_device_check is None or new.last_device_check is None:
         return False
-    stored, grant = from_rfc3339(old.last_device_check), old.grant
+    stored = from_rfc3339(old.last_device_check)
+    grant = old.grant
     if grant is not None and grant.state == "Waiting" and grant.since and from_rfc3339(grant.since) >= stored:
         # The manager takes a check after its decision as the sign that the worker is back.
         return False

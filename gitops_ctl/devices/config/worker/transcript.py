@@ -60,7 +60,8 @@ class Transcript:
 
     def _add(self, line: str, message: str = "") -> None:
         if len(message) > MAX_MESSAGE_CHARACTERS:
-            line, message = f"{line}, left out with its {len(message)} characters", ""
+            line = f"{line}, left out with its {len(message)} characters"
+            message = ""
         self._count += 1
         (self._first if self._count <= _FIRST_ENTRIES else self._last).append(_Entry(self._clock.wall(), line, message))
 
@@ -71,13 +72,15 @@ class Transcript:
         for message in messages:
             masker.learn(message)
         formatted = {message: masker.format_message(message) for message in messages}
-        parts, first_shown = [], dict[str, _Entry]()
+        parts = []
+        first_shown = dict[str, _Entry]()
         for entry in entries:
             body, is_shortened = formatted[entry.message]
             line = " ".join(masker.format_text(entry.line).split())[:_MAX_LINE_LENGTH]
             first = first_shown.setdefault(entry.message, entry)
             if first is not entry and body.count("\n") > 10:
-                line, body = f"{line}, the same as at {to_rfc3339(first.at)}", ""
+                line = f"{line}, the same as at {to_rfc3339(first.at)}"
+                body = ""
             elif is_shortened:
                 line += ", shortened" if body else ", not XML"
             parts.append(f"{to_rfc3339(entry.at)} {line}\n" + "".join(f"  {row}\n" for row in body.splitlines()))
@@ -95,7 +98,9 @@ def bound_transcript(text: str) -> str:
     if len(text.encode()) <= MAX_TRANSCRIPT_BYTES:
         return text
     entries = deque(_ENTRY_START.split(text))
-    head, tail, left = [], list[str](), MAX_TRANSCRIPT_BYTES - len(_GAP)
+    head = []
+    tail = list[str]()
+    left = MAX_TRANSCRIPT_BYTES - len(_GAP)
     while left - len(entries[0].encode()) > MAX_TRANSCRIPT_BYTES * 2 // 3:
         head.append(entries.popleft())
         left -= len(head[-1].encode())

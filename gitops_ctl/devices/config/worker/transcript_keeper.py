@@ -54,7 +54,9 @@ class TranscriptKeeper:
         return outcome.reason not in (TransactionReason.APPLIED, TransactionReason.NO_CHANGE)
 
     def _build_masker(self, origins: SecretOrigins, key: bytes, secrets: Iterable[str]) -> MessageMasker:
-        mask, profile, driver = SecretMask(key), self._store.get_profile(), self._store.driver
+        mask = SecretMask(key)
+        profile = self._store.get_profile()
+        driver = self._store.driver
         mask.add_referenced((*origins.values, *self._device.endpoint.login.secrets))
         for secret in secrets:
             mask.remember(secret)
@@ -63,7 +65,8 @@ class TranscriptKeeper:
         )
 
     def _write(self, outcome: TransactionOutcome, masker: MessageMasker) -> None:
-        record, store = self._record, self._store
+        record = self._record
+        store = self._store
         commit = f", commit {record.commit}" if record.commit else ""
         title = f"# {store.kind} {store.key}, generation {record.generation}{commit}, trigger {record.trigger}\n"
         # A recovery continues the transcript of its attempt, if the worker was not killed before it could store that.

@@ -56,7 +56,8 @@ class UndoFiles:
 
     def write(self, name: str, record: UndoRecord, *, uid: str, key: bytes) -> None:
         """Store the record. If it is lost or cut short, the change cannot be undone, and status then says so."""
-        nonce, data = os.urandom(_NONCE_BYTES), zlib.compress(msgspec.json.encode(record))
+        nonce = os.urandom(_NONCE_BYTES)
+        data = zlib.compress(msgspec.json.encode(record))
         with log_and_suppress(OSError, action="store the undo record", device=name):
             self._directory.mkdir(mode=0o700, exist_ok=True)
             (self._directory / name).write_bytes(nonce + _build_cipher(key).encrypt(nonce, data, uid.encode()))
@@ -81,6 +82,7 @@ def _build_cipher(mask_key: bytes) -> AESGCM:
 
 def is_undo_due(status: IOSXEConfigStatus, generation: int) -> bool:
     """Return True if the manager's grant asks to undo this generation, the device has it, and no undo is reported."""
-    grant, undo = status.grant, status.undo
+    grant = status.grant
+    undo = status.undo
     is_asked = grant is not None and (grant.generation, grant.reason) == (generation, GrantReason.UNDO)
     return is_asked and is_settled(status, generation) and (undo is None or undo.generation != generation)

@@ -166,7 +166,8 @@ class ConfigWorker:
         places = []
         await self._informer.wait_until_settled()
         for key in list(self._informer.cache.by_index(_DEVICE_INDEX, device)):
-            client, kind = self._deps.worker.client, self._find_kind(key)
+            client = self._deps.worker.client
+            kind = self._find_kind(key)
             obj = self._reader.find_watched(key) or await fetch_config(client, key, kind=kind) or {}
             if refs := [parse(ConfigSecretRef, get_json(ref)) for ref in view_config(obj).spec.secret_refs]:
                 values += (await read_secret_values(self._deps.worker.secrets, refs)).values.values()
@@ -255,8 +256,12 @@ class ConfigWorker:
 
 def _summarize(obj: JsonObject) -> ConfigSummary:
     config = view_config(obj)
-    metadata, spec, status = config.metadata, config.spec, config.status
-    generation, grant, has_attempt = metadata.generation, status.grant, status.attempt is not None
+    metadata = config.metadata
+    spec = config.spec
+    status = config.status
+    generation = metadata.generation
+    grant = status.grant
+    has_attempt = status.attempt is not None
     is_decided = grant is not None and grant.generation == generation
     has_slot = grant is not None and is_decided and grant.state == "Granted" and not grant.needs_slot
     is_undo_asked = grant is not None and grant.reason == GrantReason.UNDO

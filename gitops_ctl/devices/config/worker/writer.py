@@ -118,7 +118,8 @@ class DeviceWriter:
 
     def _build_context(self) -> TransactionContext:
         """Build the transaction's context. It is not kept, because that cycle would keep the YANG trees in memory."""
-        device, record = self._device, self._record
+        device = self._device
+        record = self._record
         return TransactionContext(
             driver=device.driver,
             client=device.deps.netconf,
@@ -161,7 +162,8 @@ class DeviceWriter:
             may_cut_access = partial(self._may_cut_access, comparison)
             return replace(self._locked.change, check=enforced, check_read_s=read_s, may_cut_access=may_cut_access)
 
-        store, earlier = self._store, self._store.status
+        store = self._store
+        earlier = self._store.status
         was_settled = is_settled(earlier, published.generation)
         self._is_permitted = lambda: permits_plan(store.status.grant, published, planned.mode, is_settled=was_settled)
         await self._device.verify_chassis()
@@ -172,7 +174,8 @@ class DeviceWriter:
         self._require_window(compute_extension_s(enforced, read_s))
         await self._hold_lease()
         outcome = await self._run(run_transaction(self._build_context(), prepare))
-        ownership, pointer = None, ""
+        ownership = None
+        pointer = ""
         if self._locked is not None and outcome.result is TransactionResult.APPLIED:
             comparison = self._locked.comparison
             after = outcome.running if comparison.changes else comparison.observation.payload
@@ -205,7 +208,9 @@ class DeviceWriter:
         Only a write with `checks.mode: undo-fleet`, no group and no CLI block gets a record. Nothing takes a CLI block
         back, so a change with one is not undone in part either. `earlier` is the status before the write.
         """
-        store, driver, files = self._store, self._device.driver, self._device.deps.undo_files
+        store = self._store
+        driver = self._device.driver
+        files = self._device.deps.undo_files
         if store.spec.checks is None or store.spec.checks.mode != "undo-fleet" or comparison.cli or self._record.group:
             files.remove(store.key.name)
             return
@@ -249,11 +254,13 @@ class DeviceWriter:
 
         If the network cannot be read, a check that only reports is dropped, and any other raises ConfigBlocked.
         """
-        store, impact = self._store, self._device.driver.assess_impact(planned.changes)
+        store = self._store
+        impact = self._device.driver.assess_impact(planned.changes)
         settings = store.spec.checks or NetworkChecks()
         if self._record.group and settings.mode != "skip":
             # The other end can break what this part of the change leaves alone.
-            settings, impact = settings.model_copy(update={"mode": "undo"}), replace(impact, is_harmless=False)
+            settings = settings.model_copy(update={"mode": "undo"})
+            impact = replace(impact, is_harmless=False)
         check = NetworkCheck(settings, impact, store.generation, self._worker.clock, store.status.network_check)
         check.hide_secrets = mask.redact_referenced
         if not planned.changes or not check.is_needed:
@@ -275,7 +282,8 @@ class DeviceWriter:
 
         Until then the device may still change.
         """
-        grant, needed_s = self._store.status.grant, self._record.confirm_timeout_s + check_s
+        grant = self._store.status.grant
+        needed_s = self._record.confirm_timeout_s + check_s
         if grant is None or grant.not_after is None:
             return
         if (from_rfc3339(grant.not_after) - self._worker.clock.wall()).total_seconds() < needed_s:
@@ -318,7 +326,8 @@ class DeviceWriter:
     async def _run(self, transaction: Awaitable[TransactionOutcome]) -> TransactionOutcome:
         """Await a transaction while renewing the Lease and collecting its transcript."""
         clock = self._worker.clock
-        started_s, before = clock.boot_s(), self._store.status
+        started_s = clock.boot_s()
+        before = self._store.status
         renewal = asyncio.create_task(self._renew_lease())
         self._device.context.written_until_s = math.inf
         try:
@@ -353,7 +362,8 @@ class DeviceWriter:
             now_s = self._worker.clock.boot_s()
             if now_s < self._renew_at_s and not step:
                 return
-            context, duration_s = self._device.context, self._record.confirm_timeout_s + LEASE_MARGIN_S
+            context = self._device.context
+            duration_s = self._record.confirm_timeout_s + LEASE_MARGIN_S
             try:
                 await hold_for_write(self._worker, context, uid=self._store.uid, duration_s=duration_s, step=step)
             except LeaseUnavailable as error:
@@ -371,7 +381,8 @@ class DeviceWriter:
         `step_records` says which steps may stay out of the status. Until one is stored there, each raises PlanOutdated
         if the manager's grant no longer allows the write.
         """
-        store, step = self._store, attempt.step
+        store = self._store
+        step = attempt.step
         await self._hold_lease()
         phase: Final = "Verifying" if step in (TransactionStep.CONFIRMING, TransactionStep.ROLLING_BACK) else "Applying"
         action = "undoing generation {} on" if self._record.trigger == "Undo" else "writing generation {} to"
@@ -430,7 +441,8 @@ class DeviceWriter:
         await self._store.update(status, exclusive=True)
 
     def _build_status(self, attempt: Attempt, readiness: Readiness, lease_uid: str = "") -> IOSXEConfigStatus:
-        store, now = self._store, to_rfc3339(self._worker.clock.wall())
+        store = self._store
+        now = to_rfc3339(self._worker.clock.wall())
         record = msgspec.structs.replace(self._record, transaction=encode_attempt(attempt), lease_uid=lease_uid)
         current = attempt.cli_current if attempt.step is TransactionStep.SENDING_CLI else ""
         cli = mark_blocks(store.status.cli, sent=attempt.cli_sent, current=current, current_state="Sending", at=now)
@@ -456,7 +468,9 @@ class DeviceWriter:
         the other order it would forget the Lease, which would then have to expire.
         """
         write = limit_resends(write, self._store.status)
-        store, outcome, now = self._store, write.outcome, self._worker.clock.wall()
+        store = self._store
+        outcome = write.outcome
+        now = self._worker.clock.wall()
         if write.checked is not None:
             store.defer(store.status.model_copy(update={"network_check": write.checked}))
         if outcome.result is TransactionResult.PENDING and outcome.attempt is not None:
@@ -472,7 +486,8 @@ class DeviceWriter:
         if store.has_newer_request and store.request.startswith(RETRY_FOR_SECRET):
             update = {"last_handled_reconcile_at": store.request + REQUEST_NOT_COMPARED}
         if is_retry_postponed(write, status):
-            store.is_request_postponed, update = True, {"last_handled_reconcile_at": None}
+            store.is_request_postponed = True
+            update = {"last_handled_reconcile_at": None}
         # A save that failed is tried again through `status.unsaved`, which does not hold up later changes.
         if outcome.attempt is not None and outcome.result is not TransactionResult.APPLIED:
             transaction = encode_attempt(outcome.attempt)

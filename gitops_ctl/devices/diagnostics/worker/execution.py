@@ -104,7 +104,8 @@ async def send_command(deps: DiagnosticsDependencies, prepared: PreparedCommand)
             return state
     except GitopsError as error:
         return DiagnosticState("Failed", "ConnectionFailed", error.message)
-    endpoint, text = prepared.command_line, prepared.command.text
+    endpoint = prepared.command_line
+    text = prepared.command.text
     try:
         reply = await deps.commands.run_command(endpoint, text, limit_bytes=MAX_OUTPUT_BYTES, limit_s=RUN_WITHIN_S)
     except GitopsError as error:
@@ -150,7 +151,8 @@ def build_output(command: str, reply: CommandReply, mask: SecretMask) -> Operati
         lines.pop()  # it can end in the first half of a secret
     text = "\n".join(map(_drop_controls, lines)).strip("\n")
     masked = mask_text(text, mask)
-    kept, size = [], 0
+    kept = []
+    size = 0
     for line in masked.split("\n"):
         if (size := size + len(json.dumps(line))) > MAX_OUTPUT_BYTES:
             break

@@ -59,7 +59,8 @@ class OperationReconciler:
         operation = parse(DeviceOperation, obj)
         if operation.status.completion_time is None:
             operation = parse(DeviceOperation, await self._advance(obj, operation))
-        ended, ttl_s = operation.status.completion_time, operation.spec.ttl_seconds_after_finished
+        ended = operation.status.completion_time
+        ttl_s = operation.spec.ttl_seconds_after_finished
         if ended is None or not ttl_s:
             return _POLL_S if ended is None else None
         if (left_s := ttl_s - self._measure_age_s(ended)) > 0:
@@ -123,7 +124,8 @@ class OperationReconciler:
 
         It is also logged, and gets an Event once it has ended, unless it is Pending or a history query.
         """
-        old, now = get_object(obj, "status"), self._client.clock.wall()
+        old = get_object(obj, "status")
+        now = self._client.clock.wall()
         message = truncate(state.message, limit=_MAX_MESSAGE)
         if (get_str(old, "phase"), get_str(old, "message")) == (state.phase, message):
             return obj
@@ -149,8 +151,11 @@ class OperationReconciler:
         The log keeps this record after the object is deleted.
         """
         operation = parse(DeviceOperation, obj)
-        spec, name = operation.spec, operation.metadata.name
-        device, user, command = spec.device_ref.name, spec.requested_by, spec.operation.commands[0]
+        spec = operation.spec
+        name = operation.metadata.name
+        device = spec.device_ref.name
+        user = spec.requested_by
+        command = spec.operation.commands[0]
         log.info("diagnostic command", operation=name, device=device, user=user, command=command, reason=state.reason)
         if state.has_ended:
             self._deps.events.emit(

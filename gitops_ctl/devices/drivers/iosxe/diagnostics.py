@@ -129,7 +129,8 @@ def _parse_show(words: Sequence[str]) -> DiagnosticCommand:
     if len(matches) > 1:
         names = " or ".join(f"`show {' '.join(entry)}`" for entry in matches)
         raise _refuse(f"`{typed}` is ambiguous", f"write {names}")
-    name, arguments = " ".join(matches[0]), words[len(matches[0]) :]
+    name = " ".join(matches[0])
+    arguments = words[len(matches[0]) :]
     if arguments and name in SHOW_WITHOUT_ARGUMENTS:
         raise _refuse(f"`show {name}` is allowed only without arguments", f"remove `{' '.join(arguments)}`")
     return DiagnosticCommand(" ".join(("show", name, *arguments)))

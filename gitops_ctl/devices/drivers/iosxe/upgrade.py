@@ -71,10 +71,13 @@ def check_flash_space(
     That is about twice `needed`, the image's bytes. The locations in `present_on` hold the image already, and need room
     only for the packages. It passes if `target` is installed, and is Unknown if a supervisor's flash is not reported.
     """
-    name, reason = "FlashSpace", "FlashSpaceInsufficient"
+    name = "FlashSpace"
+    reason = "FlashSpaceInsufficient"
     if find_installed(install, target):
         return PreflightCheck(name, CheckStatus.PASS, message=f"{target} is already installed")
-    flashes, expected, required = platform.value.flash, install.value.supervisors, needed * _FLASH_PERCENT // 100
+    flashes = platform.value.flash
+    expected = install.value.supervisors
+    required = needed * _FLASH_PERCENT // 100
     too_small = [flash for flash in flashes if flash.free + needed * (flash.location in present_on) < required]
     if all(flash.location in present_on for flash in too_small or flashes) and flashes:
         required -= needed
@@ -100,7 +103,9 @@ def check_releases(*, running: str, target: str) -> PreflightCheck | None:
 
 def check_install_mode(install: DeviceReading[InstallState]) -> PreflightCheck:
     """Check that the device booted in install mode."""
-    name, reason, mode = "InstallMode", "NotInstallMode", install.value.mode
+    name = "InstallMode"
+    reason = "NotInstallMode"
+    mode = install.value.mode
     if mode is BootMode.BUNDLE:
         return fail_check(name, reason, _BUNDLE_MODE)
     if mode is not BootMode.INSTALL:
@@ -110,7 +115,8 @@ def check_install_mode(install: DeviceReading[InstallState]) -> PreflightCheck:
 
 def check_saved_configuration(saved: DeviceReading[SavedConfiguration], *, block: bool) -> PreflightCheck:
     """Check that a reload would lose no configuration. Without `block`, a failure is only a warning."""
-    name, reason = "SavedConfiguration", "UnsavedConfiguration"
+    name = "SavedConfiguration"
+    reason = "UnsavedConfiguration"
     if saved.is_complete and saved.value.saved:
         return PreflightCheck(name, CheckStatus.PASS)
     message = saved.gap_summary or _UNSAVED

@@ -104,7 +104,8 @@ class IosXrSession(NetconfConfigSession):
                 raise
             self._was_empty = True
         else:
-            self._is_pending, self._was_empty = True, False
+            self._is_pending = True
+            self._was_empty = False
         self._is_edited = False
 
     async def commit(self, *, persist_id: str = "") -> None:

@@ -186,7 +186,8 @@ def _parse_record(name: str, obj: JsonValue) -> Reservation:
     if state is None:
         raise MalformedError(f"{pointer}/state", f"{obj['state'][:64]!r} is not a valid reservation state")
     values: dict[str, Any] = {_ATTRIBUTES[field]: value for field, value in obj.items()}
-    domains, groups = tuple(sorted(obj["domains"].items())), tuple(obj.get("riskGroups", ()))
+    domains = tuple(sorted(obj["domains"].items()))
+    groups = tuple(obj.get("riskGroups", ()))
     return Reservation(**values | {"state": state, "domains": domains, "risk_groups": groups})
 
 

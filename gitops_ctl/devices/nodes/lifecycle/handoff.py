@@ -46,7 +46,9 @@ class DeviceHandoff:
     """
 
     def __init__(self, client: KubeClient, *, emit: Emit, require_leader: Callable[[], None]) -> None:
-        self._client, self._emit, self._require_leader = client, emit, require_leader
+        self._client = client
+        self._emit = emit
+        self._require_leader = require_leader
 
     async def advance(self, device: JsonObject) -> HandoffStep:
         """Take the next step in releasing a device from management. Without a request or a handoff, do nothing."""

@@ -26,7 +26,8 @@ class DesiredLease:
 
 def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) -> Iterable[DesiredLease]:
     """Yield the two Leases that a device needs: the one that its writers take, and its Node's heartbeat Lease."""
-    namespace, name = get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name")
+    namespace = get_str(device, "metadata", "namespace")
+    name = get_str(device, "metadata", "name")
     yield DesiredLease(
         policy.config_lease_namespace or namespace,
         mutation_lease_name(namespace, name),
@@ -43,7 +44,8 @@ def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) ->
 
 def build_lease(desired: DesiredLease, device: JsonObject, node: JsonObject) -> JsonObject:
     """Build an unheld Lease that is bound to the device, Node and worker."""
-    namespace, name = get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name")
+    namespace = get_str(device, "metadata", "namespace")
+    name = get_str(device, "metadata", "name")
     labels = {names.LEASE_DEVICE: device_key(namespace, name)}
     if desired.purpose == names.LEASE_MUTATION:
         labels[names.LEASE_FAMILY] = names.MUTATION_LEASE

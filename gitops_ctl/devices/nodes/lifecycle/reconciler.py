@@ -99,7 +99,8 @@ class DeviceReconciler:
         if device is None:
             self._written.forget(key)
             return None
-        caches, resync_s = self._deps.caches, self._deps.options.resync_s
+        caches = self._deps.caches
+        resync_s = self._deps.options.resync_s
         if not caches.usable or caches.get_secret_versions(key.namespace) is None:
             return resync_s if caches.is_needed else None
         if self._written.is_pending(key):
@@ -159,7 +160,8 @@ class DeviceReconciler:
 
     async def _finalize(self, device: JsonObject) -> None:
         """Delete a device's Leases, and its Node if it owns it, then remove the finalizer. Works without a policy."""
-        deps, key = self._deps, NamespacedName.from_object(device)
+        deps = self._deps
+        key = NamespacedName.from_object(device)
         deps.require_leader()
         name = get_node_name(device)
         node = await deps.client.find(NODE.path("", name))
@@ -187,7 +189,10 @@ class _DeviceContext:
         handoff: Condition | None,
     ) -> None:
         self._handoff = handoff
-        self._deps, self._policy, self._written, self._device = deps, policy, written, device
+        self._deps = deps
+        self._policy = policy
+        self._written = written
+        self._device = device
         self._key = key = NamespacedName.from_object(device)
         self.phase = ""
         self._now: datetime = deps.clock.wall()
@@ -195,7 +200,8 @@ class _DeviceContext:
         self._planes = deps.workers.get(policy, key)
 
     async def run(self) -> float | None:
-        client, device = self._deps.client, self._device
+        client = self._deps.client
+        device = self._device
         name = get_node_name(device)
         # A Node that lost its label, or was never ours, is not in the cache.
         node = self._deps.caches.node(name) or await client.find(NODE.path("", name))
@@ -243,7 +249,8 @@ class _DeviceContext:
         return check_current_report(node, node_worker.deployment)
 
     def _check_identity(self, node: JsonObject | None) -> DeviceProblem | None:
-        device, claim = self._device, self._claim
+        device = self._device
+        claim = self._claim
         if claim.is_retired or not matches_fleet(self._policy, get_str_map(device, "metadata", "labels")):
             message = "the device is retired" if claim.is_retired else "the fleet selector does not match the device"
             return DeviceProblem(
@@ -310,7 +317,8 @@ class _DeviceContext:
 
     @property
     def _freshness_s(self) -> int:
-        needs, policy_s = self._deps.caches.list_evidence_needs(), self._policy.health_freshness_s
+        needs = self._deps.caches.list_evidence_needs()
+        policy_s = self._policy.health_freshness_s
         return get_freshness_limit(self._claim, policy_s=policy_s, rollouts=needs)
 
     # ---- writes ----
@@ -320,7 +328,9 @@ class _DeviceContext:
 
         Return None if there is no Node, and a problem with the device's identity or labels prevents creating one.
         """
-        client, device, node = self._deps.client, self._device, topology.node
+        client = self._deps.client
+        device = self._device
+        node = topology.node
         app, network = (plane.worker for plane in self._planes)
         if node is None:
             if topology.identity is not None or topology.projection is None:
@@ -402,7 +412,8 @@ class PendingWrites:
 
     def add(self, device: NamespacedName, obj: JsonObject) -> None:
         """Record the server's response to a device or Node write made for `device`."""
-        metadata, now_s = get_object(obj, "metadata"), self._deps.clock.boot_s()
+        metadata = get_object(obj, "metadata")
+        now_s = self._deps.clock.boot_s()
         version = WrittenVersion(get_str(metadata, "uid"), get_str(metadata, "resourceVersion"), now_s)
         self._expected.record_write(device, target=NamespacedName.from_object(obj), written=version)
 

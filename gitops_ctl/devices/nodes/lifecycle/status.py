@@ -121,7 +121,8 @@ def _build_projection(result: DeviceResult) -> JsonObject:
     """
     topology = result.topology
     stored = get_object(topology.device, "status", "topologyProjection")
-    node, projection = topology.node, topology.projection
+    node = topology.node
+    projection = topology.projection
     if node is None or projection is None or topology.identity is not None or not is_projected(node, projection):
         return stored
     if get_str(stored, "effectiveLabelHash") == projection.hash:
@@ -138,7 +139,8 @@ def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]
     old = get_object(topology.device, "status", "healthObservation")
     if topology.node is None or not get_object(topology.device, "status", "nodeIdentity"):
         return old
-    network, before = get_object(old, "network"), get_object(old, "acceptedNetwork")
+    network = get_object(old, "network")
+    before = get_object(old, "acceptedNetwork")
     accepted = select_accepted_sample(
         before, network, expected=_expected_producer(result), now=result.now, freshness_s=result.freshness_s
     )

@@ -86,7 +86,10 @@ class AccountRotator:
     def __init__(
         self, client: KubeClient, options: ManagedTopologyOptions, *, emit: Emit, require_leader: Callable[[], None]
     ) -> None:
-        self._client, self._options, self._emit, self._require_leader = client, options, emit, require_leader
+        self._client = client
+        self._options = options
+        self._emit = emit
+        self._require_leader = require_leader
         self.fence = MutationFence(client, require_leader=require_leader)
 
     async def advance(self, tenant: WorkerNamespace) -> dict[Plane, AccountVerdict]:

@@ -165,7 +165,8 @@ def _digest_grant(obj: JsonObject) -> str:
 
     Of a rule's `resourceNames`, only their presence counts, because they follow the devices with a delay.
     """
-    metadata, role = get_object(obj, "metadata"), get_object(obj, "roleRef")
+    metadata = get_object(obj, "metadata")
+    role = get_object(obj, "roleRef")
     rules = [{**rule, "resourceNames": bool(get_list(rule, "resourceNames"))} for rule in get_objects(obj, "rules")]
     names = [get_str(metadata, "name"), get_str(role, "kind"), get_str(role, "name")]
     return digest(["namespace" in metadata, names, rules])[-32:]
@@ -216,7 +217,8 @@ def _check_bindings(bindings: Sequence[JsonObject], user: str, grants: Collectio
         if user not in list_account_subjects(binding):
             continue
         resource = _get_binding_resource(binding)
-        is_ours, is_alone = is_worker_object(binding), len(get_list(binding, "subjects")) == 1
+        is_ours = is_worker_object(binding)
+        is_alone = len(get_list(binding, "subjects")) == 1
         role = f"{get_str(binding, 'roleRef', 'kind')} {get_str(binding, 'roleRef', 'name')}"
         if is_ours and _digest_grant(binding) in grants:
             if not is_alone:

@@ -32,7 +32,8 @@ class MutationFence:
     """Takes and releases the mutation Leases of a namespace. Reads no cache."""
 
     def __init__(self, client: KubeClient, *, require_leader: Callable[[], None]) -> None:
-        self._client, self._require_leader = client, require_leader
+        self._client = client
+        self._require_leader = require_leader
 
     async def acquire(self, tenant: WorkerNamespace, *, moves_devices: bool) -> str:
         """Take the mutation Leases of a namespace's devices, except retired ones. Return "", or what is still busy.

@@ -35,7 +35,8 @@ class WorkerDeployments:
     """
 
     def __init__(self, caches: TopologyCaches, options: ManagedTopologyOptions) -> None:
-        self._caches, self._options = caches, options
+        self._caches = caches
+        self._options = options
         self._known: dict[str, tuple[FleetPolicy, WorkerDeployment, list[WorkerDeployment]]] = {}
         self._quarantines: dict[str, str] = {}
 
@@ -62,7 +63,8 @@ class WorkerDeployments:
         self._known.pop(namespace, None)
 
     def _observe(self, tenant: WorkerNamespace, plane: Plane, share: WorkerShare) -> WorkerDeployment:
-        namespace, account = tenant.namespace, tenant.accounts[plane]
+        namespace = tenant.namespace
+        account = tenant.accounts[plane]
         return WorkerDeployment(
             plane=plane,
             account=account,

@@ -161,7 +161,8 @@ def plan_teardown(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> t
 def _plane_objects(
     tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, *, exists: bool
 ) -> Iterable[DesiredObject]:
-    account, namespace = tenant.accounts[plane], tenant.namespace
+    account = tenant.accounts[plane]
+    namespace = tenant.namespace
 
     def build(
         resource: Resource, name: str, body: JsonObject, *, keep: bool = exists, at: str = namespace
@@ -196,11 +197,14 @@ def _plane_objects(
 
 def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> Iterable[DesiredObject]:
     """Yield the node worker's Role and bindings for hosting Pods. They are marked as absent unless they are needed."""
-    account, namespace = tenant.accounts[Plane.NODE], tenant.namespace
+    account = tenant.accounts[Plane.NODE]
+    namespace = tenant.namespace
     exists = bool(tenant.app_nodes) and has_lasting_node_worker(options)
-    everywhere, nodes = f"{namespace}-{account}", f"{account}-nodes"
+    everywhere = f"{namespace}-{account}"
+    nodes = f"{account}-nodes"
     rule = {"apiGroups": [names.GROUP], "resources": ["nodes"], "verbs": ["host"]}
-    pods, leases = f"{ROLE_PREFIX}{PODS_ROLE}", f"{ROLE_PREFIX}network-management-lease-read-write"
+    pods = f"{ROLE_PREFIX}{PODS_ROLE}"
+    leases = f"{ROLE_PREFIX}network-management-lease-read-write"
     bodies: tuple[tuple[Resource, str, str, JsonObject], ...] = (
         (ROLE, namespace, nodes, {"rules": [{**rule, "resourceNames": sorted(tenant.app_nodes)}]}),
         (ROLE_BINDING, namespace, nodes, _build_binding("Role", nodes, tenant, account)),
@@ -240,7 +244,8 @@ def _role_bindings(
 
     The namespace is "" for a cluster-wide binding.
     """
-    account, suffix = tenant.accounts[plane], _ROLE_SUFFIXES[get_access(plane, options)]
+    account = tenant.accounts[plane]
+    suffix = _ROLE_SUFFIXES[get_access(plane, options)]
     everywhere = f"{tenant.namespace}-{account}"
     if plane is Plane.NODE:
         yield everywhere, f"app-hosting-{suffix}", ""

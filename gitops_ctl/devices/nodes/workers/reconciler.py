@@ -45,7 +45,8 @@ class WorkersReconciler:
         Raises:
             BlockedError: a foreign object has a required name. Nothing further is written in this namespace.
         """
-        deps, policy = self._deps, self._deps.policy()
+        deps = self._deps
+        policy = self._deps.policy()
         if policy is None or not deps.options.worker_image:
             return None
         if not deps.caches.usable:
@@ -75,7 +76,8 @@ class WorkersReconciler:
 
         The devices can then report a quarantine that another replica carries out.
         """
-        deps, policy = self._deps, self._deps.policy()
+        deps = self._deps
+        policy = self._deps.policy()
         is_audited = deps.options.quarantine and deps.options.worker_image
         if policy is None or not is_audited or deps.caches.get_secret_versions(key.namespace) is None:
             return None
@@ -97,7 +99,8 @@ class WorkersReconciler:
         )
 
     async def _maintain(self, key: NamespacedName, tenant: WorkerNamespace) -> float | None:
-        deps, verdicts = self._deps, await self._accounts.advance(tenant)
+        deps = self._deps
+        verdicts = await self._accounts.advance(tenant)
         deps.workers.set_quarantine(
             key.namespace, verdicts[Plane.NETWORK].quarantine or verdicts[Plane.NODE].quarantine
         )
@@ -161,7 +164,8 @@ class WorkersReconciler:
         An object of that name without our labels is never touched: applying over it raises BlockedError. A volume claim
         that has a storage class or a volume is left as it is.
         """
-        client, path = self._deps.client, desired.resource.path(desired.namespace, desired.name)
+        client = self._deps.client
+        path = desired.resource.path(desired.namespace, desired.name)
         live = await client.find(path)
         if live is not None and not is_worker_object(live):
             if desired.manifest is None:

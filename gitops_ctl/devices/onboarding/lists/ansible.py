@@ -42,14 +42,16 @@ def read_ansible_inventory(path: Path) -> DeviceList:
     names_systems = any(variables.get("ansible_network_os") for variables, _, _ in hosts.values())
     if hosts and not names_systems:
         notes.append(f"{path} sets no ansible_network_os, so its hosts are taken for IOS-XE or IOS-XR devices.")
-    devices, other_ports = [], []
+    devices = []
+    other_ports = []
     skipped: dict[str, list[str]] = {}
     for name, (variables, groups, place) in hosts.items():
         address = _get_setting(variables, "host") or name
         if reason := _find_skip_reason(variables, address, names_systems=names_systems):
             skipped.setdefault(reason, []).append(name)
             continue
-        port, username = _get_setting(variables, "port"), _get_setting(variables, "user")
+        port = _get_setting(variables, "port")
+        username = _get_setting(variables, "user")
         if "{{" in port or (port not in ("", str(NETCONF_PORT)) and _get_connection(variables) != "netconf"):
             other_ports += [name] if port != "22" else []
             port = ""
@@ -171,7 +173,8 @@ def _get_connection(variables: Mapping[str, str]) -> str:
 
 
 def _find_skip_reason(variables: Mapping[str, str], address: str, *, names_systems: bool) -> str:
-    system, connection = _get_setting(variables, "network_os"), _get_connection(variables)
+    system = _get_setting(variables, "network_os")
+    connection = _get_connection(variables)
     if system.rpartition(".")[2] in ("", "default"):
         # Before network_cli, playbooks reached devices through the connection `local`.
         is_device = connection in _DEVICE_CONNECTIONS or (not names_systems and connection in ("", "local"))

@@ -61,7 +61,8 @@ class AnsibleInventory:
         if match := re.fullmatch(r"\[([0-9a-fA-F:]*:[0-9a-fA-F:]*:[0-9a-fA-F:]*)\]:([0-9]+)", pattern) or re.fullmatch(
             r"((?:[^:\[]|\[[^\]]*\])+):([0-9]+)", pattern
         ):
-            pattern, variables = match[1], {"ansible_port": match[2], **variables}
+            pattern = match[1]
+            variables = {"ansible_port": match[2], **variables}
         names = _expand_ranges(pattern, place)
         self.count_mentions(len(names), place)
         require_within_limit(len(self.hosts) + sum(name not in self.hosts for name in names), place)
@@ -102,7 +103,9 @@ def _expand_ranges(pattern: str, place: str) -> list[str]:
         return [pattern]
     if len(pattern) > _MAX_PATTERN_LENGTH:
         raise build_refusal("the range of host names is too long", place, _SYNTAX_HINT)
-    first, last, step = match[1] or "0", match[2], int(match[3] or 1)
+    first = match[1] or "0"
+    last = match[2]
+    step = int(match[3] or 1)
     values: list[str] = []
     if first.isdecimal() and last.isdecimal() and len(last) < 10 and int(last) - int(first) < MAX_DEVICES:
         width = len(first) if first.startswith("0") else 0
@@ -117,13 +120,15 @@ def _expand_ranges(pattern: str, place: str) -> list[str]:
 
 
 def _add_ini(inventory: AnsibleInventory, text: str, path: Path) -> None:
-    group, kind = "ungrouped", "hosts"
+    group = "ungrouped"
+    kind = "hosts"
     for number, line in enumerate(map(str.strip, text.split("\n")), 1):
         place = f"{path}:{number}"
         if not line or line[0] in "#;":
             continue
         if section := _SECTION.fullmatch(line):
-            group, kind = section[1], section[2] or "hosts"
+            group = section[1]
+            kind = section[2] or "hosts"
             if kind not in ("hosts", "vars", "children"):
                 raise build_refusal("a section is [GROUP], [GROUP:vars] or [GROUP:children]", place, _SYNTAX_HINT)
         elif line.startswith("[") and line.endswith("]"):

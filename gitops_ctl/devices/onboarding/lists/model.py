@@ -121,9 +121,11 @@ def _parse_address(text: str, place: str) -> tuple[str, str]:
 
     An invalid host is refused.
     """
-    host, port = text, ""
+    host = text
+    port = ""
     if match := re.fullmatch(r"\[([^\]]*)\](?::(.*))?", text) or re.fullmatch(r"([^:]*):([^:]+)", text):
-        host, port = match[1], match[2] or ""
+        host = match[1]
+        port = match[2] or ""
     if is_ip_address(host):
         return str(ipaddress.ip_interface(host).ip), port
     # A resolver would read 10.1 as 10.0.0.1, and 010 as 8.

@@ -37,7 +37,8 @@ class _NetBoxSession(requests.Session):
 
     def __init__(self, base: str, clock: Clock) -> None:
         super().__init__()
-        self._base, self._clock = base, clock
+        self._base = base
+        self._clock = clock
 
     def request(self, *args: Any, **options: Any) -> requests.Response:
         for attempt in range(1, _MAX_TRIES + 1):
@@ -89,7 +90,8 @@ def read_netbox(
         if reason := _find_skip_reason(record, any_status=any(name.startswith("status") for name in query)):
             skipped.setdefault(reason, []).append(record["name"] or place)
             continue
-        role, site = _get_slug(record, "role") or _get_slug(record, "device_role"), _get_slug(record, "site")
+        role = _get_slug(record, "role") or _get_slug(record, "device_role")
+        site = _get_slug(record, "site")
         device = build_device(record["name"] or "", _get_address(record), place, groups=filter(None, (role, site)))
         devices.append(replace(device, site=site))
     notes = [f"The filter {name} excludes no device. NetBox ignores a filter that it does not know." for name in idle]
@@ -187,7 +189,8 @@ def _get_address(record: Mapping[str, Any]) -> str:
 
 
 def _find_skip_reason(record: Mapping[str, Any], *, any_status: bool) -> str:
-    platform, maker = _get_slug(record, "platform"), _get_slug(record["device_type"], "manufacturer")
+    platform = _get_slug(record, "platform")
+    maker = _get_slug(record["device_type"], "manufacturer")
     if is_other_system(platform):
         return f"the platform is {platform}"
     if "cisco" not in maker and not names_ios(platform):

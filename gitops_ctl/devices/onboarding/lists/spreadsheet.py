@@ -154,7 +154,8 @@ def _find_skip_reason(fields: Mapping[str, str]) -> str:
 def _read_without_header(rows: list[CsvRow], path: Path) -> DeviceList:
     devices = []
     for row in rows:
-        place, cells = f"{path}:{row.line}", list(row.cells)
+        place = f"{path}:{row.line}"
+        cells = list(row.cells)
         port = cells.pop() if len(cells) > 1 and cells[-1].isdecimal() else ""
         if len(cells) == 1:
             cells = list(cells[0].rpartition("=")[::2])

@@ -193,7 +193,8 @@ def _is_available(chain: tuple[_Link, ...], base: tuple[ConfigNode, ...]) -> boo
 
 
 def _list_targets(chain: tuple[_Link, ...], base: _Target) -> Iterator[_Target]:
-    link, path = chain[0], chain[0].variant.path
+    link = chain[0]
+    path = chain[0].variant.path
     nodes = () if path.absolute else base.nodes[: len(base.nodes) - path.up]
     for target in _follow_steps(link, 0, replace(base, nodes=nodes, choices=())):
         known = [(link.resolve(condition.variable), condition) for condition in link.variant.when]
@@ -211,10 +212,12 @@ def _follow_steps(link: _Link, index: int, target: _Target) -> Iterator[_Target]
     if index == len(link.variant.path.steps):
         yield target
         return
-    step, children = link.variant.path.steps[index], target.schema.children
+    step = link.variant.path.steps[index]
+    children = target.schema.children
     names = children if step.name.placeholders else children.keys() & {step.name.text}
     for name in sorted(names, key=lambda name: name != _USUAL_INTERFACE):
-        child, matched = children[name], step.name.match(name)
+        child = children[name]
+        matched = step.name.match(name)
         if matched is None or set(child.keys) != step.keys.keys():
             continue
         values = {link.resolve(variable): value for variable, value in matched}

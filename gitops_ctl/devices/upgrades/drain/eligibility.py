@@ -99,7 +99,8 @@ def _check_pod(pod: JsonObject) -> Iterator[tuple[str, str]]:
 
 def select_pod(workload: DrainCandidate, limits: WorkloadDrain) -> JsonObject | str:
     """Return the Pod's record for `status.managerDrain.pods`, or why the Pod cannot be evicted."""
-    pod, labels = workload.pod, get_object(workload.pod, "metadata", "labels")
+    pod = workload.pod
+    labels = get_object(workload.pod, "metadata", "labels")
     budgets = [
         item
         for item in workload.budgets
@@ -145,8 +146,10 @@ def _check_workload(workload: DrainCandidate) -> Iterator[str]:
 def _check_budgets(budgets: Sequence[JsonObject]) -> str:
     if len(budgets) != 1:
         return f"is selected by {len(budgets)} PodDisruptionBudgets, but needs exactly one"
-    status, name = get_object(budgets[0], "status"), get_str(budgets[0], "metadata", "name")
-    healthy, desired = get_int(status, "currentHealthy"), get_int(status, "desiredHealthy")
+    status = get_object(budgets[0], "status")
+    name = get_str(budgets[0], "metadata", "name")
+    healthy = get_int(status, "currentHealthy")
+    desired = get_int(status, "desiredHealthy")
     if not _is_observed(budgets[0]) or healthy > get_int(status, "expectedPods"):
         return f"waits for the status of PodDisruptionBudget {name} to be current"
     if get_int(status, "disruptionsAllowed") < 1 or healthy <= desired:
@@ -156,7 +159,8 @@ def _check_budgets(budgets: Sequence[JsonObject]) -> str:
 
 def check_recovered(owner: JsonObject) -> str:
     """Return what a Deployment or ReplicaSet lacks to be back at exactly its desired replicas, or ""."""
-    kind, desired = get_str(owner, "kind"), get_int(owner, "spec", "replicas", default=1)
+    kind = get_str(owner, "kind")
+    desired = get_int(owner, "spec", "replicas", default=1)
     counts = ("replicas", "readyReplicas", "availableReplicas", *(("updatedReplicas",) if kind == "Deployment" else ()))
     if is_terminating(owner) or (
         _is_observed(owner) and all(get_int(owner, "status", name) == desired for name in counts)

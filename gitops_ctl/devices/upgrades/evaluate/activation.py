@@ -105,7 +105,8 @@ def evaluate_activation(
         prepared: each target's upgrade, by device UID.
         has_begun: an activation upgrade exists, which implies that the approval was accepted.
     """
-    approval, recorded = _get_approval(rollout), _get_record(rollout)
+    approval = _get_approval(rollout)
+    recorded = _get_record(rollout)
     if not approval:
         return ActivationDecision(ActivationState.NONE)
     approver = block.get_author(approval, verb="activate", fields=_FIELDS)
@@ -117,7 +118,8 @@ def evaluate_activation(
         return ActivationDecision(ActivationState.UNKNOWN, message="the accepted revision has not been read yet")
     person, commit = (approver.person, approver.commit) if approver is not None else ("", "")
     if same and (approver is None or is_accepted):
-        person, commit = get_str(recorded, "person"), get_str(recorded, "commit")
+        person = get_str(recorded, "person")
+        commit = get_str(recorded, "commit")
     mismatch = next(_validate(rollout, approval, prepared, None), "")
     problem = mismatch if is_accepted else mismatch or next(_validate(rollout, approval, prepared, now), "")
     if revoked:
@@ -217,7 +219,8 @@ def _validate(
 
 
 def _validate_window(approval: JsonObject, now: datetime | None) -> Iterator[str]:
-    opens, closes = get_time(approval, "notBefore"), get_time(approval, "notAfter")
+    opens = get_time(approval, "notBefore")
+    closes = get_time(approval, "notAfter")
     if opens is None or closes is None or opens >= closes:
         yield "the approval has no valid window: set notBefore and a later notAfter"
     elif get_time(approval, "approvedAt") is None:
@@ -262,7 +265,8 @@ def _validate_reference(
 def _build_activations(
     rollout: FrozenRollout, approval: JsonObject, prepared: Mapping[str, Upgrade]
 ) -> Mapping[str, Activation]:
-    opens, closes = get_time(approval, "notBefore"), get_time(approval, "notAfter")
+    opens = get_time(approval, "notBefore")
+    closes = get_time(approval, "notAfter")
     assert opens is not None
     assert closes is not None
     hashed = authorization_hash(approval, campaign_uid=rollout.uid)

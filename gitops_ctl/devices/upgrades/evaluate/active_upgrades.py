@@ -129,7 +129,8 @@ PREPARATION: Final = RolloutStage()
 
 def has_work_after_prepare(rollout: JsonObject) -> bool:
     """Return True if a finished PrepareOnly rollout must still activate, cancel or invalidate receipts."""
-    spec, phase = get_object(rollout, "spec"), get_str(rollout, "status", "phase")
+    spec = get_object(rollout, "spec")
+    phase = get_str(rollout, "status", "phase")
     if get_str(spec, "plan", "strategy") != PREPARE_ONLY:
         return False
     if phase == RolloutPhase.CANCELLED:

@@ -70,7 +70,8 @@ def evaluate_approval(rollout: JsonObject, block: GitBlock) -> ApprovalDecision:
     revocation ends it.
     """
     frozen = get_str(rollout, "status", "frozenPlan", "hash")
-    live, recorded = get_object(rollout, "spec", "approval"), get_object(rollout, "status", "approval")
+    live = get_object(rollout, "spec", "approval")
+    recorded = get_object(rollout, "status", "approval")
     if _is_recorded(recorded, frozen):
         return _recheck_recorded(recorded, block)
     if not live:
@@ -100,7 +101,8 @@ def _is_recorded(recorded: JsonObject, frozen: str) -> bool:
 
 
 def _recheck_recorded(recorded: JsonObject, block: GitBlock) -> ApprovalDecision:
-    person, commit = get_str(recorded, "person"), get_str(recorded, "commit")
+    person = get_str(recorded, "person")
+    commit = get_str(recorded, "commit")
     plan_hash = get_str(recorded, "planHash")
     if block.known and block.revoked:
         message = f"{person or 'the approver'} or commit {commit[:12]} was revoked: create and approve a new rollout"

@@ -24,7 +24,8 @@ _FULL: Final = frozenset(
 
 def try_reserve(ledger: Ledger, valid: ValidTarget) -> Blocker | None:
     """Return what would block a ledger reservation for the target, or None. Nothing is reserved."""
-    rollout, target = valid.rollout, valid.target
+    rollout = valid.rollout
+    target = valid.target
     acquisition = Acquisition(rollout.get_reservation_id(target), rollout.effective.number, _NO_LOCK)
     result = reserve(
         ledger, valid.policy, valid.fleet, build_reserve_request(valid, acquisition, child_name=target.child_name)

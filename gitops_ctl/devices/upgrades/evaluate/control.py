@@ -63,7 +63,8 @@ def evaluate_control(rollout: JsonObject, block: GitBlock) -> ControlDecision:
     Args:
         block: `/spec/control` in Git.
     """
-    live, before = parse_control(get_object(rollout, "spec")), get_effective_control(rollout)
+    live = parse_control(get_object(rollout, "spec"))
+    before = get_effective_control(rollout)
     if live == before:
         return ControlDecision(live)
     obj = _normalize(get_object(rollout, "spec", "control"))

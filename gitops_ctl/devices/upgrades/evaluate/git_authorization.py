@@ -30,7 +30,8 @@ class GitAuthorizer:
     """Determines from Git who authorized each part of a rollout's spec, such as its approval or its pause."""
 
     def __init__(self, reader: DeclarationReader, *, withdrawn: RevocationCheck | None = None) -> None:
-        self._reader, self._is_revoked = reader, withdrawn
+        self._reader = reader
+        self._is_revoked = withdrawn
         self._cache: dict[tuple[str, str], tuple[tuple[str, bool, RecordedApproval], bool]] = {}
         """The last revocation query and its result, by rollout UID and spec field."""
 
@@ -55,7 +56,8 @@ class GitAuthorizer:
 
         The check is needed only if that one comes from an older commit. If it fails, the block is marked as halted.
         """
-        block, recorded = read_block(declared, key), get_recorded_approval(rollout, key)
+        block = read_block(declared, key)
+        recorded = get_recorded_approval(rollout, key)
         revision = declared.revision
         is_verified = (
             block.introduced is not None and recorded is not None and block.introduced.commit == recorded.commit
@@ -64,10 +66,8 @@ class GitAuthorizer:
             return block
         # A result from a rejected revision is not reused once the same commit is pinned, because its clone may have
         # been damaged.
-        cache_key, query = (
-            (get_str(rollout, "metadata", "uid"), key),
-            (revision.commit, revision.effects_allowed, recorded),
-        )
+        cache_key = (get_str(rollout, "metadata", "uid"), key)
+        query = (revision.commit, revision.effects_allowed, recorded)
         known = self._cache.get(cache_key)
         if known is None or known[0] != query:
             try:
@@ -91,7 +91,8 @@ def get_recorded_approval(rollout: JsonObject, key: str = APPROVAL) -> RecordedA
 
 def read_block(declared: GitDeclaration, key: str) -> GitBlock:
     """Return the field `key` of a rollout's spec as Git declares it, with its author and whether that is revoked."""
-    document, revision = declared.document, declared.revision
+    document = declared.document
+    revision = declared.revision
     if document is None or revision is None:
         return GitBlock(known=declared.is_known, message=declared.message, halted=declared.is_known)
     pointer = f"/spec/{key}"

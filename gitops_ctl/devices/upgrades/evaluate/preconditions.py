@@ -113,7 +113,8 @@ def validate_target(inputs: TargetInputs, *, initial: FrozenRollout, target: Fro
     Args:
         initial: the rollout as read at the start of the reconcile. The live one must still match it.
     """
-    rollout, record = inputs.rollout, inputs.policy.record
+    rollout = inputs.rollout
+    record = inputs.policy.record
     blocker = (
         check_rollout_unchanged(rollout, initial)
         or _check_policy(inputs, initial)
@@ -197,7 +198,9 @@ def build_reserve_request(valid: ValidTarget, acquisition: Acquisition, *, child
 
     `acquisition` identifies the reservation and its device lock. `child_name` is the upgrade of the current stage.
     """
-    rollout, target, plan = valid.rollout, valid.target, valid.rollout.plan
+    rollout = valid.rollout
+    target = valid.target
+    plan = valid.rollout.plan
     keys = {*valid.policy.domains, *(domain.key for domain in plan.domains)}
     record = Reservation(
         id=acquisition.reservation_id,
@@ -363,7 +366,8 @@ def _check_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRec
     if inputs.fleet is None:
         return Blocker(RolloutBlockReason.FLEET_INVALID, "the fleet has not been read yet")
     if inputs.fleet.problems:
-        first, more = inputs.fleet.problems[0], len(inputs.fleet.problems) - 1
+        first = inputs.fleet.problems[0]
+        more = len(inputs.fleet.problems) - 1
         message = f"{first}" + (f"; {more} more" if more else "")
         return Blocker(
             RolloutBlockReason.FLEET_INVALID,

@@ -203,7 +203,8 @@ class RolloutProgress:
 
 def build_status(rollout: JsonObject, progress: RolloutProgress, *, now: datetime) -> dict[str, JsonValue]:
     """Build the progress fields of the status. Plan, policy, approval and control are written separately."""
-    stored, timestamp = parse_target_progress(rollout), to_rfc3339(now)
+    stored = parse_target_progress(rollout)
+    timestamp = to_rfc3339(now)
     targets = [_set_transition_time(target, stored.get(target.device_uid), timestamp) for target in progress.targets]
     status = get_object(rollout, "status")
     generation = get_int(rollout, "metadata", "generation")
@@ -237,7 +238,8 @@ def _build_conditions(
 
 
 def _desired_conditions(progress: RolloutProgress) -> Iterable[Condition]:
-    phase, message = progress.phase, progress.message
+    phase = progress.phase
+    message = progress.message
     if progress.approved is not None:
         yield Condition("Planned", "True", "PlanFrozen", "the plan is frozen")
         if progress.approved:

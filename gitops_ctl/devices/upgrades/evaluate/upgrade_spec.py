@@ -141,7 +141,8 @@ class UpgradePlan:
 
     def binding(self) -> dict[str, str]:
         """Return the immutable annotations that bind the upgrade to its rollout, device, Node and account."""
-        rollout, target = self.rollout, self.target
+        rollout = self.rollout
+        target = self.target
         annotations = {
             names.MANAGED: "true",
             names.CAMPAIGN_NAMESPACE: rollout.namespace,
@@ -172,7 +173,9 @@ class UpgradePlan:
 
     def spec(self) -> dict[str, JsonValue]:
         """Return the upgrade's spec, from the frozen plan and target. The API server adds defaults for other fields."""
-        plan, target, activation = self.rollout.plan, self.target, self.activation
+        plan = self.rollout.plan
+        target = self.target
+        activation = self.activation
         obj: dict[str, JsonValue] = {
             "deviceRef": {"name": target.device_name},
             "imageSource": {"preinstalled": {}} if activation is not None else image_source(target),
@@ -201,7 +204,8 @@ class UpgradePlan:
 
     def diff(self, obj: JsonObject) -> str:
         """List the fields in which a stored upgrade differs from this plan, or return ""."""
-        annotations, desired = get_object(obj, "metadata", "annotations"), self.binding()
+        annotations = get_object(obj, "metadata", "annotations")
+        desired = self.binding()
         foreign = {key for key in annotations if key in _BINDING and key not in desired}
         differing = sorted(foreign | {key for key, value in desired.items() if annotations.get(key) != value})
         owners = [get_str(item, "uid") for item in get_objects(obj, "metadata", "ownerReferences")]
@@ -210,7 +214,8 @@ class UpgradePlan:
         is_orphaned = self.rollout.deleting and not owners
         if owners != [self.rollout.uid] and not is_orphaned:
             differing.append("ownerReferences")
-        live, spec = {**_DEFAULTS, **get_object(obj, "spec")}, {**_DEFAULTS, **self.spec()}
+        live = {**_DEFAULTS, **get_object(obj, "spec")}
+        spec = {**_DEFAULTS, **self.spec()}
         differing += [f"spec.{key}" for key in sorted({*live, *spec}) if live.get(key) != spec.get(key)]
         return format_list(differing)
 
@@ -231,7 +236,8 @@ class UpgradePlan:
 
     def pending_admission(self, upgrade_uid: str, acquisition: Acquisition, *, now: datetime) -> dict[str, JsonValue]:
         """Build `managerAdmission` for an upgrade that waits for its worker and its grant."""
-        rollout, target = self.rollout, self.target
+        rollout = self.rollout
+        target = self.target
         admission: dict[str, JsonValue] = {
             "state": "Pending",
             "protocolVersion": self.protocol(),

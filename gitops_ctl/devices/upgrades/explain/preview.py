@@ -136,7 +136,8 @@ def _format_limit(number: int, noun: str) -> str:
 
 
 def _describe_budgets(plan: JsonObject) -> str:
-    budgets, health = get_object(plan, "budgets"), get_object(plan, "health")
+    budgets = get_object(plan, "budgets")
+    health = get_object(plan, "health")
     transfers, unavailable = (
         get_int(budgets, name, default=1) for name in ("maxConcurrentTransfers", "maxUnavailable")
     )

@@ -130,7 +130,8 @@ def _build_device_progress(
 
     Only a PrepareOnly rollout has a second upgrade, the `activation`. Once that reports, the step and times are its own.
     """
-    status, transfer = activation or install, get_object(install, "transferProgress")
+    status = activation or install
+    transfer = get_object(install, "transferProgress")
     claims = (*get_objects(install, "managedMutationClaims"), *get_objects(activation, "managedMutationClaims"))
     return DeviceUpgradeProgress(
         name=get_str(target, "deviceName"),
@@ -186,7 +187,8 @@ def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> 
 
     `upgrades` are the IOSXESoftwareUpgrades by name.
     """
-    status, devices = get_object(rollout, "status"), list_device_progress(rollout, upgrades)
+    status = get_object(rollout, "status")
+    devices = list_device_progress(rollout, upgrades)
     phase = get_str(status, "phase")
     waves = group_by_wave(devices)
     message = get_str(status, "message")

@@ -63,7 +63,8 @@ class RolloutReader:
         hold, accepted = await self._read_git_state(obj, namespace, name)
         if not obj:
             return self._handle_missing(namespace, name, hold, accepted)
-        rollout_namespace, rollout = get_str(obj, "metadata", "namespace"), parse_frozen_rollout(obj)
+        rollout_namespace = get_str(obj, "metadata", "namespace")
+        rollout = parse_frozen_rollout(obj)
         devices = tuple(map(decode_device, await self._read_devices(rollout_namespace)))
         nodes = await self._if_allowed("the Nodes", self._read_nodes())
         policy = await self._read_policy(rollout, rollout_namespace)
@@ -99,7 +100,8 @@ class RolloutReader:
         result = [obj for obj in every if get_str(obj, "metadata", "name") == name]
         if len(result) > 1:
             where = format_list([get_str(obj, "metadata", "namespace") for obj in result])
-            message, hint = f"there are several rollouts named {name}, in {where}", "select one with --namespace"
+            message = f"there are several rollouts named {name}, in {where}"
+            hint = "select one with --namespace"
             raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
         return result[0] if result else EMPTY
 

@@ -209,7 +209,8 @@ def _explain_stop(inputs: ExplainInputs) -> Iterator[UnmetCondition]:
 def _explain_approval(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[UnmetCondition]:
     if rollout.approved:
         return
-    recorded, block = get_object(inputs.rollout, "status", "approval"), get_object(inputs.rollout, "spec", "approval")
+    recorded = get_object(inputs.rollout, "status", "approval")
+    block = get_object(inputs.rollout, "spec", "approval")
     if block and recorded and not get_bool(recorded, "valid"):
         revision = f"; the accepted revision is {inputs.accepted[:12]}" if inputs.accepted else ""
         message = (
@@ -253,7 +254,8 @@ def _how_to_approve(inputs: ExplainInputs, rollout: FrozenRollout) -> str:
 
 
 def _explain_pause(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[UnmetCondition]:
-    live, status = get_object(inputs.rollout, "spec", "control"), get_object(inputs.rollout, "status")
+    live = get_object(inputs.rollout, "spec", "control")
+    status = get_object(inputs.rollout, "status")
     resume = f"`gitops-ctl rollout resume {rollout.name}`, signed by someone with the verb control"
     if is_from_command(inputs.rollout):
         resume = f"run `gitops-ctl upgrade --continue --name {rollout.name}`"

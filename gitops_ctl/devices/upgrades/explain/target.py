@@ -202,7 +202,8 @@ def _explain_running(inputs: ExplainInputs, rollout: FrozenRollout, upgrade: Upg
 def _explain_window(now: datetime, upgrade: Upgrade) -> UnmetCondition | None:
     """Return why the upgrade's window is not open, or None. An activation has the window of its approval."""
     window = get_object(upgrade.spec, "maintenanceWindow")
-    begins, ends = get_time(window, "notBefore"), get_time(window, "notAfter")
+    begins = get_time(window, "notBefore")
+    ends = get_time(window, "notAfter")
     if begins is not None and now < begins:
         left = int((begins - now).total_seconds())
         return UnmetCondition("MaintenanceWindowNotOpen", f"the window opens at {to_rfc3339(begins)}, in {left} s")

@@ -86,7 +86,8 @@ class _Fleet:
 
     def add(self, device: Device, *, now: datetime, freshness_s: int) -> Iterator[GraphFinding]:
         """Record a device, and yield why its neighbors are unknown if they are."""
-        identity, name = device.physical_identity.lower(), f"{device.namespace}/{device.name}"
+        identity = device.physical_identity.lower()
+        name = f"{device.namespace}/{device.name}"
         sample = (device.health.accepted if device.health is not None else None) or EMPTY
         problem = _find_sample_problem(sample, now=now, freshness_s=freshness_s)
         if identity and self._names.setdefault(identity, name) != name:

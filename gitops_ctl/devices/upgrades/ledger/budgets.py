@@ -141,7 +141,8 @@ def recount_unavailable(
 
     Its own chassis, and the physical identities in `exclude`, are not counted.
     """
-    request, excluded = ReserveRequest(record, BudgetLimits()), {record.physical_id, *exclude}
+    request = ReserveRequest(record, BudgetLimits())
+    excluded = {record.physical_id, *exclude}
     blockers = _list_exhausted(ledger, policy, fleet, request, excluded)
     return next((blocker for blocker in blockers if blocker.reason is RolloutBlockReason.UNAVAILABLE_BUDGET), None)
 
@@ -244,7 +245,8 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
             f"chassis {record.physical_id} is unavailable: unhealthy, in maintenance, or its evidence is missing "
             "or stale",
         )
-    requested, live = dict(record.domains), dict(member.domains)
+    requested = dict(record.domains)
+    live = dict(member.domains)
     for key in sorted({*policy.domains, *request.rollout_domains}):
         if requested[key] != live.get(key):
             return Blocker(
@@ -252,10 +254,8 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
                 f"the device's {key} is now {live.get(key, '')!r}, but the request has {requested[key]!r}",
             )
     if sorted(member.groups) != sorted(record.risk_groups):
-        now, then = (
-            format_list(sorted(member.groups)) or "no group",
-            format_list(sorted(record.risk_groups)) or "no group",
-        )
+        now = format_list(sorted(member.groups)) or "no group"
+        then = format_list(sorted(record.risk_groups)) or "no group"
         return Blocker(RolloutBlockReason.DOMAIN_CHANGED, f"the device is now in {now}, but the request has {then}")
     return None
 
@@ -284,7 +284,8 @@ def _list_exhausted(
 
     The rollout's own budgets count only its own reservations.
     """
-    record, unlimited = request.record, BudgetLimits()
+    record = request.record
+    unlimited = BudgetLimits()
     records = [item for item in ledger.reservations if item.physical_id not in exclude]
     reserved = [_to_occupant(item, fleet) for item in records]
     own = [held for held, item in zip(reserved, records, strict=True) if item.campaign_uid == record.campaign_uid]
@@ -296,11 +297,15 @@ def _list_exhausted(
     keys = {*policy.domains, *request.rollout_domains}
     for scope in list_scopes(keys, dict(record.domains), sorted(record.risk_groups)):
         name = f"risk group {scope.group}" if scope.group else f"{scope.key.rpartition('/')[2]} {scope.value}"
-        shared, alone = _BudgetName(name, name), _BudgetName(f"rollout in {name}", f"{name} for the rollout")
-        limits, own_limits = policy.domains.get(scope.key, unlimited), request.rollout_domains.get(scope.key, unlimited)
+        shared = _BudgetName(name, name)
+        alone = _BudgetName(f"rollout in {name}", f"{name} for the rollout")
+        limits = policy.domains.get(scope.key, unlimited)
+        own_limits = request.rollout_domains.get(scope.key, unlimited)
         if scope == FLEET:
-            shared, alone = _BudgetName("fleet", "the fleet"), _BudgetName("rollout", "the rollout")
-            limits, own_limits = policy.fleet, request.rollout_limits
+            shared = _BudgetName("fleet", "the fleet")
+            alone = _BudgetName("rollout", "the rollout")
+            limits = policy.fleet
+            own_limits = request.rollout_limits
         elif scope.group in policy.risk_groups:
             limits = policy.risk_groups[scope.group]
         elif scope.group:

@@ -126,7 +126,8 @@ class LedgerStore:
         return obj, ledger
 
     def _record_size(self, ledger: Ledger, text: str) -> None:
-        self._size.reservations, self._size.size = len(ledger.reservations), len(text.encode())
+        self._size.reservations = len(ledger.reservations)
+        self._size.size = len(text.encode())
 
     @property
     def _subject(self) -> str:

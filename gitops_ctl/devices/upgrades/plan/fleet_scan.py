@@ -148,8 +148,10 @@ class FleetScanner:
         limits = max_ages or EvidenceLimits(policy.health_freshness_s)
         fleet_cutoff = now - timedelta(seconds=limits.fleet_s)
         target_cutoff = now - timedelta(seconds=min(limits.fleet_s, limits.targets_s))
-        before, self._entries = self._entries, {}
-        members, problems = [], []
+        before = self._entries
+        self._entries = {}
+        members = []
+        problems = []
         for item in sorted(versions):
             key = item.key
             entry = before.get(key)
@@ -160,7 +162,8 @@ class FleetScanner:
             self._entries[key] = entry
             health = entry.health
             if isinstance(health, MemberHealth):
-                health_time, available = health.health_time, None if key in busy else entry.available
+                health_time = health.health_time
+                available = None if key in busy else entry.available
                 oldest = target_cutoff if health.device_uid in limits.targets else fleet_cutoff
                 member = (
                     entry.unavailable if available is None or health_time is None or health_time < oldest else available
@@ -224,9 +227,12 @@ class FleetScanner:
         """Drop the cache if the policy's content changed."""
         if policy is self._policy:
             return
-        self._policy, policy_hash = policy, semantic_hash(policy)
+        self._policy = policy
+        policy_hash = semantic_hash(policy)
         if policy_hash != self._policy_hash:
-            self._policy_hash, self._entries, self._membership = policy_hash, {}, ""
+            self._policy_hash = policy_hash
+            self._entries = {}
+            self._membership = ""
 
     def _evaluate(self, item: DeviceVersions, read: ReadDevice, before: _ScanEntry | None) -> _ScanEntry | None:
         assert self._policy is not None
@@ -252,7 +258,8 @@ def _build_entry(
 ) -> _ScanEntry | None:
     if result is None:
         return None
-    (device, node), version = result, item.version
+    device, node = result
+    version = item.version
     is_known = bool(version[1]) and bool(version[2]) is bool(version[3])
     in_fleet = is_in_fleet(device, policy)
     health = evaluate_health(device, node, policy) if in_fleet else None

@@ -128,7 +128,8 @@ def _forecast_selected(
     inputs: FreezeInput, draft: PlanDraft, device: Device, by_device: Mapping[str, list[PlanProblem]]
 ) -> DeviceForecast:
     problems = tuple(by_device.get(f"{device.namespace}/{device.name}", ()))
-    chosen, policy = draft.chosen.get(device.name), inputs.policy.policy
+    chosen = draft.chosen.get(device.name)
+    policy = inputs.policy.policy
     return DeviceForecast(
         name=device.name,
         membership=PlanMembership.BLOCKED if problems else PlanMembership.IN,

@@ -287,8 +287,10 @@ def _find_duplicates(targets: Sequence[FrozenTarget], namespace: str) -> Iterato
 def _build_frozen_plan(
     inputs: FreezeInput, plan: PlanSpec, targets: tuple[FrozenTarget, ...]
 ) -> FrozenPlan | FreezeProblem:
-    meta, policy = get_object(inputs.rollout, "metadata"), inputs.policy.policy
-    snapshot, generation = build_snapshot(inputs.policy), get_int(meta, "generation")
+    meta = get_object(inputs.rollout, "metadata")
+    policy = inputs.policy.policy
+    snapshot = build_snapshot(inputs.policy)
+    generation = get_int(meta, "generation")
     membership = inputs.fleet.membership_hash if policy.risk_groups else ""
     try:
         hashed, size = hash_and_size(
@@ -351,7 +353,8 @@ def planning_digest(inputs: FreezeInput) -> str:
 
 def _node_key(node: DeviceNode) -> tuple[object, ...]:
     """Return the relevant fields of a Node, without heartbeats."""
-    ready, writer = node.ready, node.managed_writer
+    ready = node.ready
+    writer = node.managed_writer
     return (
         node.name,
         node.uid,

@@ -102,8 +102,11 @@ class FrozenRollout:
 
 def parse_frozen_rollout(obj: JsonObject) -> FrozenRollout | None:
     """Parse a rollout, or return None if its plan is not frozen yet."""
-    meta, spec, status = get_object(obj, "metadata"), get_object(obj, "spec"), get_object(obj, "status")
-    frozen, approval = get_object(status, "frozenPlan"), get_object(status, "approval")
+    meta = get_object(obj, "metadata")
+    spec = get_object(obj, "spec")
+    status = get_object(obj, "status")
+    frozen = get_object(status, "frozenPlan")
+    approval = get_object(status, "approval")
     plan_hash = get_str(frozen, "hash")
     effective = _parse_epoch(get_object(status, "effectivePolicy"))
     if not plan_hash or effective is None:

@@ -131,5 +131,6 @@ def parse_snapshot(obj: JsonObject) -> PolicySnapshot:
 
 def _parse_domains(objects: Iterable[JsonObject]) -> Iterable[SnapshotDomain]:
     for obj in objects:
-        transfers, unavailable = get_int(obj, "maxConcurrentTransfers"), get_int(obj, "maxUnavailable")
+        transfers = get_int(obj, "maxConcurrentTransfers")
+        unavailable = get_int(obj, "maxUnavailable")
         yield SnapshotDomain(get_str(obj, "topologyKey"), transfers or None, unavailable or None)

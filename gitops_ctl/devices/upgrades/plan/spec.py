@@ -138,8 +138,12 @@ def parse_plan(obj: JsonObject) -> PlanSpec:
     Raises:
         MalformedError: a selector is invalid.
     """
-    targets, image, budgets = get_object(obj, "targets"), get_object(obj, "image"), get_object(obj, "budgets")
-    health, device, family = get_object(obj, "health"), get_str(targets, "device"), get_str(image, "imageFamily")
+    targets = get_object(obj, "targets")
+    image = get_object(obj, "image")
+    budgets = get_object(obj, "budgets")
+    health = get_object(obj, "health")
+    device = get_str(targets, "device")
+    family = get_str(image, "imageFamily")
     return PlanSpec(
         obj=obj,
         selector=parse_selector(get_object(targets, "selector"), "/targets/selector"),

@@ -163,8 +163,10 @@ class PlanContext:
 
 def freeze_target(target: ObservedTarget, context: PlanContext, *, source: FrozenSource, wave: int) -> FrozenTarget:
     """Record a device's identity, topology, image source and wave for the plan. It must have passed `check_target`."""
-    device, policy = target.device, context.policy
-    identity, projection = device.node_identity, device.projection
+    device = target.device
+    policy = context.policy
+    identity = device.node_identity
+    projection = device.projection
     assert identity is not None
     assert projection is not None
     cohort = device.labels.get(names.COHORT, "")
@@ -201,7 +203,9 @@ def check_target(target: ObservedTarget, context: PlanContext, *, observed: bool
 
 def check_declared(target: ObservedTarget, context: PlanContext) -> Iterator[PlanProblem]:
     """Yield the ways in which a device's labels and driver conflict with the plan or the fleet policy."""
-    device, plan, policy = target.device, context.plan, context.policy
+    device = target.device
+    plan = context.plan
+    policy = context.policy
     if not matches_fleet(policy, device.labels):
         yield PlanProblem(PlanReason.OUTSIDE_FLEET, "the policy's fleet selector does not match it")
     if device.driver not in (drivers := list_drivers("upgrade")):
@@ -224,7 +228,8 @@ def check_declared(target: ObservedTarget, context: PlanContext) -> Iterator[Pla
 
 
 def _check_observed(target: ObservedTarget, context: PlanContext) -> Iterator[PlanProblem]:
-    device, node = target.device, target.node
+    device = target.device
+    node = target.node
     if device.retired is not None:
         yield PlanProblem(PlanReason.RETIRED, f"it was retired by rollout {device.retired.rollout_name}")
     if target.history_lost or device.is_journal_lost:
@@ -247,7 +252,9 @@ def _check_binding(target: ObservedTarget) -> Iterator[PlanProblem]:
     The device must record the Node and the labels copied to it. The Node's annotations must name the device, the
     current worker protocol and a worker account.
     """
-    device, node, identity = target.device, target.node, target.device.node_identity
+    device = target.device
+    node = target.node
+    identity = target.device.node_identity
     if identity is None:
         yield PlanProblem(PlanReason.IDENTITY_MISSING, "it is not bound to a Node yet")
         return

@@ -131,7 +131,8 @@ def _desired_blocks(inputs: RolloutProposalInputs, location: GitLocation) -> Ite
         text = approval_text(rollout, inputs.preflights, inputs.allowed)
         yield APPROVAL, "approval", _build_approval(inputs), text
     yield from _prepared_blocks(inputs, location)
-    live, declared = parse_control(get_object(rollout.obj, "spec")), parse_control(location.spec)
+    live = parse_control(get_object(rollout.obj, "spec"))
+    declared = parse_control(location.spec)
     if live.revision > declared.revision and not live.is_neutral:
         reason = get_str(rollout.obj, "spec", "control", "reason")
         control: dict[str, JsonValue] = {"revision": live.revision}
@@ -215,7 +216,9 @@ def _build_edits(location: GitLocation, key: str, before: JsonObject, after: Jso
         yield YamlEdit(document=location.document, pointer=pointer, op="add", after=after)
         return
     for name in sorted({*before, *after}):
-        current, desired, at = before.get(name), after.get(name), f"{pointer}/{name}"
+        current = before.get(name)
+        desired = after.get(name)
+        at = f"{pointer}/{name}"
         if name not in after:
             yield YamlEdit(document=location.document, pointer=at, op="remove", before=current)
         elif name not in before:

@@ -176,8 +176,10 @@ def summarize_plan(rollout: FrozenRollout, allowed: Mapping[str, Sequence[str]])
 
 
 def _describe_budgets(rollout: FrozenRollout) -> Iterator[str]:
-    plan, policy = rollout.plan, rollout.effective.policy
-    transfers, unavailable = min(plan.transfers, policy.transfers), min(plan.unavailable, policy.unavailable)
+    plan = rollout.plan
+    policy = rollout.effective.policy
+    transfers = min(plan.transfers, policy.transfers)
+    unavailable = min(plan.unavailable, policy.unavailable)
     yield f"Budgets of this rollout: at most {_format_limits(transfers, unavailable)} at a time"
     yield (
         f"Budgets of all rollouts in the fleet: at most {_format_limits(policy.transfers, policy.unavailable)}, "
@@ -215,7 +217,8 @@ def _describe_timing(rollout: FrozenRollout) -> Iterator[str]:
         f"other device; {after}"
     )
     window = get_object(plan.obj, "maintenanceWindow")
-    begins, ends = get_str(window, "notBefore"), get_str(window, "notAfter")
+    begins = get_str(window, "notBefore")
+    ends = get_str(window, "notAfter")
     reloads = get_object(plan.obj, "activationWindow")
     if begins or ends:
         yield f"Maintenance window: {' '.join(filter(None, (begins and f'from {begins}', ends and f'until {ends}')))}; {_WINDOW_NOTE}"

@@ -143,7 +143,8 @@ class ProposalWriter:
     async def _locate(self, rollout: FrozenRollout) -> GitLocation | None:
         """Locate the rollout in the accepted revision, or return None if that is not possible."""
         declared = await self._deps.declared(rollout.obj)
-        document, revision = declared.document, declared.revision
+        document = declared.document
+        revision = declared.revision
         if document is None or revision is None:
             return None
         index = await self._get_index(rollout, document, revision)

@@ -278,12 +278,14 @@ def _check_not_admitted(upgrade: Upgrade, acquisition: Acquisition) -> Blocker |
 
 
 async def _patch_pending(deps: StepDependencies, plan: UpgradePlan, obj: JsonObject, acquisition: Acquisition) -> None:
-    now, upgrade = deps.clock.wall(), decode_upgrade(obj)
+    now = deps.clock.wall()
+    upgrade = decode_upgrade(obj)
     cleared = {} if upgrade.admission is None else dict.fromkeys(("revocationReason", *NETWORK_FIELDS))
     status: dict[str, JsonValue] = {
         "managerAdmission": {**cleared, **plan.pending_admission(upgrade.uid, acquisition, now=now)}
     }
-    current, control = upgrade.manager_control, plan.rollout.control
+    current = upgrade.manager_control
+    control = plan.rollout.control
     if current is None or control.revision > current.revision:
         status["managerControl"] = control_patch(control, now=now)
     await patch_status(deps.client, plan.path, obj, status, manager=FIELD_MANAGER)

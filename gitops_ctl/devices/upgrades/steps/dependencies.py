@@ -105,7 +105,8 @@ class StepDependencies:
 
         The reads bypass the caches. Only the scan of the whole fleet comes from the informers.
         """
-        rollout, policy = await self.read_rollout(initial), await self.read_policy(initial)
+        rollout = await self.read_rollout(initial)
+        policy = await self.read_policy(initial)
         device = await self.read_device(initial.namespace, target.device_name)
         node = await self.read_node(target.node_name)
         upgrades = tuple(map(decode_upgrade, (await self.client.list_all(UPGRADE.path(initial.namespace))).items))

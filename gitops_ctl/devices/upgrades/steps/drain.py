@@ -71,7 +71,10 @@ class DrainSession:
     """Advances or undoes the drain of a device's Node for one upgrade. An instance serves one reconcile."""
 
     def __init__(self, deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
-        self._deps, self._rollout, self._target, self._upgrade = deps, rollout, target, upgrade
+        self._deps = deps
+        self._rollout = rollout
+        self._target = target
+        self._upgrade = upgrade
         self._node = NodeWorkloads(deps.client, target)
         self._guarded: DrainRecord | None = None
         """The drain for which this process last set a cordon or a finalizer."""
@@ -133,7 +136,8 @@ class DrainSession:
 
     async def _undo_late_guards(self) -> None:
         """Remove a cordon or finalizer that this process set after another manager had ended the drain."""
-        own, current = self._guarded, get_drain(self._upgrade)
+        own = self._guarded
+        current = get_drain(self._upgrade)
         if own is None or (current is not None and current.token == own.token and current.is_active):
             return
         await self._node.uncordon(own.token)
@@ -164,8 +168,10 @@ class DrainSession:
 
         The worker enforces the window only at its claims, which come after the evictions.
         """
-        window, now = get_object(self._rollout.plan.obj, "maintenanceWindow"), self._deps.clock.wall()
-        opens, closes = get_time(window, "notBefore"), get_time(window, "notAfter")
+        window = get_object(self._rollout.plan.obj, "maintenanceWindow")
+        now = self._deps.clock.wall()
+        opens = get_time(window, "notBefore")
+        closes = get_time(window, "notAfter")
         if opens is not None and now < opens:
             return DrainWait(OUTSIDE_WINDOW, f"the drain begins at {to_rfc3339(opens)}")
         if closes is not None and now > closes:
@@ -179,10 +185,12 @@ class DrainSession:
         return DrainWait(TIMED_OUT, message)
 
     async def _begin(self, limits: WorkloadDrain) -> _Stop:
-        pods, node = await self._node.select_all(limits), await self._node.read_node()
+        pods = await self._node.select_all(limits)
+        node = await self._node.read_node()
         if isinstance(pods, str):
             return Blocker(RolloutBlockReason.DRAIN, pods)
-        now, before = self._deps.clock.wall(), decode_node(node or {})
+        now = self._deps.clock.wall()
+        before = decode_node(node or {})
         return await self._write(
             {
                 "protocolVersion": PROTOCOL,
@@ -274,7 +282,8 @@ class DrainSession:
 
     async def _recover(self, drain: DrainRecord) -> _Stop:
         if drain.is_active:
-            now, revision = self._deps.clock.wall(), self._rollout.control.revision
+            now = self._deps.clock.wall()
+            revision = self._rollout.control.revision
             return await self._write(drain.build_recovery(now=now, revision=revision))
         await self._node.uncordon(drain.token)
         is_attested = self._upgrade.recovery is not None
@@ -300,7 +309,8 @@ class DrainSession:
         """
         upgrade = self._upgrade
         drain = None if change is None else {**change, "updatedAt": to_rfc3339(self._deps.clock.wall())}
-        path, read = UPGRADE.path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, upgrade.resource_version)
+        path = UPGRADE.path(upgrade.namespace, upgrade.name)
+        read = Precondition(upgrade.uid, upgrade.resource_version)
         written = await patch_status(self._deps.client, path, read, {"managerDrain": drain}, manager=FIELD_MANAGER)
         self._upgrade = decode_upgrade(written)
         return None

@@ -47,7 +47,8 @@ class NodeWorkloads:
 
     async def select_all(self, limits: WorkloadDrain) -> list[JsonObject] | str:
         """Return an entry for the drain's status per active Pod on the Node, or the first reason not to drain it."""
-        pods, records = await self.list_pods(), []
+        pods = await self.list_pods()
+        records = []
         if len(pods) > limits.max_pods:
             return (
                 f"Node {self.target.node_name} has {len(pods)} Pods, but workloads.drain.maxPods is {limits.max_pods}"
@@ -61,7 +62,8 @@ class NodeWorkloads:
 
     async def select(self, pod: JsonObject, limits: WorkloadDrain) -> JsonObject | str:
         """Return a Pod's entry for the drain's status, or a message that says why it cannot be evicted now."""
-        namespace, name = get_str(pod, "metadata", "namespace"), f"Pod {format_name(get_object(pod, 'metadata'))}"
+        namespace = get_str(pod, "metadata", "namespace")
+        name = f"Pod {format_name(get_object(pod, 'metadata'))}"
         if namespace not in limits.allowed_namespaces:
             return f"{name} is outside workloads.drain.namespaces"
         try:

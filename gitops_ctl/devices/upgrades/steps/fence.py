@@ -143,7 +143,8 @@ async def release_target(deps: StepDependencies, plan: UpgradePlan, *, is_attest
 
     With `is_attested`, two people attested the outcome, so a worker's lost journal does not block the release.
     """
-    rollout, claim = plan.rollout, build_lock_claim(plan.rollout, plan.target)
+    rollout = plan.rollout
+    claim = build_lock_claim(plan.rollout, plan.target)
     for acquisition in await _list_acquisitions(deps, plan):
         blocker = await release_unclaimed(deps, deps.ledger(rollout), claim, acquisition, is_attested=is_attested)
         if blocker is not None:
@@ -204,7 +205,8 @@ async def _build_revocation(
 ) -> dict[str, JsonValue]:
     change: dict[str, JsonValue] = {}
     keeps = upgrade.has_unresolved_claim and revocation in KEEPS_CLAIMED
-    now, current = deps.clock.wall(), upgrade.manager_control
+    now = deps.clock.wall()
+    current = upgrade.manager_control
     if upgrade.admission_state not in {"Revoked", "Settled"} and not keeps:
         change["managerAdmission"] = {
             **_base_admission(plan, upgrade, await _get_lock(deps, plan), now),

@@ -64,7 +64,8 @@ def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout)
     The admission must be this plan's and Pending or Granted, and the upgrade neither paused nor cancelled. The worker
     must have seen the current policy epoch and control revision, and must run its confirmed configuration.
     """
-    admission, worker = upgrade.admission, upgrade.worker_control
+    admission = upgrade.admission
+    worker = upgrade.worker_control
     acquisition = get_admitted_acquisition(upgrade)
     if admission is None or acquisition is None or admission.state not in {"Pending", "Granted"}:
         state = "missing" if admission is None else admission.state

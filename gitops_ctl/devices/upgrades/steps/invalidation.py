@@ -103,7 +103,8 @@ async def invalidate(
 async def _request_all(
     deps: StepDependencies, rollout: FrozenRollout, references: Iterable[JsonObject], upgrades: Mapping[str, Upgrade]
 ) -> str:
-    rejected, pending = [], 0
+    rejected = []
+    pending = 0
     for reference in references:
         target = rollout.by_device.get(get_str(reference, "deviceUID"))
         upgrade = upgrades.get(target.child_name) if target is not None else None

@@ -40,13 +40,16 @@ async def admit_next(
     Returns:
         The rollout's progress, or a blocker that stops the whole rollout.
     """
-    rollout, budgets = steps.rollout, BudgetPrecheck()
+    rollout = steps.rollout
+    budgets = BudgetPrecheck()
     if message := _describe_stop(upgrades, results):
         return _build_progress(rollout, results, message)
-    waiting, wait_message = _list_waiting(rollout, results), ""
+    waiting = _list_waiting(rollout, results)
+    wait_message = ""
     # Such a device may be about to reload without a reservation, so no budget counts it (ADR 0017).
     if lost := [target for target in waiting if _has_lost_journal(steps, target)]:
-        waiting, wait_message = lost, f"waiting for {lost[0].device_name}: {HISTORY_LOST}"
+        waiting = lost
+        wait_message = f"waiting for {lost[0].device_name}: {HISTORY_LOST}"
     reloading = await _list_kept_apart(steps)
     for target in waiting:
         outcome = (

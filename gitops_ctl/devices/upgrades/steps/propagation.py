@@ -108,7 +108,8 @@ def find_stale_annotations(upgrade: Upgrade, device: Device, node: DeviceNode) -
         return {}
     if upgrade.binding.device_uid != device.uid or upgrade.binding.node_uid != node.uid:
         return {}
-    revision, network = device.worker_revision, device.network_worker_revision
+    revision = device.worker_revision
+    network = device.network_worker_revision
     proven = {
         names.APP_WORKER_POD_UID: revision.pod_uid if revision is not None and revision.is_proven else "",
         names.NETWORK_WORKER_POD_UID: network.pod_uid if network is not None and network.is_proven else "",
@@ -125,7 +126,8 @@ def find_stale_annotations(upgrade: Upgrade, device: Device, node: DeviceNode) -
 
 async def renew_binding(deps: StepDependencies, upgrade: Upgrade) -> bool:
     """Update the annotations that name an upgrade's worker Pods, if they are outdated. Return True if it wrote them."""
-    binding, path = upgrade.binding, UPGRADE.path(upgrade.namespace, upgrade.name)
+    binding = upgrade.binding
+    path = UPGRADE.path(upgrade.namespace, upgrade.name)
 
     async def attempt() -> bool:
         obj = await deps.client.find(path)

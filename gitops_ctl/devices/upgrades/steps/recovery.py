@@ -300,7 +300,8 @@ async def reconcile_recovery(
     )
     if before is not None and get_str(before, "state") != "Held":
         # An accepted recovery stays valid even if Git has changed since.
-        people, commit = get_strings(before, "persons"), get_str(before, "commit")
+        people = get_strings(before, "persons")
+        commit = get_str(before, "commit")
     elif not block.known:
         return None
     recovery = parse_recovery(rollout.obj, people=people, commit=commit)

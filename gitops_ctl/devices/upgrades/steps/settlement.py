@@ -137,7 +137,8 @@ def _check_health(
 
     The device must also still have the identity and topology labels of `target`, and pass any network gate.
     """
-    device, policy = inputs.device, inputs.policy
+    device = inputs.device
+    policy = inputs.policy
     if device is None or policy is None:
         yield "the device or the fleet policy cannot be read"
         return
@@ -334,5 +335,6 @@ async def read_settlement_inputs(
 ) -> SettlementInputs:
     """Read the device, the Node and the policy, uncached."""
     device = await deps.read_device(rollout.namespace, target.device_name)
-    node, record = await deps.read_node(target.node_name), (await deps.read_policy(rollout)).record
+    node = await deps.read_node(target.node_name)
+    record = (await deps.read_policy(rollout)).record
     return SettlementInputs(device, node, record.policy if record is not None else None, deps.clock.wall())

@@ -217,7 +217,8 @@ class TargetSteps:
             new_reason = "AcceptedMutationConverging" if upgrade.claims else "CancelledBeforeMutation"
             return TargetStepResult(_build_progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
         result = await self._settle(target, upgrade)
-        phase, reason = result.progress.phase, result.progress.reason
+        phase = result.progress.phase
+        reason = result.progress.reason
         if phase is TargetPhase.BLOCKED or phase is TargetPhase.RUNNING:
             new_reason = "CancellationHealthGate" if reason == HEALTH_GATE else reason
             return replace(result, progress=replace(result.progress, phase=TargetPhase.CANCELLING, reason=new_reason))

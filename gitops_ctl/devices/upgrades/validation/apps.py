@@ -39,7 +39,8 @@ def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
         return
     from gitops_ctl.devices.drivers.rules import PODS, list_problems  # noqa: PLC0415  few repositories need it
 
-    hint, base = f"change it, or {EXTERNAL_HINT}", "/".join(("", *path))
+    hint = f"change it, or {EXTERNAL_HINT}"
+    base = "/".join(("", *path))
     if document.id.kind == "DaemonSet":
         yield ObjectDiagnostic(ErrorCode.RULE, "a device runs no DaemonSet", "/kind", "use a Deployment")
         return
@@ -54,7 +55,8 @@ def _is_for_device(spec: JsonObject) -> bool:
 
     Other virtual kubelets use the taint's key and the label `type` too, so only Cisco's values count.
     """
-    containers, selector = get_objects(spec, "containers"), get_object(spec, "nodeSelector")
+    containers = get_objects(spec, "containers")
+    selector = get_object(spec, "nodeSelector")
     terms = get_objects(spec, "affinity", "nodeAffinity", REQUIRED, "nodeSelectorTerms")
     tolerated = ((item.get("key"), item.get("value")) for item in get_objects(spec, "tolerations"))
     return bool(containers) and (

@@ -46,7 +46,8 @@ def hold_stale_control(question: HoldInputs) -> ObjectDiagnostic | None:
     desired = get_object(question.new, "spec", "control")
     if live is None or _control_key(desired) == _control_key(live):
         return None
-    revision, written = get_int(live, "revision"), get_int(desired, "revision")
+    revision = get_int(live, "revision")
+    written = get_int(desired, "revision")
     if written > revision or (written < revision and not _is_new_commit(question)):
         return None
     requester = get_str(live, "requestedBy", default="nobody")
@@ -160,7 +161,8 @@ def _find_frozen_changes(new: JsonObject, old: JsonObject) -> Iterator[str]:
 
     Fields that `new` omits do not count, because admission preserves them.
     """
-    live, desired = get_object(old, "spec"), get_object(new, "spec")
+    live = get_object(old, "spec")
+    desired = get_object(new, "spec")
     yield from (f"/spec/{name}" for name, value in desired.items() if not _covers(live.get(name), value))
     for part, is_frozen in (("labels", _is_protected), ("annotations", _is_approval)):
         before = get_object(old, "metadata", part)

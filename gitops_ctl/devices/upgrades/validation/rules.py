@@ -113,7 +113,8 @@ def _check_source_priorities(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
     """Warn about two image sources with the same selector and priority. The planner rejects a device matching both."""
     seen: dict[bytes, str] = {}
     for index, source in enumerate(get_objects(plan, "image", "sources")):
-        selector, name = get_object(source, "deviceSelector"), get_str(source, "name")
+        selector = get_object(source, "deviceSelector")
+        name = get_str(source, "name")
         other = seen.setdefault(canonical_json([source.get("priority"), selector]), name)
         if other != name and any(selector.values()):
             message = (
@@ -154,7 +155,8 @@ def is_run_externally(document: Document) -> bool:
 
 
 def _check_provisioning(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
-    spec, name = get_object(obj, "spec"), "certificateProvisioning"
+    spec = get_object(obj, "spec")
+    name = "certificateProvisioning"
     places = [(*steps, name) for steps in (("spec", "gnoi"), ("spec", "xe", "gnoi")) if name in get_object(obj, *steps)]
     if not places:
         if ANNOTATION_ALLOW_CERTIFICATE in get_object(obj, "metadata", "annotations"):
@@ -179,9 +181,12 @@ def check_certificate_consent(value: str, owner: ObjectId) -> str:
 
 def _check_connection(spec: JsonObject) -> Iterator[ObjectDiagnostic]:
     """Warn about settings that keep a worker from connecting. The device still serves as inventory."""
-    secrets, gnoi, driver = get_device_secrets(spec), get_object(spec, "gnoi"), get_str(spec, "driver")
+    secrets = get_device_secrets(spec)
+    gnoi = get_object(spec, "gnoi")
+    driver = get_str(spec, "driver")
     if driver and find_driver(driver) is None:
-        message, hint = f"workers do not support the driver {driver}", f"use {' or '.join(list_driver_paths())}"
+        message = f"workers do not support the driver {driver}"
+        hint = f"use {' or '.join(list_driver_paths())}"
         yield ObjectDiagnostic(ErrorCode.RULE, message, "/spec/driver", hint, "warning")
         return
     if not secrets.credential:

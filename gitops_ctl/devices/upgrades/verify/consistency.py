@@ -92,13 +92,16 @@ def _build_record(obj: JsonObject, policy: FleetPolicy) -> PolicyRecord:
 
 
 def _compare_policy(rollout: JsonObject, frozen: JsonObject, record: PolicyRecord) -> Iterator[HashCheck]:
-    published, live = order_snapshot(get_object(frozen, "policy")), build_snapshot(record).to_json()
+    published = order_snapshot(get_object(frozen, "policy"))
+    live = build_snapshot(record).to_json()
     if published.get("resourceVersion") != record.resource_version:
-        stored, now = str(published.get("resourceVersion")), record.resource_version
+        stored = str(published.get("resourceVersion"))
+        now = record.resource_version
         detail = "the policy was rewritten after the plan was frozen, so it cannot be compared"
         yield HashCheck(format_subject(rollout), f"{_FROZEN}.policy", HashVerdict.UNKNOWN, stored, now, detail)
         return
-    subject, detail = format_subject(rollout), f"ConfigMap {record.namespace}/{record.name} has another value"
+    subject = format_subject(rollout)
+    detail = f"ConfigMap {record.namespace}/{record.name} has another value"
     for name in live:
         yield compare_values(subject, f"{_FROZEN}.policy.{name}", published.get(name), live[name], detail)
 
@@ -106,7 +109,8 @@ def _compare_policy(rollout: JsonObject, frozen: JsonObject, record: PolicyRecor
 def _compare_fleet(
     rollout: JsonObject, frozen: JsonObject, policy: FleetPolicy, objects: Iterable[JsonObject]
 ) -> Iterator[HashCheck]:
-    published, field = get_str(frozen, "riskGroupMembershipHash"), f"{_FROZEN}.riskGroupMembershipHash"
+    published = get_str(frozen, "riskGroupMembershipHash")
+    field = f"{_FROZEN}.riskGroupMembershipHash"
     devices = [obj for obj in objects if get_str(obj, "kind") == names.DEVICE_KIND]
     if not published or not devices:
         return
@@ -135,7 +139,8 @@ def _get_identity(device: JsonObject) -> str:
 
 
 def _compare_node(rollout: JsonObject, field: str, target: JsonObject, node: JsonObject) -> Iterator[HashCheck]:
-    subject, detail = format_subject(rollout), f"{format_subject(node)} has another value"
+    subject = format_subject(rollout)
+    detail = f"{format_subject(node)} has another value"
     yield compare_values(
         subject, f"{field}.nodeUID", get_str(target, "nodeUID"), get_str(node, "metadata", "uid"), detail
     )
@@ -145,8 +150,10 @@ def _compare_node(rollout: JsonObject, field: str, target: JsonObject, node: Jso
 
 
 def _compare_device(rollout: JsonObject, field: str, target: JsonObject, device: JsonObject) -> Iterator[HashCheck]:
-    subject, detail = format_subject(rollout), f"{format_subject(device)} has another value"
-    metadata, status = get_object(device, "metadata"), get_object(device, "status")
+    subject = format_subject(rollout)
+    detail = f"{format_subject(device)} has another value"
+    metadata = get_object(device, "metadata")
+    status = get_object(device, "status")
     yield compare_values(subject, f"{field}.deviceUID", get_str(target, "deviceUID"), get_str(metadata, "uid"), detail)
     generation = get_int(metadata, "generation")
     yield compare_values(subject, f"{field}.deviceGeneration", get_int(target, "deviceGeneration"), generation, detail)
@@ -168,7 +175,8 @@ def _compare_device(rollout: JsonObject, field: str, target: JsonObject, device:
 
 
 def _compare_upgrade(rollout: JsonObject, target: JsonObject, upgrade: JsonObject) -> Iterator[HashCheck]:
-    subject, detail = format_subject(upgrade), f"{format_subject(rollout)} has another value"
+    subject = format_subject(upgrade)
+    detail = f"{format_subject(rollout)} has another value"
     annotations = get_str_map(upgrade, "metadata", "annotations")
     expected = {
         names.PLAN_HASH: get_str(rollout, "status", "frozenPlan", "hash"),
@@ -201,7 +209,8 @@ def _compare_evidence(upgrade: JsonObject, device: JsonObject) -> Iterator[HashC
 
 def _compare_activation(rollout: JsonObject, upgrade: JsonObject, activation: JsonObject) -> Iterator[HashCheck]:
     """Check that the annotations of `activation` match the preparing `upgrade`, its receipt, and any approval."""
-    subject, annotations = format_subject(activation), get_str_map(activation, "metadata", "annotations")
+    subject = format_subject(activation)
+    annotations = get_str_map(activation, "metadata", "annotations")
     expected = {
         names.PREPARED_UPGRADE_UID: get_str(upgrade, "metadata", "uid"),
         names.PREPARED_RECEIPT_HASH: get_str(upgrade, "status", "preparedReceipt", "receiptHash"),

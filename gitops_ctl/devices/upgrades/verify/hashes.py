@@ -78,7 +78,8 @@ def compare_values(subject: str, field: str, published: JsonValue, computed: Jso
 
     `detail` is kept only if they differ.
     """
-    stored, actual = _to_str(published), _to_str(computed)
+    stored = _to_str(published)
+    actual = _to_str(computed)
     same = stored == actual
     return HashCheck(
         subject, field, HashVerdict.SAME if same else HashVerdict.DIFFERS, stored, actual, "" if same else detail
@@ -90,7 +91,8 @@ def _to_str(value: JsonValue) -> str:
 
 
 def _verify_rollout(obj: JsonObject) -> Iterator[HashCheck]:
-    subject, frozen = format_subject(obj), get_object(obj, "status", "frozenPlan")
+    subject = format_subject(obj)
+    frozen = get_object(obj, "status", "frozenPlan")
     if not frozen:
         yield HashCheck(subject, "status.frozenPlan", HashVerdict.UNKNOWN, detail="the rollout has no frozen plan")
         return
@@ -112,7 +114,8 @@ def _verify_rollout(obj: JsonObject) -> Iterator[HashCheck]:
 
 
 def _verify_intent_and_activation(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
-    spec, frozen = get_object(obj, "spec"), get_object(obj, "status", "frozenPlan")
+    spec = get_object(obj, "spec")
+    frozen = get_object(obj, "status", "frozenPlan")
     if stored := get_str(obj, "status", "intentHash"):
         devices = [
             (get_str(item, "deviceUID"), get_int(item, "deviceGeneration")) for item in get_objects(frozen, "targets")
@@ -122,7 +125,8 @@ def _verify_intent_and_activation(obj: JsonObject, subject: str) -> Iterator[Has
         yield compare_values(
             subject, "status.intentHash", stored, computed, "it is derived from the plan, the policy and the devices"
         )
-    stored, approval = get_str(obj, "status", "activation", "authorizationHash"), get_object(spec, "activationApproval")
+    stored = get_str(obj, "status", "activation", "authorizationHash")
+    approval = get_object(spec, "activationApproval")
     if stored and approval:
         computed = authorization_hash(approval, campaign_uid=get_str(obj, "metadata", "uid"))
         explanation = "spec.activationApproval differs from the accepted one"
@@ -130,7 +134,8 @@ def _verify_intent_and_activation(obj: JsonObject, subject: str) -> Iterator[Has
 
 
 def _verify_targets(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
-    rollout, uid = get_str(obj, "metadata", "name"), get_str(obj, "metadata", "uid")
+    rollout = get_str(obj, "metadata", "name")
+    uid = get_str(obj, "metadata", "uid")
     for index, target in enumerate(get_objects(obj, "status", "frozenPlan", "targets")):
         device = get_str(target, "deviceName")
         computed = child_name(rollout, device, reservation_id(uid, get_str(target, "deviceUID")))
@@ -183,7 +188,8 @@ def _verify_config_map(obj: JsonObject) -> Iterator[HashCheck]:
 
 
 def _verify_policy(obj: JsonObject, text: str) -> list[HashCheck]:
-    subject, policy = format_subject(obj), parse_policy(text)
+    subject = format_subject(obj)
+    policy = parse_policy(text)
     return [
         HashCheck(subject, "semanticHash", HashVerdict.COMPUTED, computed=semantic_hash(policy)),
         HashCheck(subject, "structuralHash", HashVerdict.COMPUTED, computed=structural_hash(policy)),
@@ -191,7 +197,8 @@ def _verify_policy(obj: JsonObject, text: str) -> list[HashCheck]:
 
 
 def _verify_ledger(obj: JsonObject, text: str) -> list[HashCheck]:
-    subject, ledger = format_subject(obj), decode_ledger(text, get_str(obj, "metadata", "uid"))
+    subject = format_subject(obj)
+    ledger = decode_ledger(text, get_str(obj, "metadata", "uid"))
     explanation = "it is derived from the UIDs of the rollout and the device"
     return [
         compare_values(
@@ -220,7 +227,8 @@ def _verify_node(obj: JsonObject) -> Iterator[HashCheck]:
 
 
 def _verify_device(obj: JsonObject) -> Iterator[HashCheck]:
-    subject, status = format_subject(obj), get_object(obj, "status")
+    subject = format_subject(obj)
+    status = get_object(obj, "status")
     published = get_str(status, "healthObservation", "deviceConditionsHash")
     hash_input = conditions_hash_input(get_str(status, "phase"), get_objects(status, "conditions"))
     field = "status.healthObservation.deviceConditionsHash"
@@ -264,8 +272,10 @@ def _verify_identity(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
 
 
 def _verify_upgrade(obj: JsonObject) -> Iterator[HashCheck]:
-    subject, annotations = format_subject(obj), get_str_map(obj, "metadata", "annotations")
-    rollout_uid, device = annotations.get(names.CAMPAIGN_UID, ""), annotations.get(names.DEVICE_UID, "")
+    subject = format_subject(obj)
+    annotations = get_str_map(obj, "metadata", "annotations")
+    rollout_uid = annotations.get(names.CAMPAIGN_UID, "")
+    device = annotations.get(names.DEVICE_UID, "")
     if not rollout_uid or not device:
         yield HashCheck(
             subject, "metadata.annotations", HashVerdict.UNKNOWN, detail="it has no binding, so no rollout created it"
@@ -276,7 +286,8 @@ def _verify_upgrade(obj: JsonObject) -> Iterator[HashCheck]:
     field = f"metadata.annotations[{names.RESERVATION_ID}]"
     yield compare_values(subject, field, annotations.get(names.RESERVATION_ID, ""), reservation, explanation)
     if names.PREPARED_UPGRADE_UID not in annotations:
-        rollout, name = annotations.get(names.CAMPAIGN_NAME, ""), annotations.get(names.DEVICE_NAME, "")
+        rollout = annotations.get(names.CAMPAIGN_NAME, "")
+        name = annotations.get(names.DEVICE_NAME, "")
         computed = child_name(rollout, name, reservation)
         yield compare_values(subject, "metadata.name", get_str(obj, "metadata", "name"), computed, explanation)
     admission = get_object(obj, "status", "managerAdmission")
@@ -288,7 +299,8 @@ def _verify_upgrade(obj: JsonObject) -> Iterator[HashCheck]:
             yield compare_values(
                 subject, f"status.managerAdmission.{name}", stored, expected, "the binding annotation differs"
             )
-    digest, source = get_str(obj, "status", "sourceDigest"), get_object(obj, "spec", "imageSource")
+    digest = get_str(obj, "status", "sourceDigest")
+    source = get_object(obj, "spec", "imageSource")
     expected = get_str(source, "sha256") or get_str(source, "localPathSHA256")
     if digest and expected:
         yield compare_values(subject, "status.sourceDigest", digest, f"sha256:{expected}", "the image digest differs")

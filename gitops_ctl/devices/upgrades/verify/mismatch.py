@@ -75,7 +75,8 @@ def _variants_from_object(rollout: JsonObject) -> Iterator[Variant]:
 
     They cover the generation, each target's upgrade name and wave, and the fields of the effective policy.
     """
-    uid, name = get_str(rollout, "metadata", "uid"), get_str(rollout, "metadata", "name")
+    uid = get_str(rollout, "metadata", "uid")
+    name = get_str(rollout, "metadata", "name")
     generation = get_int(rollout, "metadata", "generation")
     yield from (build_variant(("generation",), other) for other in {generation, 1} if other)
     for index, target in enumerate(get_objects(rollout, "status", "frozenPlan", "targets")):
@@ -120,7 +121,8 @@ def _apply_variant(plan_input: JsonObject, path: FieldPath, value: JsonValue) ->
 
 def _set_at(obj: JsonValue, path: FieldPath, value: JsonValue) -> JsonValue:
     """Return a copy with the field at `path` set, or omitted for None. A missing parent changes nothing."""
-    step, rest = path[0], path[1:]
+    step = path[0]
+    rest = path[1:]
     if isinstance(obj, dict) and isinstance(step, str):
         inner = value if not rest else _set_at(obj.get(step), rest, value)
         if inner is None:

@@ -128,7 +128,8 @@ def get_reboot_timeout_s(upgrade: Upgrade) -> int:
 def find_window_problem(upgrade: Upgrade, now: datetime) -> tuple[str, bool]:
     """Return why the maintenance window is closed (empty if open or unset), and whether that is final."""
     window = get_object(upgrade.spec, "maintenanceWindow")
-    start, end = get_time(window, "notBefore"), get_time(window, "notAfter")
+    start = get_time(window, "notBefore")
+    end = get_time(window, "notAfter")
     if start is not None and now < start:
         return f"the maintenance window opens at {start.isoformat()}", False
     if end is not None and now >= end:

@@ -98,7 +98,8 @@ class UpgradeExecutor:
         url = get_str(get_object(upgrade.spec, "imageSource"), "url")
         if not url or is_stored_image(url):
             return None, ""
-        name, login = get_str(upgrade.spec, "imageSource", "urlSecretRef", "name"), None
+        name = get_str(upgrade.spec, "imageSource", "urlSecretRef", "name")
+        login = None
         try:
             endpoint = parse_image_url(url)
             if name:
@@ -117,7 +118,8 @@ class _DeviceMaintenance:
     """Adapts the maintenance Lease of one device to `MaintenanceLease`."""
 
     def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext) -> None:
-        self._deps, self._context = deps, context
+        self._deps = deps
+        self._context = context
 
     async def request(self, upgrade: Upgrade) -> bool:
         return await maintenance.request_session(self._deps, self._context, upgrade) is not None

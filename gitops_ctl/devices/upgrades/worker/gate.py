@@ -37,7 +37,8 @@ async def observe_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObservat
     Raises:
         Conflict: the upgrade was modified in between; read it again.
     """
-    device, node = await ctx.store.get_device(upgrade), await ctx.store.get_node(upgrade)
+    device = await ctx.store.get_device(upgrade)
+    node = await ctx.store.get_node(upgrade)
     bindings = check_bindings(upgrade, device, node, ctx.access.runtime)
     gate = await _read_gate(ctx, upgrade, device, bindings)
     patch = status.set_worker_control(upgrade, gate, revision=ctx.access.runtime.loaded_revision, now=ctx.now)
@@ -56,7 +57,8 @@ async def reobserve_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObserv
     latest = await ctx.store.get_upgrade(upgrade.namespace, upgrade.name)
     if latest is None or (latest.uid, latest.resource_version) != (upgrade.uid, upgrade.resource_version):
         raise Conflict("the upgrade changed since it was read", subject=upgrade.name)
-    device, node = await ctx.store.get_device(latest), await ctx.store.get_node(latest)
+    device = await ctx.store.get_device(latest)
+    node = await ctx.store.get_node(latest)
     bindings = check_bindings(latest, device, node, ctx.access.runtime)
     if bindings.identity:
         raise Conflict(f"the upgrade's binding does not match: {bindings.identity}", subject=latest.name)

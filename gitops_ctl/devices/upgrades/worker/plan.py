@@ -43,7 +43,8 @@ _SETTLE_STEPS: Final = {
 
 def plan_action(observed: UpgradeObservation, journal: JournalObservation) -> UpgradeAction:
     """Return the next action for an upgrade that was just observed."""
-    upgrade, gate = observed.upgrade, observed.gate
+    upgrade = observed.upgrade
+    gate = observed.gate
     if journal.lost_claims or journal.lost_commit is not None:
         return UpgradeAction(UpgradeStep.RESTORE_CLAIMS, journal=journal)
     if journal.lost_follow_up is not None:
@@ -115,7 +116,8 @@ def _get_next_stage(upgrade: Upgrade) -> str:
     A claim proves the stages before it, even if a restored cluster has lost their outcomes.
     """
     individual = get_bool(upgrade.status, "individualSupervisorInstall")
-    installs, activates = not upgrade.is_preinstalled, upgrade.is_preinstalled or upgrade.strategy != PREPARE_ONLY
+    installs = not upgrade.is_preinstalled
+    activates = upgrade.is_preinstalled or upgrade.strategy != PREPARE_ONLY
     # The add of a file reaches every supervisor, and a device refuses it for a version that it has.
     needed = {
         "PrimaryInstall": installs and not was_present_before(upgrade),

@@ -22,7 +22,10 @@ class ProgressReporter:
     """
 
     def __init__(self, store: UpgradeStore, upgrade: Upgrade, *, total: int, clock: Clock) -> None:
-        self._store, self._upgrade, self._total, self._clock = store, upgrade, total, clock
+        self._store = store
+        self._upgrade = upgrade
+        self._total = total
+        self._clock = clock
         self._sent = 0
         self._changed = asyncio.Event()
         self._reported_s = clock.boot_s()

@@ -43,7 +43,8 @@ class UpgradeStore:
     async def fetch_hold(self, upgrade: Upgrade, device: Device) -> WriteHold | None:
         """Return what suspends writes to the device, from the Sync that owns it or the upgrade's rollout, or None."""
         # The worker may list rollouts, but not get one.
-        path, selector = ROLLOUT.path(upgrade.namespace), f"metadata.name={upgrade.binding.campaign_name}"
+        path = ROLLOUT.path(upgrade.namespace)
+        selector = f"metadata.name={upgrade.binding.campaign_name}"
         rollouts = await self._client.collect(path, keep=get_owning_sync, field_selector=selector, metadata_only=True)
         key = NamespacedName(device.namespace, device.name)
         return await fetch_hold(self._client, key, device.owning_sync, *rollouts.items)
@@ -110,5 +111,6 @@ class UpgradeStore:
         return await retry_on_conflict(self._client, attempt, _RETRY)
 
     async def _patch(self, upgrade: Upgrade, version: str | None, patch: JsonObject) -> JsonObject:
-        path, read = UPGRADE.path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, version)
+        path = UPGRADE.path(upgrade.namespace, upgrade.name)
+        read = Precondition(upgrade.uid, version)
         return await patch_status(self._client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)

@@ -93,7 +93,9 @@ class CertificateProvisioner:
         Raises:
             GitopsError: the status was not written, or may have been.
         """
-        device, credentials, clock = self._context.device, self._context.credentials, self._deps.clock
+        device = self._context.device
+        credentials = self._context.credentials
+        clock = self._deps.clock
         if device is None or credentials is None or device.deleting or device.retired is not None:
             return None
         if not get_provisioning(device.spec):
@@ -110,7 +112,8 @@ class CertificateProvisioner:
         if inputs != self._inputs or clock.boot_s() >= self._due_s:
             async with self._context.lock, AsyncExitStack() as stack:
                 phase = await self._advance(credentials, await self._visit(device, credentials, stack))
-            self._inputs, self._due_s = inputs, clock.boot_s() + self._get_interval_s(phase)
+            self._inputs = inputs
+            self._due_s = clock.boot_s() + self._get_interval_s(phase)
         return self._due_s - clock.boot_s()
 
     def _get_interval_s(self, phase: str) -> float:
@@ -130,7 +133,8 @@ class CertificateProvisioner:
         device = decode_device(await self._deps.client.get(self._deps.get_device_path(self._context.key)))
         if (device.uid, device.generation) != credentials.device_version or device.deleting or device.retired:
             raise Unavailable("the CiscoDevice changed while it was observed", subject=device.name)
-        name, stored = get_str(get_provisioning(device.spec), "certificateID"), get_object(device.status, _FIELD)
+        name = get_str(get_provisioning(device.spec), "certificateID")
+        stored = get_object(device.status, _FIELD)
         intent = CertificateIntent(
             name, device.annotations.get(ANNOTATION_ALLOW_CERTIFICATE, ""), credentials.provisioning
         )
@@ -151,15 +155,14 @@ class CertificateProvisioner:
         if message := get_str(status, "message"):
             status = {**status, "message": truncate(message, limit=_MAX_MESSAGE_LENGTH)}
         if status != stored:
-            path, read = (
-                self._deps.get_device_path(self._context.key),
-                Precondition(device.uid, device.resource_version),
-            )
+            path = self._deps.get_device_path(self._context.key)
+            read = Precondition(device.uid, device.resource_version)
             patch: JsonObject = {_FIELD: {**dict.fromkeys(stored), **status}}
             await patch_status(self._deps.client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
 
     async def _visit(self, device: Device, credentials: DeviceCredentials, stack: AsyncExitStack) -> _ObservedSession:
-        material, target = credentials.provisioning, credentials.target
+        material = credentials.provisioning
+        target = credentials.target
         problem = find_provisioning_problem(device.spec) or credentials.gnoi_problem
         if problem or material is None or target is None:
             return _ObservedSession(CertificateObservation(problem))
@@ -185,7 +188,8 @@ class CertificateProvisioner:
         The Secret's CA is tried first, and `bootstrap.crt` only if that CA did not sign the device's certificate. No
         other code trusts `bootstrap.crt`, so no upgrade relies on it.
         """
-        material, target = credentials.provisioning, credentials.target
+        material = credentials.provisioning
+        target = credentials.target
         assert material is not None
         assert target is not None
         try:
@@ -214,10 +218,8 @@ class CertificateProvisioner:
             raise Unavailable(hold.message)
         if not device.physical_identity:
             raise Unavailable("the chassis cannot be verified: set spec.physicalIdentity")
-        endpoint, declared = (
-            require_endpoint(credentials, subject=device.name),
-            canonical_identity(device.physical_identity),
-        )
+        endpoint = require_endpoint(credentials, subject=device.name)
+        declared = canonical_identity(device.physical_identity)
         async with self._deps.netconf.session(endpoint) as session:
             serial = await require_capability(credentials.driver, STATE).read_chassis_serial(session, declared)
         require_chassis(serial, expected=declared, subject=device.name)

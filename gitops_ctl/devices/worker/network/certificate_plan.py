@@ -78,7 +78,8 @@ def plan_certificate(
     `stored` is the current status. An install needs an unprovisioned device, no obstacle, and a consent that matches
     the material and was not used before.
     """
-    request, material = get_object(stored, "request"), intent.material
+    request = get_object(stored, "request")
+    material = intent.material
     base: dict[str, JsonValue] = {"materialDigest": material.digest} if material is not None else {}
     claimed_at = get_time(request, "requestedAt")
     was_installing = get_str(stored, "phase") == CertificatePhase.INSTALLING

@@ -157,7 +157,8 @@ async def _update_write_lease(
     To save a read, the cached Lease is tried first if its holder is in `expected`. Otherwise, or if it is outdated, the
     Lease is read.
     """
-    lease, context.write_lease = MutationLease(deps.client, context.write_lease), EMPTY
+    lease = MutationLease(deps.client, context.write_lease)
+    context.write_lease = EMPTY
     is_done = False
     if lease.obj and lease.holder in expected:
         with suppress(Conflict, NotFound):
@@ -191,7 +192,8 @@ async def _hold_for_upgrade(
     holder = get_holder_identity(upgrade)
     if not await lease.is_available(holder):
         return ""
-    now, stored = deps.clock.wall(), parse_request(lease.obj) if lease.holder == holder else {}
+    now = deps.clock.wall()
+    stored = parse_request(lease.obj) if lease.holder == holder else {}
     token = stored.get("session-token", "")
     if session is not None and session.phase != "Settled":
         token = session.session_token
@@ -208,7 +210,8 @@ async def _hold_for_upgrade(
         str(control or 0),
         PURPOSE,
     )
-    request, renewed = dict(zip(names.MAINTENANCE_FIELDS, values, strict=True)), get_renew_time(lease.obj)
+    request = dict(zip(names.MAINTENANCE_FIELDS, values, strict=True))
+    renewed = get_renew_time(lease.obj)
     if request != stored or renewed is None or not 0 <= (now - renewed).total_seconds() < DURATION_S / 3:
         try:
             await lease.hold(holder, duration_s=DURATION_S, request=request)

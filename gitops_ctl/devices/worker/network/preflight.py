@@ -123,7 +123,8 @@ class PreflightRunner:
         Raises:
             GitopsError: a result cannot be written.
         """
-        device, credentials = self._context.device, self._context.credentials
+        device = self._context.device
+        credentials = self._context.credentials
         if device is None or credentials is None or device.deleting or device.retired is not None:
             return None
         requests = self._cached.list_requests(device.uid)
@@ -172,7 +173,8 @@ class PreflightRunner:
         entry["checks"] = [_encode_check(check) for check in checks]
         await self._write(device, entry)
         has_failed = entry["result"] == "Failed"
-        at_s, inputs = self._deps.clock.boot_s(), _compute_input_key(device, credentials, request)
+        at_s = self._deps.clock.boot_s()
+        inputs = _compute_input_key(device, credentials, request)
         self._last_runs[request.rollout_uid] = _LastRun(at_s, inputs, has_failed)
         self._deps.count_result("preflight", not has_failed)
 
@@ -344,7 +346,8 @@ def _check_file(
 
     The digest is compared only after the approval, because reading the file is a transfer and needs the budget.
     """
-    source, file = check_flash_file(observed.file, request.local_path), observed.file.value
+    source = check_flash_file(observed.file, request.local_path)
+    file = observed.file.value
     if source.is_blocking:
         return [source]
     space = driver.check_flash_space(

@@ -71,7 +71,8 @@ class WorkerReporter:
             # Nobody reports a changed Secret yet, but a new fleet that polled at full rate would hold up the manager.
             self._unreported_s = min(4 * self._unreported_s or intervals.worker_poll_s, intervals.secrets_s)
             return self._unreported_s
-        share, self._first_share = self._first_share, 1.0
+        share = self._first_share
+        self._first_share = 1.0
         return intervals.secrets_s * share
 
     async def _write(self, device: Device, credentials: DeviceCredentials) -> None:
@@ -146,11 +147,14 @@ class WorkerReporter:
             return False
 
     async def _check_quiescence(self) -> bool:
-        credentials, name = self._context.credentials, str(self._context.key)
-        endpoint, device = require_endpoint(credentials, subject=name), self._context.device
+        credentials = self._context.credentials
+        name = str(self._context.key)
+        endpoint = require_endpoint(credentials, subject=name)
+        device = self._context.device
         if credentials is None or credentials.target is None or device is None or device.retired is not None:
             return False
-        declared, state = canonical_identity(device.physical_identity), require_capability(credentials.driver, INSTALL)
+        declared = canonical_identity(device.physical_identity)
+        state = require_capability(credentials.driver, INSTALL)
         async with self._context.lock:
             async with self._deps.netconf.session(endpoint) as session:
                 require_chassis(await state.read_chassis_serial(session, declared), expected=declared, subject=name)

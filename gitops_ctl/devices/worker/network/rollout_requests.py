@@ -108,7 +108,8 @@ def get_sample_requirements(
     The strictest values win; `policy_s` is the policy's maximum age. If the device `is_ready`, a plan's default maximum
     age applies too, because a new rollout checks the samples when it is planned.
     """
-    freshness_s, interfaces = freshness_limit(policy_s) if is_ready else policy_s, set[str]()
+    freshness_s = freshness_limit(policy_s) if is_ready else policy_s
+    interfaces = set[str]()
     has_routing = False
     neighbors: set[str] = set()
     for rollout in rollouts:
@@ -158,7 +159,8 @@ def _get_upgrade_key(upgrade: JsonObject) -> tuple[str, str, bool]:
 def _build_request(
     device_uid: str, rollout: JsonObject, started: set[tuple[str, str, bool]]
 ) -> PreflightRequest | None:
-    uid, plan = get_str(rollout, "metadata", "uid"), get_object(rollout, "status", "frozenPlan")
+    uid = get_str(rollout, "metadata", "uid")
+    plan = get_object(rollout, "status", "frozenPlan")
     targets = [target for target in get_objects(plan, "targets") if get_str(target, "deviceUID") == device_uid]
     if not targets or not uid:
         return None
@@ -168,7 +170,8 @@ def _build_request(
     has_ended = phase in names.ROLLOUT_ENDED_PHASES and not (activates and phase == "Succeeded")
     if has_ended or (uid, device_uid, activates) in started:
         return None
-    source, spec_plan = get_object(targets[0], "source"), get_object(rollout, "spec", "plan")
+    source = get_object(targets[0], "source")
+    spec_plan = get_object(rollout, "spec", "plan")
     prepares = get_str(spec_plan, "strategy") == PREPARE_ONLY and not activates
     return PreflightRequest(
         rollout_uid=uid,

@@ -63,7 +63,8 @@ class NetworkSampler:
         Raises:
             GitopsError: the sample cannot be written.
         """
-        device, credentials = self._context.device, self._context.credentials
+        device = self._context.device
+        credentials = self._context.credentials
         if device is None or credentials is None or not _needs_samples(device):
             return None
         # Not the phase: on one server it is Ready also between rollouts, when nothing needs frequent samples.
@@ -76,7 +77,8 @@ class NetworkSampler:
             return left_s
         sample = await self._collect(device, credentials, requirements)
         await self._write(device, sample)
-        self._latest, self._has_routing = sample, requirements.has_routing
+        self._latest = sample
+        self._has_routing = requirements.has_routing
         self._deps.count_result("sample", bool(sample["complete"]))
         return requirements.freshness_s / 3
 
@@ -102,7 +104,8 @@ class NetworkSampler:
     async def _collect(
         self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements
     ) -> JsonObject:
-        chassis, started = canonical_identity(device.physical_identity), self._deps.clock.wall()
+        chassis = canonical_identity(device.physical_identity)
+        started = self._deps.clock.wall()
         try:
             reading, serial = await self._context.run_until_rotated(self._read(credentials, chassis, requirements))
             if serial.value:

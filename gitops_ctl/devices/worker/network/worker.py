@@ -150,14 +150,16 @@ class NetworkWorker:
 
     def _start_upgrade(self, key: NamespacedName, obj: JsonObject) -> None:
         device = NamespacedName(key.namespace, get_str(obj, "spec", "deviceRef", "name"))
-        reconcile, retry_s = partial(self._reconcile_upgrade, device, key), self._deps.intervals.worker_poll_s
+        reconcile = partial(self._reconcile_upgrade, device, key)
+        retry_s = self._deps.intervals.worker_poll_s
         task = PeriodicTask("upgrade", reconcile, clock=self._deps.clock, retry_s=retry_s, subject=str(key))
         self._upgrades[key] = device, task
         self._upgrade_tasks.start(key, task.run(), name=f"upgrade {key}")
 
     async def _reconcile_upgrade(self, device: NamespacedName, upgrade: NamespacedName) -> float | None:
         assert self._executor is not None
-        uid, journal = self._get_uid(device), self._deps.journal
+        uid = self._get_uid(device)
+        journal = self._deps.journal
         before = journal.get_sequence(uid)
         try:
             return await self._executor.reconcile(self._get_context(device), upgrade)

@@ -113,7 +113,8 @@ class AppRunner:
             elif isinstance(complete := await self._supply.complete(workload, action), AppProblem):
                 return await self._settle(workload, AppWait(complete)), workload.record
             else:
-                workload, previous = await self._send(complete, action), action
+                workload = await self._send(complete, action)
+                previous = action
                 self.inventory = await fetch_inventory(self._driver, self._session)
 
     async def _settle(

@@ -24,7 +24,8 @@ class AppLease(MutationLease):
 
     def get_record(self, app: str) -> StepRecord | None:
         """Return a record of the sent step for which `app` holds the Lease, or None if it does not hold it."""
-        at, step = get_renew_time(self.obj), self.holder.rpartition("/")[2]
+        at = get_renew_time(self.obj)
+        step = self.holder.rpartition("/")[2]
         return (
             StepRecord(AppStep(step), AppStepOutcome.SENT, at)
             if at and app == self.app and step in tuple(AppStep)

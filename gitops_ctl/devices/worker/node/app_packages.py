@@ -40,7 +40,9 @@ class PackageDownloads:
     """
 
     def __init__(self, create_spool: Callable[[], ImageSpool], sources: ImageSources, *, clock: Clock) -> None:
-        self._get_spool, self._sources, self._clock = cache(create_spool), sources, clock
+        self._get_spool = cache(create_spool)
+        self._sources = sources
+        self._clock = clock
         self._states: dict[PackageSource, _PackageState] = {}
 
     def request(self, source: PackageSource) -> int | AppProblem:
@@ -65,9 +67,12 @@ class PackageDownloads:
         try:
             download = partial(self._sources.download, parse_image_url(source.url), None)
             async with self._get_spool().open_image(ImageSpec(source.sha256), download, limiter=limiter) as image:
-                state.size, state.problem, state.failures = image.size, None, 0
+                state.size = image.size
+                state.problem = None
+                state.failures = 0
         except (GitopsError, OSError) as error:
             detail = error.message if isinstance(error, GitopsError) else f"the spool is unusable: {error}"
-            state.problem, state.failures = AppProblem(_PULL_FAILED, f"{source.url}: {detail}"), state.failures + 1
+            state.problem = AppProblem(_PULL_FAILED, f"{source.url}: {detail}")
+            state.failures = state.failures + 1
             backoff_s = compute_backoff_s(state.failures, first_s=_FIRST_BACKOFF_S, cap_s=_MAX_BACKOFF_S)
             state.retry_at_s = self._clock.boot_s() + backoff_s

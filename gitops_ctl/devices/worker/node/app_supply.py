@@ -59,7 +59,10 @@ class AppSupply:
         endpoint: SshEndpoint,
         session: NetconfSession,
     ) -> None:
-        self._deps, self._packages, self.driver, self.session = deps, transport.packages, device.driver, session
+        self._deps = deps
+        self._packages = transport.packages
+        self.driver = device.driver
+        self.session = session
         self._hosting = get_object(device.spec, "appHosting")
         self._port = select_ssh_port(device.annotations, endpoint)
         # No server has port 0, so an invalid annotation sends nothing to a port that nobody named.
@@ -96,7 +99,8 @@ class AppSupply:
         Raises:
             Unavailable: the step had no effect, and may be sent again.
         """
-        host, spec = require_capability(self.driver, APPS), workload.spec
+        host = require_capability(self.driver, APPS)
+        spec = workload.spec
         if step not in (AppStep.TRANSFER, AppStep.COPY_FILES) or not isinstance(spec, AppSpec):
             return await host.send_step(self.session, step, workload)
         try:

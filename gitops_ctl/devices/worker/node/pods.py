@@ -98,7 +98,8 @@ class PodRunner:
         """
         action = AppRemoved() if is_device_clean(workload.pod) else plan_without_device(workload)
         if isinstance(action, GiveUp):
-            workload, action = replace(workload, failure=action.problem), AppRemoved()
+            workload = replace(workload, failure=action.problem)
+            action = AppRemoved()
         if action is not None:
             await report_state(self._deps.client, workload, action.problem if isinstance(action, AppWait) else action)
         return action is not None
@@ -108,7 +109,8 @@ class PodRunner:
 
         The session does not take the device's lock: a step can last minutes, and heartbeats must go on.
         """
-        client, subject = self._deps.client, str(self._context.key)
+        client = self._deps.client
+        subject = str(self._context.key)
         lease = await AppLease.fetch(client, self._context.key, namespace=self._deps.lease_namespace)
         waits: list[float] = []
         is_connected = False
@@ -119,7 +121,8 @@ class PodRunner:
                     session, device.physical_identity
                 )
                 require_chassis(serial, expected=canonical_identity(device.physical_identity), subject=subject)
-                before, is_connected = await fetch_inventory(device.driver, session), True
+                before = await fetch_inventory(device.driver, session)
+                is_connected = True
                 supply = AppSupply(self._deps, self._transport, device=device, endpoint=endpoint, session=session)
                 runner = AppRunner(client, self._context, supply=supply, lease=lease, inventory=before)
                 everything = [*workloads.values(), *self._list_orphans(before, lease, workloads)]

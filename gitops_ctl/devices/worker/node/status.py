@@ -114,7 +114,8 @@ def _evaluate_apps(apps: DeviceReading[HostedApps]) -> NodeConditionVerdict:
 
 
 def _build_condition(old: JsonObject, kind: str, verdict: NodeConditionVerdict, *, now: datetime) -> JsonObject:
-    timestamp, status = to_rfc3339(now), "True" if verdict.is_true else "False"
+    timestamp = to_rfc3339(now)
+    status = "True" if verdict.is_true else "False"
     since = get_str(old, "lastTransitionTime") if get_str(old, "status") == status else ""
     return {
         "type": kind,

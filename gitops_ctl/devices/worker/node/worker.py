@@ -117,7 +117,8 @@ class NodeTasks:
         return session.session_token
 
     async def _update_status(self) -> float | None:
-        intervals, clock = self._deps.intervals, self._deps.clock
+        intervals = self._deps.intervals
+        clock = self._deps.clock
         if token := self._find_unobserved_session():
             self._observed_session = token
             # Times have whole seconds, and a heartbeat in the second in which the upgrade ended proves nothing.
@@ -171,7 +172,8 @@ class NodeTasks:
 
     async def _stop_pods(self) -> None:
         if self._pods is not None:
-            (_, task), self._pods = self._pods, None
+            _, task = self._pods
+            self._pods = None
             await cancel_tasks(task)
 
     async def _unbind(self) -> None:

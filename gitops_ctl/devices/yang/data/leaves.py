@@ -32,10 +32,13 @@ def _walk(
     container: Any, pointer: str, path: str, parent: JsonObject, is_wanted: PathFilter, leaves: list[ConfigLeaf]
 ) -> None:
     if isinstance(container, dict):
-        parent, steps, children = container, _list_steps(is_wanted, path, *container), container.values()
+        parent = container
+        steps = _list_steps(is_wanted, path, *container)
+        children = container.values()
     else:
         wanted = is_wanted(path)
-        steps, children = [(f"/{position}", path, wanted) for position in range(len(container))], container
+        steps = [(f"/{position}", path, wanted) for position in range(len(container))]
+        children = container
     for (step, below, wanted), child in zip(steps, children, strict=True):
         if isinstance(child, (dict, list, tuple)):
             _walk(child, pointer + step, below, parent, is_wanted, leaves)

@@ -109,7 +109,8 @@ def build_data_tree(tables: TableSet, configuration: JsonObject, secrets: Mappin
     Keys that the mapping `tables` do not know are left out. `secrets` names the source of each value from a Secret as
     `secret/key`, by JSON pointer.
     """
-    root, builder = DataNode("mapping"), _TreeBuilder(secrets or {})
+    root = DataNode("mapping")
+    builder = _TreeBuilder(secrets or {})
     for name, value in configuration.items():
         if name in tables.keys:
             builder.add(root, name, value, tables.load(name).shape, find_list_keys(tables.load(name)))
@@ -123,7 +124,8 @@ class _TreeBuilder:
     def add(self, parent: DataNode, name: str, value: Any, shape: Shape, keys: Mapping[Shape, tuple[str, ...]]) -> None:
         if value is None or value == []:
             return
-        pointer, step = f"{parent.pointer}/{name}", DataStep(name)
+        pointer = f"{parent.pointer}/{name}"
+        step = DataStep(name)
         if isinstance(value, Mapping) and not shape.converter:
             nodes = [(DataNode("mapping", name, (*parent.key, step), pointer), value)]
         elif not (nodes := self._name_entries(parent, name, value, shape, keys.get(shape, ()))):

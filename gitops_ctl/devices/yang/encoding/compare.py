@@ -40,7 +40,8 @@ def _serialize(node: etree._Element) -> str:
 
 def _compare(left: etree._Element, right: etree._Element, path: str) -> Iterator[str]:
     for tag in {child.tag for side in (left, right) for child in side}:
-        ours, theirs = left.findall(tag), right.findall(tag)
+        ours = left.findall(tag)
+        theirs = right.findall(tag)
         child_path = f"{path}/{etree.QName(tag).localname}"
         if len(ours) == len(theirs) == 1 and len(ours[0]) and len(theirs[0]):
             yield from _compare(ours[0], theirs[0], child_path)

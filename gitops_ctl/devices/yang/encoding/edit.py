@@ -36,7 +36,8 @@ def _select(
     depth: int,
 ) -> None:
     """Add to a filter the children of a node that are declared, owned or in `paths`, down to `depth` levels."""
-    declared, records = (desired.children if desired else {}), (owned.children if owned else {})
+    declared = desired.children if desired else {}
+    records = owned.children if owned else {}
     names = {node_id[0] for node_id in declared} | {owned_id.partition("\t")[0] for owned_id in records}
     names |= {path[0][0] for path in paths if path}
     chosen = [schema.children[name] for name in names if name in schema.children]

@@ -23,7 +23,8 @@ def list_edit_changes(
     for child in edit.children:
         for node in child.displaced:
             yield from _list_removed(node, owned, mask, steps, child.desired)
-        desired, observed = child.desired, child.observed
+        desired = child.desired
+        observed = child.observed
         if child.operation == "remove":
             yield from _list_removed(child.node, owned, mask, steps, desired or edit.desired)
             continue
@@ -126,7 +127,8 @@ def diff_trees(old: DesiredConfig, new: DesiredConfig) -> tuple[Change, ...]:
 def _diff_children(
     old: ConfigNode | None, new: ConfigNode | None, steps: tuple[str, ...], mask: SecretMask
 ) -> Iterator[Change]:
-    before, after = (old.children if old else {}), (new.children if new else {})
+    before = old.children if old else {}
+    after = new.children if new else {}
     for node_id in {**after, **before}:
         yield from _diff_node(before.get(node_id), after.get(node_id), steps, mask)
     ordered = [node_id for node_id, node in after.items() if node_id in before and is_order_significant(node.schema)]
@@ -147,7 +149,8 @@ def _diff_node(
     node = new or old
     assert node is not None
     path = (*steps, node.format_step(secret=bool(old and old.secret)))
-    had, has = bool(old and old.exists), bool(new and new.exists)
+    had = bool(old and old.exists)
+    has = bool(new and new.exists)
     if new is not None and has and node.schema.kind == "leaf":
         if old is None or not had or normalize_value(old.schema, old.value) != normalize_value(new.schema, new.value):
             yield _describe_leaf(new, old if had else None, path, mask)
@@ -156,7 +159,8 @@ def _diff_node(
     yield from below
     if below or node.schema.kind == "container":
         return
-    pointer, key = (new.pointer if new else ""), node.key or (old.key if old else "")
+    pointer = new.pointer if new else ""
+    key = node.key or (old.key if old else "")
     if has and not had:
         yield Change("create", path, pointer, key, "present")
     elif old is not None and had and not has:

@@ -157,12 +157,14 @@ class TreePlanner:
             return NodePlan(EditNode("merge", desired, None) if is_lost else None, after, owned or after)
         after = Ownership(key=desired.key, keep=desired.keep)
         if desired.secret or desired.write_only:
-            after.fingerprint, after.readable = self.mask.fingerprint(desired.value), observed is not None
+            after.fingerprint = self.mask.fingerprint(desired.value)
+            after.readable = observed is not None
             is_lost = observed is None and (parent is None or (owned is not None and owned.readable))
             differs = not self.verifying and (is_lost or owned is None or owned.fingerprint != after.fingerprint)
             differs &= observed is None or observed.value != desired.value
             if owned is not None and observed is not None and not (differs or self.verifying):
-                differs, after.shown = is_changed_by_hand(desired, observed, owned, self.mask), owned.shown
+                differs = is_changed_by_hand(desired, observed, owned, self.mask)
+                after.shown = owned.shown
             claim = None if observed else replace(after, fingerprint=UNKNOWN)
             if differs and owned is not None:
                 # If the outcome of the write is lost, neither the old nor the new value may count as written.
@@ -309,7 +311,9 @@ def _combine_plans(plans: dict[str, NodePlan], desired: ConfigNode | None, obser
     Removals come first. The edits are completed with moves in ordered lists, and leaves that must be sent with a
     secret.
     """
-    edits, after, pending = [], {}, {}
+    edits = []
+    after = {}
+    pending = {}
     for owned_id, plan in plans.items():
         if plan.edit:
             edits.append(plan.edit)
@@ -356,7 +360,8 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     Nodes that `ownership` records and that are no longer declared are removed, or get back their original value. Other
     undeclared nodes are left alone, except inside a node that is declared as a whole.
     """
-    mask, planner = desired.mask, TreePlanner(desired.mask)
+    mask = desired.mask
+    planner = TreePlanner(desired.mask)
     observed = get_planning_rules(observed).assume_written(observed, ownership, desired)
     declared, waiting, released = restore_originals(desired, observed, ownership)
     declared, missing_secrets = fill_kept_secrets(declared, observed)

@@ -35,7 +35,10 @@ def apply_forms(desired: DesiredConfig, observed: ConfigNode, forms: Iterable[De
     This keeps it from being sent again. A record in `forms` is dropped if Git or the device has changed at its paths.
     The arguments are not changed.
     """
-    wanted, seen, mask, valid = TreeOverlay(desired), TreeOverlay(observed), desired.mask, []
+    wanted = TreeOverlay(desired)
+    seen = TreeOverlay(observed)
+    mask = desired.mask
+    valid = []
     for form in forms:
         if hash_shown(form, wanted.root, observed) != form.shown_hash:
             continue
@@ -101,14 +104,17 @@ def _hash_nodes(root: ConfigNode, paths: Sequence[NodePath], mask: SecretMask, *
 
 def describe_form(form: DeviceForm, desired: DesiredConfig, observed: ConfigNode, owned: Ownership) -> Change:
     """Describe as a `Change`, for display, how the device shows a written value or order differently from Git."""
-    mask, path = desired.mask, form.sent[0]
+    mask = desired.mask
+    path = form.sent[0]
     if form.is_order:
         parent = find_trail(desired, path[:-1], mask)
         first = next(node for node in (desired, *parent)[-1].children.values() if node.node_id[:1] == path[-1])
         steps = (format_owned_path((*parent, first), owned, mask)[1:],)
         return Change("move", steps, first.pointer, form.key, "in the declared order", "in its own order")
-    declared, present = find_trail(desired, path, mask), find_trail(observed, path, mask)
-    node, kept = find_node(desired, path, mask), find_node(observed, path, mask)
+    declared = find_trail(desired, path, mask)
+    present = find_trail(observed, path, mask)
+    node = find_node(desired, path, mask)
+    kept = find_node(observed, path, mask)
     steps = (format_owned_path(declared if node else present, owned, mask)[1:],)
     moved = (format_owned_path(find_trail(observed, shown, mask), owned, mask) for shown in form.shown)
     shown = kept.format_value(secret=kept.value in mask.values) if kept else next(moved, "")

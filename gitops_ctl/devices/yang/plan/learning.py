@@ -160,7 +160,8 @@ class WriteResult:
         Args:
             is_trusted: nobody else can have changed the device, so weaker evidence counts too.
         """
-        found, missing = [], defaultdict(list)
+        found = []
+        missing = defaultdict(list)
         for place in places:
             assert place.edit is not None
             if place.edit.observed is None and self._is_omitted_default(place):
@@ -243,7 +244,8 @@ class WriteResult:
 
     def _is_respelled(self, place: DifferingNode, *, is_trusted: bool) -> bool:
         """Return True if a leaf has the value that was sent, in another spelling."""
-        leaf, kept = place.node, place.edit and place.edit.observed
+        leaf = place.node
+        kept = place.edit and place.edit.observed
         if leaf.schema.kind != "leaf" or not kept:
             return False
         if (
@@ -255,7 +257,8 @@ class WriteResult:
         is_expected = self._was_form(place.trail) or (self.is_repair and is_trusted)
         if old is not None and (old.value == leaf.value or (old.value == kept.value and not is_expected)):
             return False  # a side effect, or the write was ignored
-        sent, shown = leaf.value.strip(), kept.value.strip()
+        sent = leaf.value.strip()
+        shown = kept.value.strip()
         if {"true", "false", *(name for member in leaf.schema.type for name in member.names)} >= {sent, shown}:
             return False
         return (is_trusted or sent.startswith(shown)) and _is_related(sent, shown)
@@ -272,10 +275,12 @@ class WriteResult:
     def _walk_undeclared(
         self, trail: Trail, declared: ConfigNode | None, old: ConfigNode | None
     ) -> Iterator[DifferingNode]:
-        parent, mask = (self.after, *trail)[-1], self.desired.mask
+        parent = (self.after, *trail)[-1]
+        mask = self.desired.mask
         for node in (*parent.children.values(), *list_unmapped(parent)):
             wanted, was = (find_node(side, (node.node_id,), mask) if side else None for side in (declared, old))
-            is_declared, is_unmapped = wanted is not None and wanted.exists, isinstance(node, UnmappedNode)
+            is_declared = wanted is not None and wanted.exists
+            is_unmapped = isinstance(node, UnmappedNode)
             is_new = was is None or was.value != node.value or self._was_form((*trail, node))
             is_branch = not node.keys and not is_unmapped and bool(node.children or node.unmapped)
             if is_branch and (node.schema.kind == "container" or is_declared or not is_new):
@@ -342,7 +347,8 @@ def _is_whole(sent: Sequence[DifferingNode], shown: Sequence[DifferingNode]) -> 
 
 def _score_pair(sent: DifferingNode, shown: DifferingNode, *, is_trusted: bool) -> float:
     """Rate the evidence that the shown node is the device's form of the sent one. Return 0 if it is too weak."""
-    shared, has_same_name = sent.values & shown.values, not sent.names.isdisjoint(shown.names)
+    shared = sent.values & shown.values
+    has_same_name = not sent.names.isdisjoint(shown.names)
     fork = next(((a, b) for a, b in zip(sent.trail, shown.trail, strict=False) if a.node_id != b.node_id), None)
     if fork is None or {node.schema.name for node in fork} in _OPPOSITES:
         return 0

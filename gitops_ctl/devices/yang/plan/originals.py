@@ -53,7 +53,9 @@ def restore_originals(
 
     Return that tree, the originals that must still wait, and the number of list entries that stop being owned.
     """
-    overlay, waiting, mask = TreeOverlay(desired), [], desired.mask
+    overlay = TreeOverlay(desired)
+    waiting = []
+    mask = desired.mask
     released: set[Trail] = set()
     for original in sorted(owned.originals, key=lambda original: len(original.path)):
         present = find_trail(observed, original.path, mask)
@@ -153,7 +155,9 @@ def _build_node(saved: SavedNode, parent: ConfigNode) -> ConfigNode | None:
     if (schema := parent.schema.children.get(saved.name)) is None or saved.name in parent.schema.missing:
         return None
     node = ConfigNode(schema, build_node_id(saved.name, schema, saved.keys), saved.keys, saved.value)
-    node.atomic, node.secret, node.unmapped = saved.atomic, saved.secret, saved.unmapped
+    node.atomic = saved.atomic
+    node.secret = saved.secret
+    node.unmapped = saved.unmapped
     children = (_build_node(child, node) for child in saved.children)
     node.children = {child.node_id: child for child in children if child}
     return node
@@ -175,7 +179,8 @@ class _OriginalsCollector:
         is_changed = False
         secrets: list[tuple[Trail, ConfigNode]] = []
         for child in edit.children:
-            desired, observed = child.desired, child.observed
+            desired = child.desired
+            observed = child.observed
             if desired is not None and desired.restored:
                 continue
             for node in child.displaced:
@@ -201,7 +206,8 @@ class _OriginalsCollector:
 
         Return True if it changes anything. At the first write, secrets do not count, because they cannot be compared.
         """
-        desired, observed = edit.desired, trail[-1]
+        desired = edit.desired
+        observed = trail[-1]
         is_known = record is not None and record.expected != UNKNOWN
         if edit.operation == "merge" and observed.schema.kind != "leaf":
             is_changed = self.collect(edit, record or Ownership(), trail)
@@ -232,7 +238,8 @@ class _OriginalsCollector:
         path = build_path(trail, self.mask)
         if path in self.originals or (saved := _save_node(trail[-1], desired, is_whole=not is_entry)) is None:
             return
-        text, is_sealed = msgspec.json.encode(saved).decode(), _holds_secret(saved, self.mask)
+        text = msgspec.json.encode(saved).decode()
+        is_sealed = _holds_secret(saved, self.mask)
         content = self.mask.seal(text) if is_sealed else text
         self.originals[path] = Original(path, key, content, is_sealed, is_entry, causes)
 
@@ -307,7 +314,8 @@ def collect_side_effects(plan: ConfigPlan, owned: Ownership, after: ConfigNode) 
 
     They are restored when the settings that caused this leave Git. `after` is the device after the write.
     """
-    mask, found = plan.desired.mask, []
+    mask = plan.desired.mask
+    found = []
     dropped = list(_list_dropped(plan.observed, after, plan.edit, plan.pending_ownership, mask, ()))
     written = list(_list_written(plan.edit, ())) if dropped else []
     for trail in dropped:
@@ -345,7 +353,8 @@ def _list_dropped(
     edits = {child.observed: child for child in edit.children} if edit else {}
     displaced = {node for child in edit.children for node in child.displaced} if edit else set()
     for node_id, child in before.children.items():
-        child_edit, kept = edits.get(child), after.children.get(node_id) if after else None
+        child_edit = edits.get(child)
+        kept = after.children.get(node_id) if after else None
         if child in displaced or (child_edit.operation != "merge" if child_edit else child.keys and kept):
             continue
         record = find_record(child, owned, mask)[0]

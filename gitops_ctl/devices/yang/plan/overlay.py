@@ -111,7 +111,9 @@ class TreeOverlay(Generic[Root]):
                 child = ConfigNode(node.schema, node.node_id, node.keys, secret=node.secret, exists=False)
             child = parent.children[node.node_id] = self._copy(child)
             if pointer and not child.exists:
-                child.exists, child.pointer, child.restored = True, pointer, restored
+                child.exists = True
+                child.pointer = pointer
+                child.restored = restored
             parent = child
         return parent
 
@@ -139,7 +141,9 @@ def _declare(node: ConfigNode, old: ConfigNode | None, pointer: str, *, restored
     if old is not None and old.absent:
         return old
     declared = copy(node)
-    declared.declared, declared.pointer, declared.restored = True, pointer, restored
+    declared.declared = True
+    declared.pointer = pointer
+    declared.restored = restored
     declared.atomic |= isinstance(node, UnmappedNode)
     absences = {key: child for key, child in old.children.items() if not child.exists} if old else {}
     declared.children = absences | {

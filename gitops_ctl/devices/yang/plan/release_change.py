@@ -189,12 +189,14 @@ def _match(steps: tuple[StepTemplate, ...], trail: _Trail, texts: _Texts) -> Ite
     if not steps:
         yield trail, texts
         return
-    step, parent = steps[0], trail[-1]
+    step = steps[0]
+    parent = trail[-1]
     for owned_id, record in parent.record.children.items():
         name, *keys = owned_id.split("\t")
         if step.name.match(name) is None:
             continue
-        old, new = _find_node(parent.old, name), _find_node(parent.new, name)
+        old = _find_node(parent.old, name)
+        new = _find_node(parent.new, name)
         if old and step.keys.keys() == set(old.schema.keys):
             templates = [step.keys[key] for key in old.schema.keys] or [_ENTRY] * len(keys)
             # The id of an entry with a secret key is a fingerprint, which says nothing of the keys.
@@ -212,7 +214,8 @@ def _fill_path(path: PathTemplate, start: _Trail, texts: _Texts) -> tuple[list[s
 
     The list is empty if a placeholder has no value, or the new release lacks a node of the path.
     """
-    ids, node = [step.owned_id for step in start[1:]], start[-1].new
+    ids = [step.owned_id for step in start[1:]]
+    node = start[-1].new
     for step in path.steps:
         name = _fill(step.name, texts)
         if name is None or (child := _find_node(node, name)) is None:
@@ -251,7 +254,8 @@ def _move(trail: _Trail, ids: list[str]) -> None:
             parent.children[owned_id] = record
         parent = parent.children[owned_id]
     for step in old[:-1]:
-        step.record.atomic, step.record.keep = False, True
+        step.record.atomic = False
+        step.record.keep = True
     trail[-2].record.children[trail[-1].owned_id] = _make_implicit(trail[-1].record)
 
 

@@ -60,7 +60,8 @@ class ResendLister:
 
     def _format(self, trail: Trail) -> str:
         """Return a trail's YANG path as the plan's changes spell it: with the device's keys, and secret ones hidden."""
-        nodes, observed = [], self.plan.observed
+        nodes = []
+        observed = self.plan.observed
         for node in trail:
             observed = observed.children.get(node.node_id) or ConfigNode(node.schema)
             nodes.append(observed if observed.keys and not node.secret else node)

@@ -35,7 +35,8 @@ class WriteReview:
     def __init__(
         self, plan: ConfigPlan, profile: DeviceProfile, is_accepted: Callable[[Change], bool], *, is_repair: bool
     ) -> None:
-        dropped, overlay = profile.dialect.list_dropped(plan), TreeOverlay(plan.declared)
+        dropped = profile.dialect.list_dropped(plan)
+        overlay = TreeOverlay(plan.declared)
         for trail, key in dropped:
             overlay.put(trail, pointer=f"/{key}", restored=True)
         self._plan = replace(plan, declared=overlay.root)
@@ -69,7 +70,8 @@ class WriteReview:
         Args:
             is_locked: nobody else could change the device since the write.
         """
-        self._before, self._after = before, after
+        self._before = before
+        self._after = after
         self._forms = apply_forms(self._plan.declared, after, self._forms).forms
         result, places = self._list_differences(before, after)
         is_final = not may_resend or self._resends >= _MAX_RESENDS
@@ -126,7 +128,9 @@ class WriteReview:
         If no new rewrite was found, it is based on `parse_filtered_read`, the write's last filtered read. Otherwise the
         last read given to `review` is used, because a rewritten value can lie outside of the filter.
         """
-        plan, mask, after = self._plan, self._plan.declared.mask, self._after
+        plan = self._plan
+        mask = self._plan.declared.mask
+        after = self._after
         if tuple(self._forms) == plan.ownership.forms:
             return settle_ownership(plan, parse_filtered_read())
         owned = msgspec.structs.replace(
@@ -153,7 +157,8 @@ def _is_move(place: DifferingNode) -> bool:
 
 
 def _drop_record(owned: Ownership, trail: tuple[ConfigNode, ...], plan: ConfigPlan) -> Ownership:
-    children, owned_id = dict(owned.children), find_owned_id(trail[0], owned, plan.declared.mask)
+    children = dict(owned.children)
+    owned_id = find_owned_id(trail[0], owned, plan.declared.mask)
     if trail[1:] and owned_id in children:
         children[owned_id] = _drop_record(children[owned_id], trail[1:], plan)
     else:

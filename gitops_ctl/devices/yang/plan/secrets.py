@@ -53,7 +53,8 @@ def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[Des
     Return the new tree, and the JSON pointers of such secrets that the device lacks. Those are planned like new
     secrets. They have no value, so that plan must not be written.
     """
-    overlay, missing = TreeOverlay(desired), []
+    overlay = TreeOverlay(desired)
+    missing = []
     for _, *trail in (cursor for cursor in desired.secret_leaves if cursor[-1].kept):
         *path, secret_id = (node.node_id for node in trail)
         parent = overlay.open(find_trail(desired, tuple(path), desired.mask))

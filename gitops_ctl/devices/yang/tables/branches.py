@@ -39,7 +39,8 @@ def select_overlapping(keys: Iterable[str], changed: Collection[str], profile: D
 
     These must be rendered together. Each key must have a mapping table.
     """
-    load, root = profile.dialect.tables.load, profile.schema
+    load = profile.dialect.tables.load
+    root = profile.schema
     branches = {branch for key in changed for branch in _list_branches(load(key), root)}
     return {*changed, *(key for key in keys if not branches.isdisjoint(_list_branches(load(key), root)))}
 

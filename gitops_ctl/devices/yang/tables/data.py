@@ -155,7 +155,8 @@ class DataReader:
             if shape.choices and not shape.is_open:
                 return self._reject_value(pointer, "is a keyword and cannot come from a Secret")
             text = self._secrets[pointer]
-            value.secret, value.unknown = True, text is None
+            value.secret = True
+            value.unknown = text is None
             value.text = f"{SECRET_PLACEHOLDER} {pointer}" if text is None else text
         elif value.text == KEPT_SECRET and shape.secret:
             value.unknown = value.kept = True

@@ -30,7 +30,8 @@ class InvalidConfiguration(Refused):
     code = ErrorCode.CONFIGURATION_INVALID
 
     def __init__(self, diagnostics: list[MappingDiagnostic]) -> None:
-        first, more = diagnostics[0], len(diagnostics) - 1
+        first = diagnostics[0]
+        more = len(diagnostics) - 1
         message = first.message + (f" (and {more} more)" if more else "")
         super().__init__(message, subject=first.pointer, hint=first.hint)
         self.diagnostics = diagnostics
@@ -131,7 +132,8 @@ def _render(
     branches: BranchCache | None = None,
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
     """Render each top-level key into one tree, complete the tree, and return it with all errors and warnings."""
-    dialect, root = profile.dialect, DesiredConfig(profile.schema, mask=mask)
+    dialect = profile.dialect
+    root = DesiredConfig(profile.schema, mask=mask)
     diagnostics: list[MappingDiagnostic] = []
     reader = DataReader(dialect, secrets, diagnostics)
     renderer = TableRenderer(root, profile, diagnostics)
@@ -195,7 +197,8 @@ class _KeyRenderer:
         if (restored := branches.restore(inputs)) is not None:
             self.root.children |= restored
             return
-        start, effects = len(self.root.children), self._count_other_effects()
+        start = len(self.root.children)
+        effects = self._count_other_effects()
         self.render(key, value)
         if self._count_other_effects() == effects:
             branches.keep(inputs, list(self.root.children.values())[start:])

@@ -87,7 +87,8 @@ def _find_shapes(dialect: Dialect, path: tuple[str, ...]) -> tuple[Shape, ...]:
 
 @cache
 def _collect_types(dialect: Dialect, key: str) -> dict[Shape, set[YangType]]:
-    table, collector = dialect.tables.load(key), _TypeCollector()
+    table = dialect.tables.load(key)
+    collector = _TypeCollector()
     collector.add_variants(table.variants, table.shape, (), [(dialect.facts.load(),)])
     return collector.types
 

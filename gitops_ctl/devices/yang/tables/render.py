@@ -90,7 +90,8 @@ class _VariantContext:
         """
         if not template.placeholders:
             return template.text, []
-        pieces, values = [], []
+        pieces = []
+        values = []
         for part in template.parts:
             if isinstance(part, str):
                 pieces.append(part)
@@ -196,7 +197,8 @@ class TableRenderer:
         self._apply_children(group, context, cursor)
 
     def _apply_children(self, group: TableGroup, context: _VariantContext, cursor: Cursor) -> None:
-        scopes, item = context.scopes, context.scopes[-1]
+        scopes = context.scopes
+        item = context.scopes[-1]
         for key, variants in _select_children(group, frozenset(item.items)):
             if (data := item.items.get(key)) is not None:
                 self.render(variants, data, scopes, cursor)
@@ -266,8 +268,10 @@ class TableRenderer:
                     "keep one of the two",
                 )
                 raise _InvalidValue
-            node.value, node.write_only = text, row.write_only
-            node.secret, node.kept = self._remember_secrets(sources) or own.secret, own.kept
+            node.value = text
+            node.write_only = row.write_only
+            node.secret = self._remember_secrets(sources) or own.secret
+            node.kept = own.kept
             if own.shape.secret and (own.kept or not own.unknown):
                 self._root.secret_leaves.append(cursor)
         elif node.schema.kind != "leaf-list" and (row.value or not row.selects_node) and text != "true":
@@ -275,7 +279,8 @@ class TableRenderer:
                 self._report(own.pointer, f"invalid {own.label}: expected true or false")
                 raise _InvalidValue
             if not node.exists:
-                node.absent, node.pointer = True, own.pointer
+                node.absent = True
+                node.pointer = own.pointer
             return
         if node.schema.kind == "container":
             # Other releases have a presence container here. This one cannot say that it exists.
@@ -384,7 +389,9 @@ class TableRenderer:
                     f"{describe_pointer(node.pointer)}: false has no effect, because {describe_pointer(pointer)} is set"
                 )
                 self._diagnostics.append(MappingDiagnostic(node.pointer, message, "keep one of the two", "warning"))
-            node.exists, node.absent, node.pointer = True, False, pointer
+            node.exists = True
+            node.absent = False
+            node.pointer = pointer
 
     def _report(self, pointer: str, message: str, hint: str = "") -> None:
         self._diagnostics.append(MappingDiagnostic(pointer, message, hint))

@@ -34,7 +34,8 @@ class RepeatedValidator:
     """
 
     def __init__(self, limit: int = sys.maxsize) -> None:
-        self._limit, self._size = limit, 0
+        self._limit = limit
+        self._size = 0
         self._known: dict[Hashable, dict[_Targets, _Accepted]] = {}
 
     def validate(
@@ -46,7 +47,8 @@ class RepeatedValidator:
         mistyped: Literal["error", "warning"] | None = None,
     ) -> list[MappingDiagnostic]:
         """Return a configuration's errors and warnings as `validate_configuration` does, from the cache if possible."""
-        pointers, values = tuple(secret_pointers), list[Any]()
+        pointers = tuple(secret_pointers)
+        values = list[Any]()
         structure: list[object] = [profile, pointers, mistyped]
         _flatten(configuration, structure, values)
         known = self._known.setdefault(tuple(structure), {})
@@ -56,7 +58,8 @@ class RepeatedValidator:
                 return list(example[1])
         self._size += 1 + len(values)
         if self._size > self._limit:
-            self._known, self._size = {}, 0
+            self._known = {}
+            self._size = 0
         copies: dict[str, list[YangNode]] = {}
         found = validate_configuration(
             configuration, profile, secret_pointers=pointers, mistyped=mistyped, copies=copies

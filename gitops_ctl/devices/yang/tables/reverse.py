@@ -108,7 +108,8 @@ class TableReader:
         self, row: TableRow, scopes: Scopes, base: Cursor, start: Bindings
     ) -> Iterator[tuple[ConfigNode, Bindings]]:
         for cursor, match_bindings in self._match_path(row.path, scopes, base, start):
-            node, bindings = cursor[-1], match_bindings
+            node = cursor[-1]
+            bindings = match_bindings
             if node in self._claimed and node.schema.kind in {"leaf", "leaf-list"}:
                 continue
             if row.read == "never" or (row.read == "empty" and node.children):
@@ -194,7 +195,8 @@ class TableReader:
         checked = self._check(group.when, scopes, bindings)
         if checked is None:
             return False
-        item, claimed = scopes[-1], len(self._claimed)
+        item = scopes[-1]
+        claimed = len(self._claimed)
         _store({variable: value for variable, value in checked.items() if variable.up == 0}, scopes)
         for key, variants in self._select_keys(group, cursor[-1]):
             if (value := self.read(variants, shape.children[key], scopes, cursor, item.get(key))) is not None:

@@ -187,7 +187,8 @@ def _parse_options(text: str, words: Vocabulary) -> Iterator[tuple[str, str]]:
 def parse_path(text: str, words: Vocabulary) -> PathTemplate:
     """Parse a path such as `../neighbor[id={ip}]/remote-as`."""
     steps: list[StepTemplate] = []
-    up, position = 0, int(text.startswith("/"))
+    up = 0
+    position = int(text.startswith("/"))
     while position < len(text):
         matched = _STEP.match(text, position)
         if matched is None:
@@ -213,7 +214,8 @@ def parse_conditions(text: str, words: Vocabulary) -> tuple[TableCondition, ...]
         matched = _CONDITION.fullmatch(term.strip())
         if matched is None:
             raise TableError(f"cannot read the condition {term!r}")
-        written, operand = matched[3] or "", matched[4] or ""
+        written = matched[3] or ""
+        operand = matched[4] or ""
         operator = written.removeprefix("!")
         operands = tuple(dict(_parse_options(operand, words))) if operator == "=" else (operand,)
         conditions.append(

@@ -137,7 +137,8 @@ class TableSet:
     """The tables in one directory: a file for each top-level key, read on first use."""
 
     def __init__(self, directory: Path, words: Vocabulary) -> None:
-        self._directory, self._words = directory, words
+        self._directory = directory
+        self._words = words
         self.load = cache(self._read)
 
     @cached_property
@@ -193,7 +194,9 @@ class TableSet:
         return (replace(variant, forms=forms) for variant in variants)
 
     def _parse_row(self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...]) -> TableRow:
-        words, value, converter = self._words, _format_constant(options.get("$value")), options.get("$convert", "")
+        words = self._words
+        value = _format_constant(options.get("$value"))
+        converter = options.get("$convert", "")
         if converter and converter not in words.converters:
             raise TableError(f"unknown converter {converter}")
         row = TableRow(
@@ -224,7 +227,8 @@ class TableSet:
     def _parse_group(
         self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
     ) -> TableGroup:
-        words, permanent = self._words, options.get("$permanent")
+        words = self._words
+        permanent = options.get("$permanent")
         also = self._parse_variants(options.get("$also", []), Shape(), scopes, f"{where}.$also")
         group = TableGroup(
             path=parse_path(options.get("$list") or options.get("$at", "."), words),

@@ -204,7 +204,8 @@ class Binary(Expression):
                 scope.budget.spend_deep(operands[1])
                 return (build_identity(operands[0]) == build_identity(operands[1])) == (self.symbol == "==")
             return self.symbol == "!="
-        left, right = self.left.evaluate(scope, to_number), self.right.evaluate(scope, to_number)
+        left = self.left.evaluate(scope, to_number)
+        right = self.right.evaluate(scope, to_number)
         if self.symbol in _COMPARISONS:
             return _COMPARISONS[self.symbol](left, right)
         return normalize_number(_ARITHMETIC[self.symbol](left, right))
@@ -229,7 +230,8 @@ class Conditional(Expression):
     if_false: Expression
 
     def compute(self, scope: Scope) -> Any:
-        chosen, other = self.if_true, self.if_false
+        chosen = self.if_true
+        other = self.if_false
         if not self.condition.evaluate(scope, to_bool):
             chosen, other = other, chosen
         value = chosen.evaluate(scope)
@@ -320,7 +322,8 @@ class For(Expression):
             return [self.value.evaluate(inner) for inner in scopes]
         result: dict[str, Any] = {}
         for inner in scopes:
-            key, value = self.key.evaluate(inner, to_text), self.value.evaluate(inner)
+            key = self.key.evaluate(inner, to_text)
+            value = self.value.evaluate(inner)
             if self.group:
                 result.setdefault(key, []).append(value)
             elif key in result:

@@ -139,7 +139,8 @@ class _Parser:
         """
         if self._depth == MAX_DEPTH:
             raise LimitError(f"nested deeper than {MAX_DEPTH} levels", self.position)
-        outer, self._space = self._space, space
+        outer = self._space
+        self._space = space
         self._depth += 1
         self._tokens += 1
         yield
@@ -148,7 +149,8 @@ class _Parser:
 
     def parse_body(self, block: Block) -> Block:
         while self._skip(_SPACE) < len(self.text) and not (block.kind and self._peek("}")):
-            offset, name = self.position, self._expect_name()
+            offset = self.position
+            name = self._expect_name()
             if self._accept("="):
                 block.attributes[name] = self._parse_expression()
                 continue
@@ -191,7 +193,8 @@ class _Parser:
             if self._peek("...") or (attributes_only and (self._peek("[") or self._peek(".*"))):
                 return target
             if self._match(_SPLAT) or self._accept(".*"):
-                tokens, item = self._tokens, syntax.Variable(offset, syntax.SPLAT_ITEM)
+                tokens = self._tokens
+                item = syntax.Variable(offset, syntax.SPLAT_ITEM)
                 with self._nest(self._space):
                     each = self._parse_traversals(item, attributes_only=self.text[offset] == ".")
                 target = syntax.Splat(offset, target, each, self._tokens - tokens)
@@ -268,7 +271,8 @@ class _Parser:
         entries = []
         self._space = _SPACE_IN_LINE
         while not self.text.startswith("}", self._skip(_SPACE)):
-            offset, key = self.position, self._parse_expression()
+            offset = self.position
+            key = self._parse_expression()
             if isinstance(key, syntax.Variable) and key.offset == offset:  # in parentheses it is a variable
                 key = syntax.Literal(offset, key.name)
             if not self._accept(":"):
@@ -281,15 +285,18 @@ class _Parser:
     @contextmanager
     def _parse_loop(self) -> Iterator[syntax.Loop]:
         """Parse `[key,] value in collection` after `for`, and yield the loop. The caller parses its body meanwhile."""
-        key_name, value_name = "", self._expect_name()
+        key_name = ""
+        value_name = self._expect_name()
         if self._accept(","):
-            key_name, value_name = value_name, self._expect_name()
+            key_name = value_name
+            value_name = self._expect_name()
         if not self._accept_keyword("in"):
             raise self._build_error("'in'")
         first_name = len(self.names)
         loop = syntax.Loop(key_name, value_name, self._parse_expression())
         sources = tuple(dict.fromkeys(self.names[first_name:]))
-        outer, tokens = self._loop_sources, self._tokens
+        outer = self._loop_sources
+        tokens = self._tokens
         self._loop_sources = {**outer, key_name: sources, value_name: sources}
         yield loop
         self._loop_sources = outer
@@ -377,7 +384,8 @@ class _Parser:
 
     def _parse_sequence(self, state: _TemplateState, parts: list[Part]) -> str:
         """Parse `${...}` or `%{...}` into `parts`. Return the keyword if it is `else`, `endif` or `endfor`, else ""."""
-        offset, first_name = self.position, len(self.names)
+        offset = self.position
+        first_name = len(self.names)
         self._note_line_start(state, syntax.Text(offset, "$"), offset)
         self.position += 2
         if self.text.startswith("~", self.position):

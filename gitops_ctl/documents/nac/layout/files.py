@@ -179,7 +179,10 @@ class _Project:
     """The project that imported devices are added to: its existing data, if any, and the directory for new files."""
 
     def __init__(self, files: ProjectFiles, root: str, product: str, load_model: LoadModel) -> None:
-        self._files, self._root, self._product, self._load_model = files, root, product, load_model
+        self._files = files
+        self._root = root
+        self._product = product
+        self._load_model = load_model
         self._directory = posixpath.join(root, "data")
         self.inventory: DataInventory | None = None
         if (inputs := self._find_inputs()) is None:
@@ -197,7 +200,8 @@ class _Project:
         raise NacError("the project would not read a new data file", Origin(root or "."), hint=hint)
 
     def _find_inputs(self) -> ProjectInputs | None:
-        files, root = self._files, self._root
+        files = self._files
+        root = self._root
         try:
             inputs = list_device_inputs(files, root)[self._product]
         except NacError as error:

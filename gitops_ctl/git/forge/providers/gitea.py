@@ -130,7 +130,8 @@ class GiteaAdapter(GithubStyleAdapter):
         The timeline is read up to the merge event; Unavailable is raised if that of a merged pull request has none. It
         has no `link` header, and a page of only code comments is empty.
         """
-        changed_at, empty_pages = None, 0
+        changed_at = None
+        empty_pages = 0
         for page in range(1, MAX_PAGES + 1):
             query = {"limit": _PAGE_SIZE, "page": str(page)}
             response = await self._get(f"/issues/{pr.number}/timeline", query)

@@ -229,7 +229,8 @@ class GithubAdapter(GithubStyleAdapter):
 
     def _parse_pull(self, obj: JsonObject) -> PullRequest:
         """Parse a pull request. It counts as merged if it has `merged_at`, because list responses lack `merged`."""
-        merged, mergeable = bool(get_str(obj, "merged_at")), obj.get("mergeable")
+        merged = bool(get_str(obj, "merged_at"))
+        mergeable = obj.get("mergeable")
         pr = parse_pull(obj, merged=merged, head_branch=get_str(obj, "head", "ref"), repository_id=("repo", "id"))
         return replace(pr, mergeable=mergeable if isinstance(mergeable, bool) else None)
 

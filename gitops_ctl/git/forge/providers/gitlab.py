@@ -120,7 +120,8 @@ class GitlabAdapter(RestAdapter):
 
     async def get_repository(self) -> ForgeRepository:
         obj = (await self._get("")).object
-        number, full_name = str(get_int(obj, "id")), get_str(obj, "path_with_namespace")
+        number = str(get_int(obj, "id"))
+        full_name = get_str(obj, "path_with_namespace")
         if not self._project.isdigit():
             self._require_name(full_name)
         elif number != self._project:
@@ -210,7 +211,8 @@ class GitlabAdapter(RestAdapter):
         return None
 
     async def find_base_change(self, pr: PullRequest) -> datetime | None:
-        path, query = f"/merge_requests/{pr.number}/notes", {"sort": "desc", "order_by": "created_at"}
+        path = f"/merge_requests/{pr.number}/notes"
+        query = {"sort": "desc", "order_by": "created_at"}
         async for note in self._paginate(path, query, complete=True):
             if get_bool(note, "system") and _RETARGET_NOTE.match(get_str(note, "body")):
                 return get_time(note, "created_at")

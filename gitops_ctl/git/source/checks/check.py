@@ -122,14 +122,16 @@ class _PullCheck:
         self._cache = DocumentCache()
 
     def run(self) -> PullReport:
-        store, request = self._store, self._check_request
+        store = self._store
+        request = self._check_request
         policy = PolicyReader(store, path=request.policy_path, cache=LruCache(2)).get(request.base)
         base_tree = store.links(request.base).tree
         merged = self._preview_merge(base_tree)
         base_files = list(walk_tree(store, base_tree, limits=self._limits))
         head_files = list(walk_tree(store, merged.tree, limits=self._limits))
         ignores = [file for file in base_files if has_ignore_name(file.path)]
-        base, head = self._load_set(base_files, ignores), self._load_set(head_files, ignores)
+        base = self._load_set(base_files, ignores)
+        head = self._load_set(head_files, ignores)
         changed = diff_trees(store, merged.before, merged.tree)
         base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
         diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
@@ -225,7 +227,8 @@ class _PullCheck:
         )
 
     def _preview_merge(self, base_tree: str) -> _MergePreview:
-        store, request = self._store, self._check_request
+        store = self._store
+        request = self._check_request
         for _ in walk_tree(store, store.links(request.head).tree, limits=self._limits):
             pass  # enforce the limits here, because libgit2's merge has none
         bases = find_merge_bases(store, request.base, request.head)
@@ -300,7 +303,8 @@ class _PullCheck:
         """Validate changed trust policies and consents as documents. They are never put into effect."""
         checker = DocumentChecker(SchemaCatalog())
         for change in changed:
-            path, entry = change.path, change.new
+            path = change.path
+            entry = change.new
             is_policy = path == policy.path
             if (
                 entry is None
@@ -373,13 +377,15 @@ def _list_touched(base: DocumentSet, head: DocumentSet) -> Iterator[tuple[str, O
 
     An object whose document is merely broken in `head` does not count as removed.
     """
-    before, after = base.by_id, head.by_id
+    before = base.by_id
+    after = head.by_id
     old_twins, new_twins = (
         Counter((duplicate.id, duplicate.digest) for duplicate in documents.duplicates) for documents in (base, head)
     )
     in_twins = {name for name, _ in (old_twins - new_twins) + (new_twins - old_twins)}
     for name in sorted(before.keys() | after.keys()):
-        old, new = before.get(name), after.get(name)
+        old = before.get(name)
+        new = after.get(name)
         if old is None:
             yield "added", name
         elif new is None:

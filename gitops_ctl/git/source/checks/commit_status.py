@@ -88,7 +88,8 @@ def _format_syncs(names: list[str]) -> str:
 
 def _get_wait_reason(sync: Sync, *, tip: str) -> str:
     """Return why a Sync is not done with the commit `tip`; "" if it applied it and is not failing or suspended."""
-    spec, status = sync.spec, sync.status
+    spec = sync.spec
+    status = sync.status
     if spec.suspend:
         return "Suspended"
     ready = find_condition(status.conditions, "Ready")

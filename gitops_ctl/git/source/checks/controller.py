@@ -86,7 +86,8 @@ class ChecksController(ManagedController):
     ) -> None:
         """Create the controller. `check` checks a pull request head, and `http` reaches the forges."""
         self._options = options or ChecksOptions()
-        self._sources, self._syncs = shared.sources, shared.syncs
+        self._sources = shared.sources
+        self._syncs = shared.syncs
         builder = ControllerBuilder("telling", client, workers=self._options.workers)
         self.queue = builder.queue
         apps = GithubAppTokens(http, client.clock)

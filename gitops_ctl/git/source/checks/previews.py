@@ -116,7 +116,8 @@ def build_plans(
     shown: list[PullPlan] = []
     for action, name in touched:
         documents = base if action == "removed" else head
-        preview, document = _PREVIEWERS.get(name.group_kind), documents.by_id.get(name)
+        preview = _PREVIEWERS.get(name.group_kind)
+        document = documents.by_id.get(name)
         if preview is None or document is None:
             continue
         result = _preview(preview, document.tree, documents, now)

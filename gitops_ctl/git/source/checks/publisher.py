@@ -167,7 +167,8 @@ class PullRequestPublisher:
     ) -> None:
         """Prepare one pass. `revision` is the accepted base, and `project` is the source's project on the forge."""
         self._writer = writer
-        self._deps, self._published = writer.deps, writer.published
+        self._deps = writer.deps
+        self._published = writer.published
         self._source = source
         self._adapter = adapter
         self._project = project
@@ -387,7 +388,8 @@ class PullRequestPublisher:
         )
 
     async def _run_check(self, pr: PullRequest, inputs: CheckInputs) -> PullReport:
-        trust, forge = self._source.spec.trust, self._source.spec.forge
+        trust = self._source.spec.trust
+        forge = self._source.spec.forge
         assert trust is not None
         assert forge is not None
         if self._request is None:
@@ -410,7 +412,8 @@ class PullRequestPublisher:
     def _build_check_request(
         self, pr: PullRequest, reviews: tuple[Review, ...], *, repository: str
     ) -> PullCheckRequest:
-        spec, metadata = self._source.spec, self._source.metadata
+        spec = self._source.spec
+        metadata = self._source.metadata
         assert spec.trust is not None
         # The status may have no room for all the evidence with which the base was accepted.
         accepted = self._revision.provenance.request
@@ -438,7 +441,8 @@ class PullRequestPublisher:
         )
 
     async def _build_fetch_request(self) -> FetchRequest:
-        spec, client = self._source.spec, self._deps.client
+        spec = self._source.spec
+        client = self._deps.client
         return FetchRequest(
             url=parse_url(spec.url, allow_file=self._deps.allow_file),
             repository=self._revision.store_path,

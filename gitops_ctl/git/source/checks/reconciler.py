@@ -169,7 +169,8 @@ class ChecksReconciler:
         self, writer: ForgeWriter, adapter: ForgeAdapter, verdict: CommitStatus | None, *, state: _ChecksState
     ) -> None:
         """Post the tip's status if it changed and the minimum interval has passed."""
-        intervals, now_s = self._deps.intervals, self._deps.clock.boot_s()
+        intervals = self._deps.intervals
+        now_s = self._deps.clock.boot_s()
         if verdict is None or verdict == state.verdict or now_s < state.verdict_due_s:
             return
 
@@ -190,7 +191,8 @@ class ChecksReconciler:
 
         Nothing is checked unless the source follows a branch and has an accepted revision in force.
         """
-        published, now_s = writer.published, self._deps.clock.boot_s()
+        published = writer.published
+        now_s = self._deps.clock.boot_s()
         key = NamespacedName(source.metadata.namespace, source.metadata.name)
         revision = self._deps.revisions.get(key)
         if not source.spec.ref.branch or revision is None or not revision.effects_allowed:
@@ -205,7 +207,8 @@ class ChecksReconciler:
 
 
 def _is_enabled(source: GitSource) -> bool:
-    forge, trust = source.spec.forge, source.spec.trust
+    forge = source.spec.forge
+    trust = source.spec.trust
     if forge is None or forge.provider == "plain" or forge.credentials_secret_ref is None:
         return False
     return trust is not None and not source.spec.suspend and not source.metadata.deletion_timestamp

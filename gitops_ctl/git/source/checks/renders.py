@@ -57,7 +57,10 @@ class _RenderingSyncs:
     def __init__(
         self, documents: DocumentSet, tree: FileTree, *, renderer: SyncRenderer, remotes: RemoteStore, source: str
     ) -> None:
-        self._documents, self._tree, self._renderer, self._remotes = documents, tree, renderer, remotes
+        self._documents = documents
+        self._tree = tree
+        self._renderer = renderer
+        self._remotes = remotes
         declared = list_declared_syncs((*documents.documents, *documents.duplicates, *documents.unrendered))
         self._all = [item for item in declared if item.sync.spec.render is not None]
         self._syncs = {
@@ -84,9 +87,11 @@ class _RenderingSyncs:
         }
 
     def summarize(self, outputs: Mapping[tuple[str, str], SyncOutput], *, base: DocumentSet) -> RenderedSide:
-        files, documents = list_rendered_files(self._all, self._inputs), self._documents
+        files = list_rendered_files(self._all, self._inputs)
+        documents = self._documents
         crds = [item for item in (*base.documents, *base.duplicates, *base.unrendered) if is_crd(item)]
-        readers, own = documents.sync_paths, {item.document.file for item in self._all}
+        readers = documents.sync_paths
+        own = {item.document.file for item in self._all}
         moved = {item for item in documents.documents if item.file not in own and files.has(item.file, readers)}
         plain = replace(
             documents,
@@ -118,11 +123,13 @@ def compare_renders(
         Path(request.remotes, request.source[0]) if request.remotes and not request.is_fork else Path(os.devnull)
     )
     programs = Programs(locate) if request.budget is None else Programs(locate, budget=RemoteBudget(request.budget))
-    renderer, remotes = SyncRenderer(programs, find_plugin=_refuse_plugin), RemoteStore(directory, is_offline=True)
+    renderer = SyncRenderer(programs, find_plugin=_refuse_plugin)
+    remotes = RemoteStore(directory, is_offline=True)
     old, new = (
         _RenderingSyncs(*side, renderer=renderer, remotes=remotes, source=request.source[1]) for side in (base, head)
     )
-    before, after = old.render_changed(new), new.render_changed(old)
+    before = old.render_changed(new)
+    after = new.render_changed(old)
     touched = [*_list_touched(before, after), *_list_due_hooks(before, after)]
     return PullRenders(old.summarize(before, base=base[0]), new.summarize(after, base=base[0]), touched)
 

@@ -65,7 +65,8 @@ def verify_incoming(trial: TrialMerge) -> IncomingCommits:
     cache = trial.cache
     policy = trial.policy
     store = follow_recoveries(trial.store, root=request.root.commit, accepted=request.accepted, cache=cache.recoveries)
-    recovery, person = find_branch_recovery(store, store.links(request.tip).parents[-1], base=request.accepted), ""
+    recovery = find_branch_recovery(store, store.links(request.tip).parents[-1], base=request.accepted)
+    person = ""
     if recovery is not None and (person := _find_person(store, recovery.commit, request=request, policy=policy)):
         store = add_recovery(store, recovery)
     graph = MergeGraph(store, root=request.root.commit, tip=request.tip)
@@ -166,7 +167,8 @@ def _build_requirement(
     policy: TrustPolicy,
     allowed: Mapping[tuple[str, str], Iterable[str]],
 ) -> ApprovalRequirement:
-    shown, more = paths[:MAX_PATHS], max(0, len(paths) - MAX_PATHS)
+    shown = paths[:MAX_PATHS]
+    more = max(0, len(paths) - MAX_PATHS)
     if rule is None:
         return ApprovalRequirement(verb, "", (), 1, False, shown, more)
     members = sorted({person for role in rule.roles for person in policy.roles.get(role, ())})

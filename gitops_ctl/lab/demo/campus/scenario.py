@@ -111,7 +111,8 @@ class CampusScenario:
 
     async def commit_and_require_halt(self, message: str, reason: str) -> None:
         """Commit the changes, and require that exactly one switch gets them and rolls them back for `reason`."""
-        demo, before = self._demo, self._read_running()
+        demo = self._demo
+        before = self._read_running()
         for switch in demo.switches.values():
             switch.requests.clear()
         await demo.commit(message, author=NETWORK)
@@ -141,7 +142,9 @@ class CampusScenario:
         await self.wait_until_in_sync()
 
     async def reject_commit(self) -> None:
-        demo, accepted, before = self._demo, self._demo.head(), self._read_running()
+        demo = self._demo
+        accepted = self._demo.head()
+        before = self._read_running()
         self._edit(_ACCESS_FILE, "name: printers", "name: servers")
         commit = await demo.commit("Use VLAN 30 for servers", author=PLATFORM)
         await demo.wait_until_rejected(commit, accepted=accepted)
@@ -197,10 +200,12 @@ class CampusScenario:
             require(vlans == expected, f"{name} does not have the declared VLANs")
 
     async def _require_trunks(self) -> None:
-        demo, configs = self._demo, await self._demo.list_configs()
+        demo = self._demo
+        configs = await self._demo.list_configs()
         demo.show("The VLANs of the uplink are declared once. Each switch has them in the YANG model of its release:")
         for name, switch in demo.switches.items():
-            release, allowed = get_str(configs[name], "status", "deviceRelease"), _read_allowed_vlans(switch)
+            release = get_str(configs[name], "status", "deviceRelease")
+            allowed = _read_allowed_vlans(switch)
             demo.show(f"{name} runs {release} and has trunk/allowed/{allowed}")
             require(allowed == _ALLOWED_VLANS.get(release), f"{name} does not have the trunk of its release")
 
@@ -210,7 +215,8 @@ class CampusScenario:
 
 def summarize_config(config: JsonObject) -> str:
     """Return InSync, RolledBack or Halted for an IOSXEConfig's current generation, or "" in any other state."""
-    status, generation = get_object(config, "status"), get_int(config, "metadata", "generation")
+    status = get_object(config, "status")
+    generation = get_int(config, "metadata", "generation")
     if get_int(status, "observedGeneration") != generation:
         return ""
     if is_true(status, "Ready"):

@@ -55,7 +55,8 @@ async def start_helm_demo(env: DemoEnvironment, *, separate: bool) -> CniDriver:
     def issue(user: str) -> Path:
         return issue_kubeconfig(target.directory, _ACCOUNT, server=target.state.url, user=user, clock=env.clock)
 
-    demo.chart_url, demo.helm_pods = charts.url, HelmPodRunner(target.client, helm, issue, charts.ca_path)
+    demo.chart_url = charts.url
+    demo.helm_pods = HelmPodRunner(target.client, helm, issue, charts.ca_path)
     env.write_line(f"charts: a stand-in for Cilium's at {charts.url}; the demo runs each Job's command with real Helm")
     return demo
 
@@ -124,7 +125,8 @@ class HelmJobScenario(MigrationScenario):
         await demo.wait_until("the Pod of a Helm Job has run", has_run)
 
     async def _expect_applied(self, value: str) -> None:
-        demo, target = self._demo, self._demo.target.client
+        demo = self._demo
+        target = self._demo.target.client
 
         async def is_applied() -> bool:
             status = get_object(await demo.client.get(_CLUSTER), "status", "cni", "helm")

@@ -120,7 +120,8 @@ class ControllersScenario:
 
     def _show_status(self, config: JsonObject) -> list[JsonObject]:
         """Show the state and drift of each section of a NetworkControllerConfig, and return its `status.drift`."""
-        demo, drift = self._demo, list(get_objects(config, "status", "drift"))
+        demo = self._demo
+        drift = list(get_objects(config, "status", "drift"))
         demo.kubectl("get", "networkcontrollerconfigs", "-n", NAMESPACE)
         for section in get_objects(config, "status", "sectionStatus"):
             demo.show(f"{get_str(section, 'name')}: {get_str(section, 'state')}")

@@ -20,7 +20,8 @@ LEAVING: Final = "access-b3"
 
 async def release_switch(demo: RolloutDriver) -> None:
     """Hand one switch off to another owner, and check that its Node remains and that the switch was not changed."""
-    path, calls = DEVICE.path(NAMESPACE, LEAVING), demo.switches.count_mutations()
+    path = DEVICE.path(NAMESPACE, LEAVING)
+    calls = demo.switches.count_mutations()
     uid = get_str(await demo.client.get(path), "status", "nodeIdentity", "nodeUID")
     _write_request(demo, uid)
     demo.show(f"+    {REQUEST}: {uid}")

@@ -119,7 +119,8 @@ def _enable_hosting(obj: JsonObject) -> JsonObject:
 
 def point_to_simulator(obj: JsonObject, ports: Mapping[str, SwitchPorts]) -> JsonObject:
     """Return a CiscoDevice with the address and ports of its simulator."""
-    own, spec = ports[get_str(obj, "metadata", "name")], get_object(obj, "spec")
+    own = ports[get_str(obj, "metadata", "name")]
+    spec = get_object(obj, "spec")
     gnoi = {**get_object(spec, "gnoi"), "port": own.gnoi}
     left = {name: value for name, value in spec.items() if name != "username"}
     return {**obj, "spec": {**left, "address": own.address, "netconfPort": own.netconf, "gnoi": gnoi}}

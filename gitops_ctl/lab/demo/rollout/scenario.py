@@ -121,7 +121,8 @@ class RolloutScenario:
         await self.approve_plan()
 
     async def wait_for_drains(self) -> None:
-        demo, workload = self._demo, self._demo.workload
+        demo = self._demo
+        workload = self._demo.workload
         for count in range(len(HOSTS)):
             await self._wait_for_upgrades(count + 1)
         message = (
@@ -158,7 +159,8 @@ class RolloutScenario:
     def _write_rollout(self, release: Release) -> None:
         """Write the rollout of `release` into the checkout, and make it the one that the following steps check."""
         switches = self._demo.switches
-        self._release, self._calls_before = release, switches.count_mutations()
+        self._release = release
+        self._calls_before = switches.count_mutations()
         self._demo.repository.write(release.file, render_rollout(release, switches.images[release.image.name]))
 
     async def _commit_rollout(self) -> None:

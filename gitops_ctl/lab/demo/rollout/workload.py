@@ -86,7 +86,8 @@ class ProbeWorkload:
     """
 
     def __init__(self, cluster: DemoCluster, stack: AsyncExitStack) -> None:
-        self._cluster, self._stack = cluster, stack
+        self._cluster = cluster
+        self._stack = stack
         self._pods: Informer[JsonObject] = Informer(cluster.client, POD, trim=dict, namespace=NAMESPACE)
         self._budgets: Informer[int] = Informer(cluster.client, _BUDGET, trim=_count_healthy, namespace=NAMESPACE)
         self.counts: set[int] = set()

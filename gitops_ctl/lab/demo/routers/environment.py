@@ -56,7 +56,8 @@ async def start_routers(env: DemoEnvironment) -> RoutersDriver:
     env.write_line(f"control plane: {cluster}")
     repository = create_plain_repository(env, _TEAM, name="network")
     server = env.stack.enter_context(SwitchServer())
-    switch, router = SimulatedSwitch(SWITCH, serial="FOC24010C01"), SimulatedRouter(ROUTER, serial="FOC24010E01")
+    switch = SimulatedSwitch(SWITCH, serial="FOC24010C01")
+    router = SimulatedRouter(ROUTER, serial="FOC24010E01")
     connect_devices(switch, "GigabitEthernet1/0/1", router, "GigabitEthernet0/0/0/0")
     for device, driver in ((switch, "XE"), (router, "XR")):
         endpoint = server.add(device)

@@ -95,7 +95,8 @@ class RoutersScenario:
         self._require_session()
 
     async def undo(self) -> None:
-        demo, before = self._demo, self._read_running()
+        demo = self._demo
+        before = self._read_running()
         changes = {"as_number: 64501": "as_number: 64510", "remote_as: 64501": "remote_as: 64511"}
         demo.repository.replace(_BGP_FILE, changes)
         demo.show_diff(_BGP_FILE, context=1)

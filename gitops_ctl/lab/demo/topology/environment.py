@@ -132,7 +132,8 @@ async def start_topology(env: DemoEnvironment) -> TopologyDriver:
     The example's Node inventory and queues are signed and pushed.
     """
     with open_progress(sys.stderr) as progress:
-        nfd, kueue = await find_nfd(progress=progress), await find_kueue(progress=progress)
+        nfd = await find_nfd(progress=progress)
+        kueue = await find_kueue(progress=progress)
     cluster = await env.start_cluster("system", ControlPlaneOptions(nodes=len(NODES), node_names=NODES, durable=False))
     await _install_crds(cluster)
     await _start_manager(env, cluster)

@@ -85,7 +85,8 @@ class TopologyScenario:
         demo.show(f"Kueue on the trio: {get_str(condition, 'message')}")
 
     async def preview_racks(self) -> None:
-        demo, checkout = self._demo, self._demo.git.checkout
+        demo = self._demo
+        checkout = self._demo.git.checkout
         files = (checkout / SOURCE_FILE, checkout / SNAPSHOT_FILE)
         texts = add_racks(*(file.read_text(encoding="utf-8") for file in files))
         for file, text in zip(files, texts, strict=True):

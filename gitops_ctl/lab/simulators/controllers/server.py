@@ -96,7 +96,8 @@ class RateWindow:
         """Count a request, and return a 429 reply if it is beyond the limit, or else None."""
         now_s = self.clock.boot_s()
         if now_s >= self._ends_s:
-            self._used, self._ends_s = 0, now_s + self.seconds
+            self._used = 0
+            self._ends_s = now_s + self.seconds
         self._used += 1
         if self._used <= self.allowed:
             return None
@@ -219,7 +220,8 @@ class ControllerSimulator(ABC):
     @web.middleware
     async def _handle(self, request: web.Request, handler: Handler) -> web.StreamResponse:
         is_login = request.path in self.login_paths
-        body, is_query = await request.read(), request.path.rstrip("/") in self.query_paths
+        body = await request.read()
+        is_query = request.path.rstrip("/") in self.query_paths
         logged = LoggedRequest(request.method, request.path, dict(request.query), body, is_login, is_query)
         self.requests.append(logged)
         if self.on_request is not None:

@@ -48,7 +48,8 @@ class CertificateService(cert_pb2_grpc.CertificateManagementServicer):
     async def Install(self, _: Any, context: Any) -> None:
         await self._guard.enter("InstallCertificate", context, needs_identity=False)
         request = (await context.read()).generate_csr
-        name, key = request.certificate_id, await self._make_key(request, context)
+        name = request.certificate_id
+        key = await self._make_key(request, context)
         subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, request.csr_params.common_name)])
         text = x509.CertificateSigningRequestBuilder(subject).sign(key, hashes.SHA256()).public_bytes(Encoding.PEM)
         fault = await self._faults.inject("InstallCertificate:csr", context)
@@ -95,4 +96,5 @@ class CertificateService(cert_pb2_grpc.CertificateManagementServicer):
             gnoi["certificates"][name] = text.decode()
             gnoi["bundle"] = [item.certificate.decode() for item in request.ca_certificates] or gnoi["bundle"]
             if not device["provisioned"]:
-                device["provisioned"], gnoi["identity"] = True, str(identity)
+                device["provisioned"] = True
+                gnoi["identity"] = str(identity)

@@ -43,7 +43,9 @@ class OsService(os_pb2_grpc.OSServicer):
     async def Activate(self, request: os_pb2.ActivateRequest, context: Any) -> os_pb2.ActivateResponse:
         await self._guard.enter("Activate", context)
         self._guard.begin_reply(context)
-        version, standby, no_reboot = request.version, request.standby_supervisor, request.no_reboot
+        version = request.version
+        standby = request.standby_supervisor
+        no_reboot = request.no_reboot
         arguments = {"version": version, "standby": standby, "noReboot": no_reboot}
         with self._file.change() as device:
             switch.record(device, "Activate", arguments, now=time.time())
@@ -163,7 +165,8 @@ class _InstallStream:
                 )
             self._received.feed(message.transfer_content)
             if fault is not None and self._received.size >= fault.get("at", 0):
-                taken, fault = fault, None
+                taken = fault
+                fault = None
                 if await self._inject_content_fault(taken):
                     return False
             if self._received.size - reported >= interval:

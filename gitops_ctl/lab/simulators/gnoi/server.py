@@ -106,14 +106,19 @@ class GnoiServer:
 
         It also switches to a certificate that was installed over gNOI.
         """
-        last_mtime, due, was_replying = 0, 0.0, False
+        last_mtime = 0
+        due = 0.0
+        was_replying = False
         while True:
-            changed, is_replying = self.file.path.stat().st_mtime_ns, self.guard.is_replying
+            changed = self.file.path.stat().st_mtime_ns
+            is_replying = self.guard.is_replying
             if changed != last_mtime or time.time() >= due or is_replying or was_replying:
-                last_mtime, was_replying = changed, is_replying
+                last_mtime = changed
+                was_replying = is_replying
                 with self.file.change() as device:
                     switch.advance_time(device, time.time())
-                due, identity = switch.get_next_due(device), device["gnoi"]["identity"]
+                due = switch.get_next_due(device)
+                identity = device["gnoi"]["identity"]
                 if identity and not is_replying and Path(identity) != self.tls_proxy.tls.certificate:
                     await self.set_tls(TlsSettings(Path(identity), None, None))
                 await self._update_listener()

@@ -188,7 +188,8 @@ def _activate(device: dict[str, Any], version: str, *, standby: bool, no_reboot:
         return
     device["supervisors"][0]["next"] = device["pending"] = version
     if not no_reboot or gnoi["ignoreNoReboot"]:
-        gnoi["reboot"], device["downUntil"] = due, due["until"]
+        gnoi["reboot"] = due
+        device["downUntil"] = due["until"]
 
 
 def reboot(device: dict[str, Any], *, now: float) -> None:
@@ -196,7 +197,8 @@ def reboot(device: dict[str, Any], *, now: float) -> None:
     gnoi = device["gnoi"]
     into = device["pending"] or device["running"]
     gnoi["reboot"] = {"until": now + gnoi["rebootS"], "into": into}
-    device["downUntil"], gnoi["pendingReboot"] = gnoi["reboot"]["until"], None
+    device["downUntil"] = gnoi["reboot"]["until"]
+    gnoi["pendingReboot"] = None
 
 
 def advance_time(device: dict[str, Any], now: float) -> None:
@@ -205,7 +207,9 @@ def advance_time(device: dict[str, Any], now: float) -> None:
     for item in [item for item in gnoi["later"] if item["at"] <= now]:
         gnoi["later"].remove(item)
         (_activate if item["what"] == "activate" else _store)(device, **item["arguments"], now=item["at"])
-    pending, due, standby = gnoi["pendingReboot"], gnoi["reboot"], gnoi["standbyReboot"]
+    pending = gnoi["pendingReboot"]
+    due = gnoi["reboot"]
+    standby = gnoi["standbyReboot"]
     if pending is not None and pending["at"] <= now and due is None:
         reboot(device, now=now)
     if standby is not None and standby["until"] <= now:
@@ -228,7 +232,8 @@ def get_next_due(device: dict[str, Any]) -> float:
 
 
 def _come_up(device: dict[str, Any], into: str, *, now: float) -> None:
-    gnoi, before = device["gnoi"], device["running"]
+    gnoi = device["gnoi"]
+    before = device["running"]
     standby = [supervisor["running"] for supervisor in device["supervisors"][1:]]
     if into in gnoi["bootsInstead"]:
         into = gnoi["bootsInstead"][into]
@@ -237,7 +242,8 @@ def _come_up(device: dict[str, Any], into: str, *, now: float) -> None:
         state.boot(device, before, now=now)
         device["failMessage"] = f"{into} did not boot" if gnoi["bootFails"] == "message" else ""
     elif into == before:
-        device["bootTime"], device["pending"] = now, ""
+        device["bootTime"] = now
+        device["pending"] = ""
         return
     else:
         state.activate(device, into, now=now)

@@ -46,7 +46,8 @@ class SystemService(system_pb2_grpc.SystemServicer):
         self, request: system_pb2.RebootStatusRequest, context: Any
     ) -> system_pb2.RebootStatusResponse:
         await self._enter("RebootStatus", context)
-        gnoi, now = self._file.read()["gnoi"], time.time()
+        gnoi = self._file.read()["gnoi"]
+        now = time.time()
         pending = gnoi["pendingReboot"]
         if pending is None or now < pending["acceptedAt"] + gnoi["inactiveS"]:
             status = system_pb2.RebootStatus(status=system_pb2.RebootStatus.STATUS_SUCCESS)

@@ -56,7 +56,8 @@ def run_lifecycle(device: dict[str, Any], request: etree._Element, *, now: float
 
     Returns the text that the command would print. A failure is reported in that text, not raised.
     """
-    step, name = etree.QName(request[0]).localname, request[0].findtext("{*}appid") or ""
+    step = etree.QName(request[0]).localname
+    name = request[0].findtext("{*}appid") or ""
     device["appRequests"].append([step, name])
     if not device["iox"]["enabled"]:
         return "% The process for the command is not responding or is otherwise unavailable"

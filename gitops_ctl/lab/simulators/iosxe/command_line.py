@@ -16,7 +16,8 @@ def answer_command(switch: SimulatedSwitch, command: str) -> str:
     switch.commands.append(command)
     with switch.access() as datastores:
         native = datastores.running.get("native", {})
-    state, (verb, *words) = switch.observe(), command.split() or [""]
+    state = switch.observe()
+    verb, *words = command.split() or [""]
     if verb in ("ping", "traceroute") and words:
         vrf, (address, *options) = (words[1], words[2:]) if words[0] == "vrf" else ("default", words)
         is_answered = is_reachable(switch, native, vrf, address)

@@ -62,7 +62,8 @@ def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) 
         Refused: USAGE, a line is unknown or the switch rejects it. Nothing is changed.
     """
     native = etree.Element(load_schema().children["native"].tag)
-    mode, entry = "", _Steps()
+    mode = ""
+    entry = _Steps()
     for number, text in enumerate(lines, start=1):
         line = text.strip().removeprefix("no ").lstrip()
         is_removal = line != text.strip()
@@ -76,7 +77,8 @@ def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) 
             command, steps = parsed
             _append_steps(native, entry + steps if command.mode else steps, is_removal=is_removal)
             if not command.mode:
-                mode, entry = "" if is_removal else command.words, steps
+                mode = "" if is_removal else command.words
+                entry = steps
         else:
             # The line is not repeated, since it may hold a password.
             message = f"the simulated console does not know command {number}"
@@ -117,7 +119,8 @@ def _list_user_steps(match: re.Match[str], *, is_removal: bool) -> list[_Steps]:
 
 
 def _append_steps(native: etree._Element, steps: _Steps, *, is_removal: bool) -> None:
-    element, schema = native, load_schema().children["native"]
+    element = native
+    schema = load_schema().children["native"]
     for name, value in steps:
         schema = schema.children[name]
         element = etree.SubElement(element, schema.tag)

@@ -33,7 +33,8 @@ def _build_snmp_nodes(server: YangNode) -> dict[str, YangNode]:
 
     A real device stores two settings there that the mapping tables write at other paths.
     """
-    ifindex, traps = server.children["ifindex"], server.children["source-interface"].children["traps"]
+    ifindex = server.children["ifindex"]
+    traps = server.children["source-interface"].children["traps"]
     ifmib = YangNode("ifmib", ifindex.namespace, "container", children={"ifindex": ifindex})
     return {
         "snmp": YangNode("snmp", server.namespace, "container", children={"ifmib": ifmib}),

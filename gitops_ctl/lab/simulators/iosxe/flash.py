@@ -93,7 +93,9 @@ def finish_add(device: dict[str, Any], now: float) -> None:
     add = device["operation"]
     if add is None or add.get("until", now + 1) > now:
         return
-    path, version, device["operation"] = add["path"], add["version"], None
+    path = add["path"]
+    version = add["version"]
+    device["operation"] = None
     # A version that ran earlier is only present, and is added again for a downgrade.
     device["packages"] = [
         item for item in device["packages"] if (item["version"], item["state"]) != (version, "inactive")

@@ -66,8 +66,10 @@ class IosState:
         ]
         lost = addresses + [address for address in self.lost_addresses if address.is_in(old)]
         # Pull requests 432 and 625: an entry without a setting stands for the protocol itself.
-        before, after = _get_spanning_tree(old), _get_spanning_tree(new)
-        turned_off, turned_on = _list_bare_vlans(before, after), _list_bare_vlans(after, before)
+        before = _get_spanning_tree(old)
+        after = _get_spanning_tree(new)
+        turned_off = _list_bare_vlans(before, after)
+        turned_on = _list_bare_vlans(after, before)
         return IosState(
             tuple(address for address in lost if address.is_in(new)),
             (self.without_spanning_tree | turned_off) - turned_on,
@@ -124,7 +126,8 @@ def starts_sync(old: Tree, new: Tree) -> bool:
 
 def estimate_seconds(old: Tree, new: Tree) -> float:
     """Return the seconds that IOS takes for a change. Only changed spanning-tree VLAN entries take any time."""
-    before, after = _get_spanning_tree(old), _get_spanning_tree(new)
+    before = _get_spanning_tree(old)
+    after = _get_spanning_tree(new)
     return _SPANNING_TREE_ENTRY_S * len([key for key in {*before, *after} if before.get(key) != after.get(key)])
 
 

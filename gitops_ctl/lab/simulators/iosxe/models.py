@@ -236,7 +236,8 @@ def _build_filesystems(device: dict[str, Any]) -> etree._Element:
         partitions += [(f"flash-{member['number']}:", member) for member in _list_members(device) if slot == 0]
         for name, owner in partitions:
             # Kilobytes (cisco-virtual-kubelet, swim/flash.json).
-            total, free = owner["flashTotal"] // 1024, owner["flashFree"] // 1024
+            total = owner["flashTotal"] // 1024
+            free = owner["flashFree"] // 1024
             partition = xml.add_child(location, "partitions")
             xml.add_leaves(partition, name=name, total_size=total, used_size=total - free)
             xml.add_leaves(partition, is_primary=str(name == "flash:").lower(), is_writable="true")

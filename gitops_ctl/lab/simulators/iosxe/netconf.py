@@ -225,7 +225,8 @@ class OperationalSession:
         if name == "unlock":
             self._candidate = []
         elif name == "commit" or not is_candidate:
-            edits, self._candidate = self._candidate, []
+            edits = self._candidate
+            self._candidate = []
             for config in edits:
                 app_hosting.edit_apps(device, config)
 

@@ -46,7 +46,8 @@ def matches_password(password: str, kind: str, stored: str) -> bool:
     if kind in ("8", "9") and stored.count("$") == 3:
         password = hash_secret(password, stored.split("$")[2], kind)
     elif kind == "7" and stored[:2].isdecimal():
-        password, stored = encrypt_type_7(password, int(stored[:2])), stored.upper()
+        password = encrypt_type_7(password, int(stored[:2]))
+        stored = stored.upper()
     elif kind != "0":
         return False
     return hmac.compare_digest(password.encode(), stored.encode())

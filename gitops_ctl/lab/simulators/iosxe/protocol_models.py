@@ -42,7 +42,8 @@ def _build_ospf(records: list[dict[str, Any]]) -> etree._Element:
             entry = xml.add_path(xml.add_path(ipv6_area, "ospfv3-intf", **local), "ospfv3-nbr", nbr_id=record["id"])
             xml.add_leaves(entry, address=record["address"], nbr_state=record["state"])
         else:
-            interface, number = xml.add_path(area, "ospfv2-interface", **local), int(IPv4Address(record["id"]))
+            interface = xml.add_path(area, "ospfv2-interface", **local)
+            number = int(IPv4Address(record["id"]))
             entry = xml.add_path(interface, "ospfv2-neighbor", nbr_id=number)
             xml.add_leaves(entry, address=record["address"], state=f"ospf-nbr-{record['state']}")
     return xml.root

@@ -40,7 +40,8 @@ def update_nodes(tree: Tree, path: str, rule: Callable[[Any], Any]) -> Tree:
 def _update(schema: YangNode, tree: Tree, steps: list[str], rule: Callable[[Any], Any]) -> Tree:
     changed = {}
     for name in tree if steps[0] == "*" else tree.keys() & {steps[0]}:
-        node, old = schema.children[name], tree[name]
+        node = schema.children[name]
+        old = tree[name]
         if len(steps) == 1:
             new = rule(old)
         elif node.kind == "list":
@@ -66,7 +67,8 @@ def _drop_classful_masks(network: Tree) -> Tree:
 
     See https://github.com/ansible/ansible/issues/59083.
     """
-    with_mask, no_mask = {}, dict(network.get("no-mask", {}))
+    with_mask = {}
+    no_mask = dict(network.get("no-mask", {}))
     for (number, mask), entry in network.get("with-mask", {}).items():
         address_class = f"{int(IPv4Address(number)):032b}".find("0")
         if number != "0.0.0.0" and mask == {0: "255.0.0.0", 1: "255.255.0.0", 2: "255.255.255.0"}.get(address_class):  # noqa: S104
@@ -143,7 +145,8 @@ def _compute_trunk_list(allowed: Tree) -> Tree:
     """
     if not allowed.keys() - {"vlan-choices"}:
         return allowed
-    choice, everything = allowed.get("vlan-choices", {}), expand_vlans("1-4094")
+    choice = allowed.get("vlan-choices", {})
+    everything = expand_vlans("1-4094")
     vlans = set() if "none" in choice else expand_vlans(choice.get("vlans", "1-4094"))
     vlans = everything - expand_vlans(allowed["except"]) if "except" in allowed else vlans
     vlans |= expand_vlans(",".join(key for (key,) in allowed.get("add-vlans", {}).get("add", ())))

@@ -102,7 +102,8 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         native = datastores.running.get("native", {})
         is_answered = is_reachable(self._device, native, vrf or "", request.findtext("{*}host-ip", ""))
         jobs = self._device.operational.setdefault("pings", [])
-        echoes, now = int(request.findtext("{*}count") or 5), self._device.clock.wall().timestamp()
+        echoes = int(request.findtext("{*}count") or 5)
+        now = self._device.clock.wall().timestamp()
         jobs.append({"id": len(jobs) + 1, "at": now, "echoes": echoes, "isAnswered": is_answered})
         return f'<job-id xmlns="{PING_RPC}">{len(jobs)}</job-id>'
 

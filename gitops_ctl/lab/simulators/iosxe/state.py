@@ -196,7 +196,8 @@ def advance_time(device: dict[str, Any], now: float) -> None:
     for member in device.get("members", ()):
         if member["joinsAt"] is not None and member["joinsAt"] <= now:
             member["joinsAt"] = None
-    committing, timer = device["committing"], device["autoAbort"]
+    committing = device["committing"]
+    timer = device["autoAbort"]
     if committing is not None and committing["until"] <= now:
         commit(device)
     elif timer is not None and timer["deadline"] <= now:
@@ -218,7 +219,9 @@ def commit(device: dict[str, Any]) -> None:
 
 def boot(device: dict[str, Any], version: str, *, now: float) -> None:
     """Change a simulated switch's state to that after booting the software `version`, without committing it."""
-    device["previous"], device["running"], device["pending"] = device["running"], version, ""
+    device["previous"] = device["running"]
+    device["running"] = version
+    device["pending"] = ""
     device["bootTime"] = now
     for member in device.get("members", ()):
         member["joinsAt"] = now + member["rejoinS"] if member["rejoinS"] else None

@@ -85,7 +85,8 @@ class SwitchDatastores(Datastores):
         """
         tree = copy_to_members(self.running, tree)
         self.ios = self.ios.enter(self.running, tree)
-        self.running, self._is_stale = tree, True
+        self.running = tree
+        self._is_stale = True
         self._pending_sync_s = max(self._pending_sync_s, sync_s)
         if self.rewrites_at_once:
             self._copy_from_ios()
@@ -96,7 +97,8 @@ class SwitchDatastores(Datastores):
         self.set_running(tree, sync_s=FULL_SYNC_S if starts_sync(self.running, tree) else 0.0)
 
     def _copy_from_ios(self) -> None:
-        self.running, self._is_stale = self.ios.show(self.running), False
+        self.running = self.ios.show(self.running)
+        self._is_stale = False
         self.ios = replace(self.ios, lost_addresses=())
 
     def run_sync(self) -> None:
@@ -105,7 +107,8 @@ class SwitchDatastores(Datastores):
         if self._is_stale:
             self._copy_from_ios()
         if self._pending_sync_s:
-            self._syncs_until_s, self._pending_sync_s = self._clock.boot_s() + self._pending_sync_s, 0.0
+            self._syncs_until_s = self._clock.boot_s() + self._pending_sync_s
+            self._pending_sync_s = 0.0
 
     def is_syncing(self) -> bool:
         return self._clock.boot_s() < self._syncs_until_s
@@ -154,19 +157,26 @@ class SwitchDatastores(Datastores):
         self._send_commands(self.get("candidate"))
         if self._uncommitted is not None:
             self.work_s += self.commit_s
-        self._uncommitted, self.pending = None, None
+        self._uncommitted = None
+        self.pending = None
         if timeout_s is not None:
             self.pending = PendingCommit(backup, self._clock.boot_s() + timeout_s, session_id, persist)
             self._ios_backup = ios
 
     def reload(self) -> None:
         """Reset running to the startup configuration, as a reboot does. The candidate and a pending commit are lost."""
-        self.running, self._uncommitted, self.pending, self.ios = self.startup, None, None, IosState()
+        self.running = self.startup
+        self._uncommitted = None
+        self.pending = None
+        self.ios = IosState()
 
     def _roll_back(self) -> None:
         assert self.pending is not None
-        self.ios, self._is_stale = replace(self.ios, lost_addresses=self._ios_backup.lost_addresses), True
-        self.running, self._uncommitted, self.pending = self.pending.backup, None, None
+        self.ios = replace(self.ios, lost_addresses=self._ios_backup.lost_addresses)
+        self._is_stale = True
+        self.running = self.pending.backup
+        self._uncommitted = None
+        self.pending = None
 
 
 class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):

@@ -50,7 +50,8 @@ def list_inherited(process: etree._Element, neighbor: etree._Element) -> Iterato
     for entry in chain:
         yield entry
         for kind in ("session-group", "neighbor-group"):
-            groups, name = find_all(process, f"{kind}s/{kind}"), get_text(entry, f"use/{kind}")
+            groups = find_all(process, f"{kind}s/{kind}")
+            name = get_text(entry, f"use/{kind}")
             chain += [group for group in groups if get_text(group, f"{kind}-name") == name and group not in chain]
 
 

@@ -72,7 +72,8 @@ def _add(parent: etree._Element, path: str, /, **leaves: object) -> etree._Eleme
 
     `_` in a leaf's name is written as `-`.
     """
-    namespace, (*above, name) = etree.QName(parent).namespace, path.split("/")
+    namespace = etree.QName(parent).namespace
+    *above, name = path.split("/")
     for step in above:
         parent = _add(parent, step)
     texts = {f"{{{namespace}}}{leaf.replace('_', '-')}": str(value) for leaf, value in leaves.items()}
@@ -113,7 +114,8 @@ def _add_bgp(root: etree._Element, record: Record) -> None:
     entry = _add(table, "neighbors/neighbor", neighbor_address=record["id"], **leaves)
     code, subcode = (6, record["cease"]) if "cease" in record else (0, 0)
     _add(entry, "received-notification-info", notification_error_code=code, notification_error_subcode=subcode)
-    family, withdrawn = record.get("family", "ipv4"), record.get("withdrawn", 0)
+    family = record.get("family", "ipv4")
+    withdrawn = record.get("withdrawn", 0)
     counts = {"prefixes_accepted": record["received"], "prefixes_advertised": record["sent"]}
     _add(entry, "af-data", af_name=family, **counts, prefixes_withdrawn=withdrawn)
     if record["state"].startswith("estab"):
@@ -127,7 +129,8 @@ def _add_bgp(root: etree._Element, record: Record) -> None:
 
 
 def _add_ospf(root: etree._Element, record: Record) -> None:
-    table, name = _add_table(_add(root, "processes/process", process_name="1"), record), record["interface"]
+    table = _add_table(_add(root, "processes/process", process_name="1"), record)
+    name = record["interface"]
     _add(table, "interface-information/interfaces/interface", interface_name=name, dead_interval=record["holdS"])
     leaves = {"neighbor_id": record["id"], "neighbor_state": f"mgmt-nbr-{record['state']}"}
     path = "adjacency-information/neighbors/neighbor"
@@ -154,7 +157,8 @@ def _add_bfd(root: etree._Element, record: Record) -> None:
 
 
 def _add_lldp(root: etree._Element, record: Record) -> None:
-    node, name = _add(root, "nodes/node", node_name="0/0/CPU0"), record["interface"]
+    node = _add(root, "nodes/node", node_name="0/0/CPU0")
+    name = record["interface"]
     entry = _add(
         _add(node, "neighbors/details/detail", interface_name=name, device_id=record["id"]),
         "lldp-neighbor",
@@ -170,7 +174,8 @@ def _add_lldp(root: etree._Element, record: Record) -> None:
 
 
 def _add_cdp(root: etree._Element, record: Record) -> None:
-    node, name = _add(root, "nodes/node", node_name="0/0/CPU0"), record["interface"]
+    node = _add(root, "nodes/node", node_name="0/0/CPU0")
+    name = record["interface"]
     _add(
         _add(node, "neighbors/details/detail", interface_name=name, device_id=record["id"]),
         "cdp-neighbor",

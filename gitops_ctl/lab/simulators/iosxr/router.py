@@ -123,7 +123,8 @@ class RouterDatastores(Datastores):
 
     def _roll_back(self) -> None:
         assert self.pending is not None
-        self.running, self.pending = self.pending.backup, None
+        self.running = self.pending.backup
+        self.pending = None
 
 
 class SimulatedRouter(SimulatedDevice[RouterDatastores]):

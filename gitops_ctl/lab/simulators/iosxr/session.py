@@ -80,10 +80,12 @@ class RouterSession(DeviceSession[SimulatedRouter, RouterDatastores]):
         return f"<data>{self._render(datastores.running, None if subtree is None else list(subtree))}{state}</data>"
 
     def _ping(self, _datastores: RouterDatastores, request: etree._Element) -> str:
-        state, address = self._device.observe(), get_text(request, "destination/destination")
+        state = self._device.observe()
+        address = get_text(request, "destination/destination")
         own = {item.get("address") for item in state["interfaces"] if item["oper"] == "up"}
         reachable = state.get("reachable", {}).get(get_text(request, "destination/vrf-name") or "default", ())
-        total, family = int(get_text(request, "destination/repeat-count") or 5), "ipv6" if ":" in address else "ipv4"
+        total = int(get_text(request, "destination/repeat-count") or 5)
+        family = "ipv6" if ":" in address else "ipv4"
         counts = f"<hits>{total if address in (*own, *reachable) else 0}</hits><total>{total}</total>"
         result = f"<{family}><destination>{escape(address)}</destination>{counts}</{family}>"
         return f'<ping-response xmlns="{_PING}">{result}</ping-response>'

@@ -42,7 +42,8 @@ def store_commit(tree: Tree, line_cards: Collection[int], *, renumbers: bool) ->
     Ports whose slot is not in `line_cards` become preconfigured interfaces. A user, server or domain that is listed
     under two numbers is merged. With `renumbers`, those lists are numbered from 0.
     """
-    tree, roots = _sort_ports(tree, line_cards), load_schema().children
+    tree = _sort_ports(tree, line_cards)
+    roots = load_schema().children
     return tree | {
         name: _store_numbered(roots[name], tree[name], renumbers) for name in tree.keys() & {"aaa", "domain"}
     }

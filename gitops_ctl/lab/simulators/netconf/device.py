@@ -185,7 +185,8 @@ class SimulatedDevice(ABC, Generic[D]):
         Return False if this session was one of them.
         """
         with self._mutex:
-            now_s, limit_s = self.clock.boot_s(), self._get_idle_timeout_s()
+            now_s = self.clock.boot_s()
+            limit_s = self._get_idle_timeout_s()
             idle = [number for number, used_s in self._used_s.items() if now_s - used_s > limit_s]
             for number in idle:
                 self._sessions[number]()

@@ -128,7 +128,8 @@ class DeviceSession(ABC, Generic[T, D]):
             with self._device.access(self._user) as datastores:
                 self._check_read(datastores, request)
                 content = self._dispatch(datastores, request)
-                self._work_s, datastores.work_s = datastores.work_s, 0.0
+                self._work_s = datastores.work_s
+                datastores.work_s = 0.0
                 return content
         except RpcFailure as failure:
             return failure.to_xml()
@@ -214,7 +215,8 @@ class DeviceSession(ABC, Generic[T, D]):
 
     def _commit(self, datastores: D, request: etree._Element) -> str:
         self._require("candidate:1.0")
-        persist, persist_id = request.findtext(f"{BASE}persist"), request.findtext(f"{BASE}persist-id")
+        persist = request.findtext(f"{BASE}persist")
+        persist_id = request.findtext(f"{BASE}persist-id")
         timeout_s = None
         if request.find(f"{BASE}confirmed") is not None:
             self._require("confirmed-commit:1.0")

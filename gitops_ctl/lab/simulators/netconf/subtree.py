@@ -38,7 +38,8 @@ def _select(pattern: etree._Element, node: etree._Element) -> etree._Element | N
 
 def _matches_tag(pattern: etree._Element, node: etree._Element) -> bool:
     """Return True if the tags match. A pattern without a namespace matches any namespace."""
-    name, other = str(pattern.tag), str(node.tag)
+    name = str(pattern.tag)
+    other = str(node.tag)
     return name == other or (name[0] != "{" and name == other.rpartition("}")[2])
 
 

@@ -45,7 +45,8 @@ def _edit_children(schema: YangNode, old: Tree, elements: Sequence[etree._Elemen
         name = _find_child(schema, element, path)
         if name in schema.keys:
             continue
-        node, child_path = schema.children[name], f"{path}/{name}"
+        node = schema.children[name]
+        child_path = f"{path}/{name}"
         operation = element.get(OPERATION, inherited)
         if node.kind in _LISTS:
             if tree.get(name) is old.get(name):
@@ -181,7 +182,8 @@ def _render_children(schema: YangNode, tree: Tree) -> str:
 
 
 def _select_children(schema: YangNode, tree: Tree, filters: Sequence[etree._Element]) -> str:
-    parts, is_selected = [], False
+    parts = []
+    is_selected = False
     for name in _list_names(schema, tree):
         node = schema.children[name]
         own = [element for element in filters if element.tag in (node.tag, node.name)]
@@ -209,5 +211,6 @@ def _select(node: YangNode, value: Any, filters: list[etree._Element]) -> str | 
 
 
 def _has_content(node: YangNode, tree: Tree, match: etree._Element) -> bool:
-    value, text = tree.get(node.names_by_tag.get(match.tag, match.tag)), (match.text or "").strip()
+    value = tree.get(node.names_by_tag.get(match.tag, match.tag))
+    text = (match.text or "").strip()
     return value == text or (isinstance(value, dict) and (text,) in value)

@@ -8,7 +8,9 @@ import grpc
 from gitops_ctl.lab.simulators.talos.context import CallContext
 from gitops_ctl.lab.simulators.talos.tls_proxy import TalosTlsProxy
 
-ADMIN, OPERATOR, READER = "os:admin", "os:operator", "os:reader"
+ADMIN = "os:admin"
+OPERATOR = "os:operator"
+READER = "os:reader"
 _READ = {ADMIN, OPERATOR, READER}
 ROLES = {
     "ApplyConfiguration": {ADMIN},

@@ -41,7 +41,8 @@ class TargetApiClient:
 
     async def __aenter__(self) -> "TargetApiClient":
         obj = yaml.safe_load(self._path.read_text())
-        cluster, user = obj["clusters"][0]["cluster"], obj["users"][0]["user"]
+        cluster = obj["clusters"][0]["cluster"]
+        user = obj["users"][0]["user"]
         self._server = cluster["server"]
         context = build_client_context(base64.b64decode(cluster["certificate-authority-data"]), flags=PYTHON_FLAGS)
         load_client_certificate(
@@ -114,7 +115,8 @@ class TargetApiClient:
 
 def get_object_path(obj: dict[str, Any]) -> str:
     """Return the API path of a ConfigMap, DaemonSet, ServiceAccount or ClusterRoleBinding."""
-    version, metadata = obj["apiVersion"], obj["metadata"]
+    version = obj["apiVersion"]
+    metadata = obj["metadata"]
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
     space = f"/namespaces/{metadata['namespace']}" if metadata.get("namespace") else ""
     return f"{root}{space}/{_PLURALS[obj['kind']]}/{metadata['name']}"

@@ -135,7 +135,8 @@ class SimulatedConfig:
         return warnings
 
     def _list_errors(self, machine_type: str) -> Any:
-        proxy, prism = self.documents.get("KubeProxyConfig"), self.documents.get("KubePrismConfig")
+        proxy = self.documents.get("KubeProxyConfig")
+        prism = self.documents.get("KubePrismConfig")
         if proxy is not None and self.get_block("cluster", "proxy") is not None:
             yield _CONFLICT.format(what="cluster proxy", path=".machine.cluster.proxy", document="KubeProxyConfig")
         if prism is not None and self.get_block("machine", "features", "kubePrism") is not None:

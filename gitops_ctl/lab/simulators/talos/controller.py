@@ -29,7 +29,8 @@ async def run_manifest_controller(machine: SimulatedMachine, kubeconfig: Path) -
     last_inputs: object = None
     while True:
         await machine.wait_until(partial(_has_new_inputs, machine, last_inputs))
-        inputs, manifests = _get_inputs(machine), machine.manifests()
+        inputs = _get_inputs(machine)
+        manifests = machine.manifests()
         try:
             async with TargetApiClient(kubeconfig) as cluster:
                 await apply_manifests(cluster, [item for items in manifests.values() for item in items])

@@ -74,7 +74,8 @@ class SimulatedMachine:
         """Reset the machine to a fresh installation with `config`."""
         self.staging = MachineOverrides()
         self.manifests_applied = ()
-        self.state.persistent, self.state.applies = config, []
+        self.state.persistent = config
+        self.state.applies = []
         self.boot()
         self.notify_change()
 
@@ -161,7 +162,8 @@ class SimulatedMachine:
 
     def _activate(self, config: SimulatedConfig) -> None:
         now = time.monotonic()
-        self._rendered, self._render_at = self.active, now + self.staging.manifests_late_s
+        self._rendered = self.active
+        self._render_at = now + self.staging.manifests_late_s
         if config.text != self.active.text:
             self._services_from = now + self.staging.restart_s
         self.active = config

@@ -131,7 +131,8 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         self, request: machine_pb2.ApplyConfigurationRequest, context: CallContext
     ) -> machine_pb2.ApplyConfigurationResponse:
         # Keeps the order of ApplyConfiguration in machined/internal/server/v1alpha1/v1alpha1_server.go.
-        machine, mode = self._machine, request.mode
+        machine = self._machine
+        mode = request.mode
         if mode != _Modes.Value("TRY"):
             machine.cancel_rollback()
         try:
@@ -187,7 +188,8 @@ def build_unterminated_archive(kubeconfig: bytes) -> bytes:
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
         member = tarfile.TarInfo("kubeconfig")
-        member.size, member.mode = len(kubeconfig), 0o600
+        member.size = len(kubeconfig)
+        member.mode = 0o600
         tar.addfile(member, io.BytesIO(kubeconfig))
     return gzip.compress(packed.getvalue()[: tarfile.BLOCKSIZE + len(kubeconfig)])
 

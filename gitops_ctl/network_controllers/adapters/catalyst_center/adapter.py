@@ -187,7 +187,8 @@ def _parse_design(found: Declarations, managed: Collection[str]) -> None:
     The two sections refer to each other. If `network_settings` is absent, the sites' references to it are recorded as
     unsupported.
     """
-    intent, sections = found.intent, found.sections
+    intent = found.intent
+    sections = found.sections
     referring = sites.parse_sites(intent, sections) if managed else []
     if "network_settings" in managed:
         section = read_mapping(intent, sections, "", "network_settings")

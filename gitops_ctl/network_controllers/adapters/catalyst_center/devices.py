@@ -153,7 +153,8 @@ class _AssignmentType(Handler):
 
     async def observe(self, reading: ControllerReading) -> None:
         async def fetch(device: Key) -> None:
-            device_id, provision = reading.observed[device].id, reading.observed.get(Key(_PROVISION, device.name))
+            device_id = reading.observed[device].id
+            provision = reading.observed.get(Key(_PROVISION, device.name))
             if provision:
                 site_id = provision.raw["siteId"]
             else:
@@ -218,7 +219,8 @@ class _DeployType(_PushType):
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         values: Any = operation.values
-        device_id, template = observed[operation.needs[0]].raw["networkDeviceId"], observed[operation.needs[1]]
+        device_id = observed[operation.needs[0]].raw["networkDeviceId"]
+        template = observed[operation.needs[1]]
         force = {"force_push_template": values["force_push_template"]}
         options = force | {"copying_config": values["copying_config"], "is_composite": False}
         if not template.values.get("composite"):

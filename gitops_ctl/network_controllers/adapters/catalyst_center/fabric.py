@@ -244,13 +244,15 @@ class _FabricParser:
         self._originals: dict[tuple[str, str], Entry] = {}
 
     def parse_site(self, node: JsonObject, pointer: str, controllers: list[Key]) -> None:
-        found, named = self._found, _rename(node, "authentication_template_name", _AUTHENTICATION)
+        found = self._found
+        named = _rename(node, "authentication_template_name", _AUTHENTICATION)
         template = get_object(node, "authentication_template")
         options = (f"authentication_template.{key}" for key in template)
         values = _FABRIC_SITE.read(found, named, pointer, {}, (*_LISTS, "fabric_zones", "wireless_ssids", *options))
         if values is None:
             return
-        site, count = _FABRIC_SITE.declare(found, values, pointer).key, len(self._intent.problems)
+        site = _FABRIC_SITE.declare(found, values, pointer).key
+        count = len(self._intent.problems)
         if values[_AUTHENTICATION] != "No Authentication":
             given = {"fabric": site.name, "name": values[_AUTHENTICATION]}
             SITE_TEMPLATE.parse(found, template, f"{pointer}/authentication_template", given)

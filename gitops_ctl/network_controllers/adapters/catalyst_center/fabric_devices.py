@@ -50,7 +50,8 @@ class _PerFabricType(ObjectType):
     async def _list_items(self, reading: ControllerReading) -> list[Any]:
         items: dict[object, JsonObject] = {}
         for _, fabric in reading.list_objects(FABRIC):
-            paging, params = replace(PAGING, id=self.id_member), {"fabricId": fabric.id}
+            paging = replace(PAGING, id=self.id_member)
+            params = {"fabricId": fabric.id}
             items |= {
                 item[paging.id]: item for item in await reading.api.list_all(self.resource.endpoint, paging, params)
             }
@@ -232,7 +233,8 @@ def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place:
 
     `place` has the names of the border's `device` and `fabric`.
     """
-    intent, pool = found.intent, "external_handoff_pool"
+    intent = found.intent
+    pool = "external_handoff_pool"
     protocol = "external_domain_routing_protocol_name"
     if border.get(protocol) != "BGP":
         mark_unused(intent, border, pointer, (protocol,), "a handoff always uses BGP")
@@ -261,9 +263,12 @@ def _list_links(found: Declarations, border: JsonObject, pointer: str) -> Iterat
 
 
 def _parse_l2_handoffs(found: Declarations, node: JsonObject, pointer: str, place: Values) -> None:
-    intent, routed, bridged = found.intent, "l2_with_anycast_gateway", "l2_without_anycast_gateway"
+    intent = found.intent
+    routed = "l2_with_anycast_gateway"
+    bridged = "l2_without_anycast_gateway"
     read_fields(intent, node, pointer, {}, children=(routed, bridged))
-    shared, shared_pointer = read_mapping(intent, node, pointer, bridged), f"{pointer}/{bridged}"
+    shared = read_mapping(intent, node, pointer, bridged)
+    shared_pointer = f"{pointer}/{bridged}"
     read_fields(intent, shared, shared_pointer, {}, children=("vlans", "interfaces"))
     shared_interfaces = read_names(intent, shared, shared_pointer, "interfaces")
     handoffs = [

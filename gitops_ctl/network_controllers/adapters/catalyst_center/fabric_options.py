@@ -96,7 +96,8 @@ class _SsidVlanType(Handler):
         for site, fabric in reading.list_objects("fabric_site"):
             is_wanted = site in declared or self.name in reading.scope.owned_kinds
             for mapping in await self._fetch(reading.api, fabric.id) if is_wanted else ():
-                vlan, ssids = mapping["vlan_name"], [item["name"] for item in mapping["ssid_details"] or ()]
+                vlan = mapping["vlan_name"]
+                ssids = [item["name"] for item in mapping["ssid_details"] or ()]
                 needs = (site, gateways.get((site.name, vlan), site), *(Key("ssid", name) for name in ssids))
                 if ssids:
                     values = {"vlan_name": vlan, "ssids": ssids}
@@ -106,7 +107,8 @@ class _SsidVlanType(Handler):
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         change: Any = observed[operation.key] if operation.change == "Delete" else operation
-        fabric_id, vlan = get_id(observed, FABRIC, change.needs[0].name), change.values["vlan_name"]
+        fabric_id = get_id(observed, FABRIC, change.needs[0].name)
+        vlan = change.values["vlan_name"]
         # The request repeats the other VLANs and the security groups as they are now.
         mappings = {item["vlan_name"]: item["ssid_details"] or [] for item in await self._fetch(api, fabric_id)}
         present = {item["name"]: item for item in mappings.get(vlan, ())}
@@ -161,12 +163,14 @@ def parse_ssid_vlans(found: Declarations, node: JsonObject, pointer: str, site: 
 
     Each entry depends on `site`, and on its SSIDs and the keys in `after` if the document declares them.
     """
-    table, by_vlan = dict.fromkeys(("name", "vlan_name"), Field("", to_name, required=True)), dict[str, list[str]]()
+    table = dict.fromkeys(("name", "vlan_name"), Field("", to_name, required=True))
+    by_vlan = dict[str, list[str]]()
     for here, item in read_items(found.intent, node, pointer, "wireless_ssids"):
         if values := read_fields(found.intent, item, here, table):
             by_vlan.setdefault(values["vlan_name"], []).append(values["name"])
     for vlan, ssids in by_vlan.items():
-        key, values = build_key(_SSID_VLAN.name, site.name, vlan), {"vlan_name": vlan, "ssids": ssids}
+        key = build_key(_SSID_VLAN.name, site.name, vlan)
+        values = {"vlan_name": vlan, "ssids": ssids}
         found.add(
             Entry(key, f"{pointer}/wireless_ssids", values, (site,)), (*after, *(Key("ssid", name) for name in ssids))
         )

@@ -124,7 +124,9 @@ class InventoryParser:
     """
 
     def __init__(self, found: Declarations, index: TemplateIndex) -> None:
-        self._found, self._intent, self._index = found, found.intent, index
+        self._found = found
+        self._intent = found.intent
+        self._index = index
         # `_checked` only validates: its entries are dropped, but its problems and unsupported keys count.
         self._checked = Declarations(replace(found.intent, entries=[]), found.sections)
         self._section = read_mapping(self._intent, found.sections, "", "inventory")
@@ -146,7 +148,8 @@ class InventoryParser:
 
     def parse_borders(self) -> None:
         """Add the handoff entries of `fabric.border_devices`, and keep each border's settings for `parse_devices`."""
-        intent, by_name = self._intent, {device.name: device for device in self._devices}
+        intent = self._intent
+        by_name = {device.name: device for device in self._devices}
         section = read_mapping(Intent(), self._found.sections, "", "fabric")
         for pointer, node in read_items(intent, section, "/fabric", "border_devices") if self._is_valid else ():
             device = by_name.get(self.names.get(str(node.get("name")), ""))
@@ -202,7 +205,9 @@ class InventoryParser:
             mark(("fabric_site", "fabric_zone"), "the device has no fabric_roles")
 
     def _parse_device(self, found: Declarations, device: _Device) -> None:
-        pointer, values, key = device.pointer, device.values, Key(DEVICE, device.name)
+        pointer = device.pointer
+        values = device.values
+        key = Key(DEVICE, device.name)
         compared: Values = {name: values[name] for name in ("name", "device_ip", "device_role") if name in values}
         if "device_role" in values:
             compared["role_source"] = values.get("role_source", "MANUAL")
@@ -222,7 +227,10 @@ class InventoryParser:
             self._parse_provision(device, assignment.key)
 
     def _parse_provision(self, device: _Device, assignment: Key) -> None:
-        found, pointer, state, after = self._found, device.pointer, device.values["state"], list[Key]()
+        found = self._found
+        pointer = device.pointer
+        state = device.values["state"]
+        after = list[Key]()
         wireless = {devices.WIRELESS: True} if device.is_wireless_controller else {}
         if wireless:
             sites = (Key(SITE, path) for paths in device.locations.values() for path in paths)
@@ -265,7 +273,8 @@ class InventoryParser:
             self._intent.unsupported += (f"{device.pointer}/{name}" for name in ports)
 
     def _parse_deploys(self, found: Declarations, device: _Device) -> None:
-        intent, pointer = self._intent, f"{device.pointer}/dayn_templates"
+        intent = self._intent
+        pointer = f"{device.pointer}/dayn_templates"
         node = read_mapping(intent, device.node, device.pointer, "dayn_templates")
         shared = read_fields(intent, node, pointer, _DEPLOY, children=("regular", "composite")) or {}
         after = [Key(NODE.name, device.name), Key(devices.REPROVISION.name, device.name)]
@@ -277,7 +286,9 @@ class InventoryParser:
                     after = [entry.key]
 
     def _read_deploy(self, device: _Device, node: JsonObject, pointer: str, shared: Values) -> Entry | None:
-        intent, index, count = self._intent, self._index, len(self._intent.unsupported)
+        intent = self._intent
+        index = self._index
+        count = len(self._intent.unsupported)
         early = ["state"] if node.get("state") == "DEPLOY" else []  # as early releases of the module required
         table = {"name": _DEVICE["name"], "project_name": Field("", to_name), **_DEPLOY}
         values = read_fields(intent, node, pointer, table, children=("variables", *early))

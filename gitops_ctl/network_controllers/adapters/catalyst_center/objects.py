@@ -133,7 +133,8 @@ class ObjectType(Handler):
         items = await self._list_items(reading)
         for item in items:
             values = to_values(self.rows, self._decode(item), reading.find_name)
-            key, object_id = self.identify(values), item[self.id_member]
+            key = self.identify(values)
+            object_id = item[self.id_member]
             if key in reading.observed and reading.observed[key].id != object_id:
                 # A second object of this name is not the declared one, but it still blocks deletes.
                 key = Key(key.kind, f"{key.name} ({object_id})")
@@ -156,7 +157,8 @@ class ObjectType(Handler):
         return align_values(self.rows, declared, found)
 
     def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
-        current, values = observed.get(operation.key), dict(operation.values)
+        current = observed.get(operation.key)
+        values = dict(operation.values)
         attributes = self._decode(current.raw if current else {})
         for facts in self.resource.attributes:
             # A reply shows a number that is not set as one that a request may not have.
@@ -172,13 +174,15 @@ class ObjectType(Handler):
     async def build_request(
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
-        current, options = observed.get(operation.key), self.resource.options
+        current = observed.get(operation.key)
+        options = self.resource.options
         if current and operation.change == "Delete":
             return self._build_delete(current, options.get("delete_rest_endpoint") or self._get_path({}, observed))
         body = encode_body(self.resource, self._build_attributes(operation, observed), is_update=bool(current))
         if current is None:
             return Request("POST", self._get_path(operation.values, observed), body)
-        path, prefix = options.get("put_rest_endpoint") or self._get_path({}, observed), "0." * isinstance(body, list)
+        path = options.get("put_rest_endpoint") or self._get_path({}, observed)
+        prefix = "0." * isinstance(body, list)
         for member in self.kept:
             if current.raw.get(member):
                 set_member(body, prefix + member, current.raw[member])
@@ -216,17 +220,16 @@ class MemberType(Handler):
 
     async def observe(self, reading: ControllerReading) -> None:
         name, _, value = self.resource.options["get_extra_query_params"].lstrip("?").partition("=")
-        paging, declared = (
-            replace(PAGING, id=self.id_member),
-            {item.needs[0] for item in reading.list_entries(self.name)},
-        )
+        paging = replace(PAGING, id=self.id_member)
+        declared = {item.needs[0] for item in reading.list_entries(self.name)}
 
         async def fetch(owner: Key) -> None:
             path = format_endpoint(self.resource, reading.observed[owner].id)
             for item in await reading.api.list_all(path, paging, {name: value}):
                 member_id = str(item[self.id_member])
                 member = find_key(reading.observed, Key(self.reads[1], reading.find_name(self.reads[1], member_id)))
-                key, own_path = build_key(self.name, owner.name, member.name), join_path(path, member_id)
+                key = build_key(self.name, owner.name, member.name)
+                own_path = join_path(path, member_id)
                 # A floor is listed because its area is a member, and that must not keep it from being deleted.
                 reading.add(key, Observed(own_path, EMPTY, (owner, member) if reading.is_wanted(key) else (owner,)))
 

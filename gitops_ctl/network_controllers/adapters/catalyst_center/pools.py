@@ -116,7 +116,8 @@ def parse_pools(intent: Intent, section: JsonObject, sites: Iterable[Site] | Non
     Invalid and overlapping ones add problems. `section` is `network_settings`. `sites` is None if the document has no
     section `sites`.
     """
-    pools, count = [], len(intent.problems)
+    pools = []
+    count = len(intent.problems)
     spaces: dict[tuple[str, int], _Block] = {}
     for pointer, node in read_items(intent, section, "/network_settings", "ip_pools"):
         if pool := _read_pool(intent, node, pointer):
@@ -249,7 +250,8 @@ async def observe_pools(api: ControllerApi, entries: Mapping[Key, Entry]) -> dic
     observed = {}
     for listed in await _list_items(api, _POOLS_PATH):
         item = _convert_older_pool(listed) if "ipPoolCidr" in listed else listed
-        key, space = Key(POOL, item["name"]), item["addressSpace"]
+        key = Key(POOL, item["name"])
+        space = item["addressSpace"]
         values = decode_members(space, _SPACE, entries[key].values if key in entries else {})
         values |= {"type": item["poolType"], "ip_pool_cidr": f"{values.pop('subnet')}/{values.pop('prefix_length')}"}
         observed[key] = Observed(item["id"], values, raw=item)
@@ -302,7 +304,8 @@ def build_pool_request(operation: EntryOperation, observed: Mapping[Key, Observe
 
     An update keeps the controller's values for what the document does not set.
     """
-    current, values = observed.get(operation.key), operation.values
+    current = observed.get(operation.key)
+    values = operation.values
     path = _POOLS_PATH if operation.key.kind == POOL else _RESERVATIONS_PATH
     if operation.change == "Delete":
         return build_change(path, current, None)

@@ -29,7 +29,8 @@ from gitops_ctl.network_controllers.adapters.model import EntryOperation, Intent
 
 _SECTION: Final = "network_profiles"
 _PROFILES_PATH: Final = f"{V1}/networkProfilesForSites"
-_DAY_N, _DAY_0 = "dayn_templates", "onboarding_templates"
+_DAY_N = "dayn_templates"
+_DAY_0 = "onboarding_templates"
 _LISTS: Final = {_DAY_N: "cli.templates", _DAY_0: "day0.templates"}
 
 

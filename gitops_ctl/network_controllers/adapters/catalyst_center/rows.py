@@ -76,7 +76,8 @@ def read_rows(intent: Intent, node: JsonObject, pointer: str, rows: Rows, childr
     Invalid values add problems to `intent`. Keys that have no row and are not in `children` are recorded as
     unsupported.
     """
-    given, values = dict(_flatten(intent, node, pointer, rows, children)), {}
+    given = dict(_flatten(intent, node, pointer, rows, children))
+    values = {}
     for key, row in rows.items():
         if key in given:
             here = f"{pointer}/{key.replace('.', '/')}"
@@ -96,7 +97,8 @@ def _flatten(
     intent: Intent, node: JsonObject, pointer: str, rows: Rows, children: Collection[str], prefix: str = ""
 ) -> Iterator[tuple[str, Any]]:
     for name, value in node.items():
-        key, here = prefix + name, pointer + format_pointer([name])
+        key = prefix + name
+        here = pointer + format_pointer([name])
         if value is None or (key in children and key not in rows):
             continue
         if key in rows:
@@ -168,7 +170,8 @@ def align_values(rows: Rows, declared: Values, found: Values) -> Values:
     """
     aligned = dict(found)
     for key, wanted in declared.items():
-        row, value = rows[key], found.get(key)
+        row = rows[key]
+        value = found.get(key)
         if row.items and value and (row.facts.type == "Set" or row.is_open):
             present, others = _match_items(wanted, value)
             value = present if row.is_open else [item for item in present if item] + others
@@ -197,7 +200,8 @@ def _match_items(declared: list[Values], found: list[Values]) -> tuple[list[Valu
 
     Items match if the values of all declared keys are equal, or else if that of the first key is.
     """
-    others, matched = list(found), dict[int, Values]()
+    others = list(found)
+    matched = dict[int, Values]()
     for size in (None, 1):
         for index, item in enumerate(declared):
             wanted = list(item.items())[:size]

@@ -112,10 +112,8 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
         if names := read_fields(intent, site.node, site.pointer, _CREDENTIALS, children=site.node):
             needs = (site.key, *(Key(*item) for item in names.items()))
             intent.entries.append(Entry(Key(_ASSIGNED.name, site.key.name), site.pointer, names, needs))
-        pointer, node = (
-            f"{site.pointer}/network_settings",
-            read_mapping(intent, site.node, site.pointer, "network_settings"),
-        )
+        pointer = f"{site.pointer}/network_settings"
+        node = read_mapping(intent, site.node, site.pointer, "network_settings")
         for profile, name in (read_fields(intent, node, pointer, _REFERENCES) or {}).items():
             if name not in profiles[profile]:
                 message = f"network_settings.{profile} has no item of this name"
@@ -207,8 +205,10 @@ class _SettingType(Handler):
         scope = reading.scope
 
         async def fetch(site: Key) -> None:
-            key, site_id = Key(self.name, site.name), reading.observed[site].id
-            entry, settings = scope.entries.get(key), await self._fetch(reading.api, site_id)
+            key = Key(self.name, site.name)
+            site_id = reading.observed[site].id
+            entry = scope.entries.get(key)
+            settings = await self._fetch(reading.api, site_id)
             current = self._decode(reading, settings, entry.values if entry else {}, site_id)
             is_set = _select_own_members(settings, site_id) or (self.is_kept_by_root and site == ROOT)
             if is_set or (entry and _is_equal(entry.values, current.values)):
@@ -287,7 +287,8 @@ class _AaaType(_SettingType):
     def _encode(
         self, operation: EntryOperation, settings: Values, observed: Mapping[Key, Observed], site_id: str
     ) -> Any:
-        present, attributes = decode_body(self.resource, {"response": settings}), Values()
+        present = decode_body(self.resource, {"response": settings})
+        attributes = Values()
         own = decode_body(self.resource, {"response": _select_own_members(settings, site_id)})
         for role, prefix in _AAA_ROLES.items():
             if role in operation.values:

@@ -119,14 +119,16 @@ def parse_sites(intent: Intent, sections: JsonObject) -> list[Site]:
     read_fields(intent, section, "/sites", {}, children=("global", *(row.plural for row in _TYPES.values())))
     root = read_mapping(intent, section, "/sites", "global")
     read_fields(intent, root, "/sites/global", {}, children=REFERENCES)
-    referring, entries = [Site(ROOT, "/sites/global", root)], []
+    referring = [Site(ROOT, "/sites/global", root)]
+    entries = []
     for kind, row in _TYPES.items():
         fields = row.fields
         for pointer, node in read_items(intent, section, "/sites", row.plural):
             values = read_fields(intent, node, pointer, fields, children=REFERENCES)
             if values is None:
                 continue
-            name, parent = values.pop("name"), Key(row.parent, values.pop("parent_name", ROOT.name))
+            name = values.pop("name")
+            parent = Key(row.parent, values.pop("parent_name", ROOT.name))
             # Older projects give the root its settings through an area named Global.
             key = ROOT if (kind, name, parent) == (*ROOT, ROOT) else Key(kind, f"{parent.name}/{name}")
             if key != ROOT:
@@ -163,7 +165,8 @@ async def observe_sites(api: ControllerApi, entries: Mapping[Key, Entry]) -> dic
         keys = {item["id"]: _identify(item) for item in items}
         observed = {}
         for item in items:
-            key, parent = keys[item["id"]], keys.get(item.get("parentId"))
+            key = keys[item["id"]]
+            parent = keys.get(item.get("parentId"))
             entry = entries.get(key)
             values = _decode_site(item, entry) if entry else EMPTY
             observed[key] = Observed(item["id"], values, (parent,) if parent else ())
@@ -193,7 +196,8 @@ def _decode_site(item: Values, entry: Entry) -> JsonObject:
     if entry.key.kind == "floor":
         # The unit is not a property of a floor: a reply uses the controller's display setting.
         unit = str(entry.values.get("units_of_measure", "feet"))
-        sent, item = item.get("unitsOfMeasure", "feet"), {**item, "unitsOfMeasure": unit}
+        sent = item.get("unitsOfMeasure", "feet")
+        item = {**item, "unitsOfMeasure": unit}
         if sent != unit:
             for name in _DIMENSIONS:
                 with suppress(KeyError, TypeError):
@@ -206,7 +210,8 @@ def build_site_request(operation: EntryOperation, observed: Mapping[Key, Observe
 
     An update replaces the whole site, so it repeats the observed values that the document does not name.
     """
-    row, current = _TYPES[operation.key.kind], observed.get(operation.key)
+    row = _TYPES[operation.key.kind]
+    current = observed.get(operation.key)
     if operation.change == "Delete":
         return build_change(row.path, current, None)
     (parent,) = operation.needs

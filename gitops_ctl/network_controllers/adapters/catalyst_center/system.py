@@ -94,7 +94,8 @@ HANDLERS: Final = (_AAA, _ISE, INTEGRATION)
 
 def parse_system_settings(found: Declarations) -> None:
     """Add the entries for the AAA and ISE servers in the section `system_settings` to `found`."""
-    intent, pointer = found.intent, f"/{_SECTION}/{_SERVERS}"
+    intent = found.intent
+    pointer = f"/{_SECTION}/{_SERVERS}"
     section = read_mapping(intent, found.sections, "", _SECTION)
     read_fields(intent, section, f"/{_SECTION}", {}, children=(_SERVERS,))
     servers = read_mapping(intent, section, f"/{_SECTION}", _SERVERS)

@@ -187,7 +187,8 @@ class TemplateIndex:
 
     def compute_digest(self, name: str) -> str:
         """Return a digest of a template's text and variables, including those of a composite template's members."""
-        node, members = self.nodes.get(name, {}), list[str]()
+        node = self.nodes.get(name, {})
+        members = list[str]()
         for member in read_names(Intent(), node, "", _MEMBERS).values():
             members += self.find(member, name.partition("#")[0])
         nodes = [node, *(self.nodes.get(member, {}) for member in members)]
@@ -216,7 +217,8 @@ def _parse_template(found: Declarations, index: TemplateIndex, node: JsonObject,
     values = TEMPLATE.read(found, node, pointer, given, ("tags", *DEPLOY_KEYS))
     if values is None:
         return
-    names, here = values.pop(_MEMBERS, ()), f"{pointer}/{_MEMBERS}"
+    names = values.pop(_MEMBERS, ())
+    here = f"{pointer}/{_MEMBERS}"
     if values["composite"]:
         values[_MEMBERS] = [index.resolve(intent, name, here, values["project"]) for name in names]
     entry = TEMPLATE.declare(found, values, pointer, (Key(COMMIT.name, name) for name in values.get(_MEMBERS, ())))

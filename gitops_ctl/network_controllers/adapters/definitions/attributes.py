@@ -59,7 +59,8 @@ def normalize_attributes(
     for attribute in attributes:
         if not attribute.name:
             continue
-        value, here = values.get(attribute.name), (*path, attribute.name)
+        value = values.get(attribute.name)
+        here = (*path, attribute.name)
         is_unset = value is None and attribute.default is None and values.get(f"{attribute.name}_variable") is None
         if is_unset and "required" in attribute.flags:
             report(here, "set")

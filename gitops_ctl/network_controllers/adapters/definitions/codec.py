@@ -136,7 +136,8 @@ def _encode_plain(attribute: ProviderAttribute, values: Attributes, *, is_update
 
 
 def _encode_option(attribute: ProviderAttribute, values: Attributes) -> Any:
-    value, flags = values.get(attribute.name), attribute.flags
+    value = values.get(attribute.name)
+    flags = attribute.flags
     if (variable := values.get(f"{attribute.name}_variable")) is not None and "variable" in flags:
         return {"optionType": "variable", "value": variable}
     if value is None or ("dynamic_default" in flags and value == get_member(attribute.unset, "value")):
@@ -148,7 +149,9 @@ def _encode_option(attribute: ProviderAttribute, values: Attributes) -> Any:
 
 def _encode_wrapped(attribute: ProviderAttribute, path: str, values: Attributes) -> Iterator[tuple[str, Any]]:
     """Yield the dotted path and the value of each `vip…` member that encodes an attribute of a feature template."""
-    value, variable, flags = values.get(attribute.name), values.get(f"{attribute.name}_variable"), attribute.flags
+    value = values.get(attribute.name)
+    variable = values.get(f"{attribute.name}_variable")
+    flags = attribute.flags
     members: dict[str, Any] = {}
     if attribute.attributes:
         if value or "exclude_ignore" not in flags:
@@ -239,7 +242,8 @@ def _decode_plain(attribute: ProviderAttribute, member: Any, *, is_request: bool
 
 
 def _decode_option(attribute: ProviderAttribute, member: Any) -> Attributes:
-    kind, value = get_member(member, "optionType"), get_member(member, "value")
+    kind = get_member(member, "optionType")
+    value = get_member(member, "value")
     # A payload keeps the default of the release or tool that wrote it, such as 60 for the OMP hold time, now 300.
     is_other_default = kind == "default" and get_member(attribute.unset, "value") not in (None, value)
     is_set = kind == "global" or is_other_default or (kind == "default" and "write_as_default" in attribute.flags)
@@ -250,7 +254,8 @@ def _decode_option(attribute: ProviderAttribute, member: Any) -> Attributes:
 
 
 def _decode_wrapped(attribute: ProviderAttribute, member: Any) -> Attributes:
-    kind, value = get_member(member, "vipType"), get_member(member, "vipValue")
+    kind = get_member(member, "vipType")
+    value = get_member(member, "vipValue")
     if attribute.attributes:
         items = [
             _decode_item(attribute.attributes, item, is_request=False) | {"optional": item.get("vipOptional") or None}

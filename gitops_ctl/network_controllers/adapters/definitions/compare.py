@@ -30,7 +30,8 @@ def _merge_item(
     merged = dict(declared)
     for attribute in attributes:
         name = attribute.name
-        wanted, found = expected.get(name), actual.get(name)
+        wanted = expected.get(name)
+        found = actual.get(name)
         if name not in declared or wanted == found or _sort_sets(attribute, wanted) == _sort_sets(attribute, found):
             continue
         merged[name] = found

@@ -237,7 +237,8 @@ def _place(value: Any, source: Any) -> Any:
 
 
 def _read_key(rule: str, scopes: list[Any]) -> Any:
-    node, path = scopes[-1 - rule.count("^")], rule.strip("^?")
+    node = scopes[-1 - rule.count("^")]
+    path = rule.strip("^?")
     steps = path.split(".") if path else []
     for index, step in enumerate(steps):
         value, pointer = node if type(node) is Located else (node, "")

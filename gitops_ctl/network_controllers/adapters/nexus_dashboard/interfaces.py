@@ -126,10 +126,8 @@ def index_interfaces(groups: list[Members], switch: str) -> Iterator[tuple[tuple
     for group in groups:
         mode = _POLICY_MODES.get(re.sub(r"_11_1\Z", "", group.get("policy") or ""), "")
         for item in (item for item in group.get("interfaces") or () if item.get("ifName")):
-            members, serials = (
-                {**(item.get("nvPairs") or {}), "mode": mode},
-                item.get("serialNumber", switch).split("~"),
-            )
+            members = {**(item.get("nvPairs") or {}), "mode": mode}
+            serials = item.get("serialNumber", switch).split("~")
             members["INTF_VRF"] = members.get("INTF_VRF") or "default"
             if len(serials) == 1 and mode:
                 yield (serials[0], item["ifName"].lower()), members

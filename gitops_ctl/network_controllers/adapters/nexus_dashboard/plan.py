@@ -98,7 +98,8 @@ def plan_pruning(
     switch. If too many are due, the inventory is more likely to be wrong than the switches to be gone, so they get
     `guard` instead of `delete`.
     """
-    uid, serials = get_str(controller, "metadata", "uid"), {switch.get("switchId") for switch in inventory.devices}
+    uid = get_str(controller, "metadata", "uid")
+    serials = {switch.get("switchId") for switch in inventory.devices}
     adopted = [device for device in devices if _is_adopted(device, uid)]
     missing = [device for device in adopted if get_str(device, "spec", "physicalIdentity") not in serials]
     removal = DeviceAdoption.model_validate(get_object(controller, "spec", "deviceAdoption")).pruning
@@ -164,7 +165,8 @@ def _is_adopted(device: JsonObject, uid: str) -> bool:
 
 def _build_device(controller: JsonObject, switch: JsonObject, node_names: Counter[str]) -> JsonObject:
     owned = _build_patch({}, _build_owned_fields(controller, switch))
-    serial, hostname = get_str(switch, "switchId"), get_str(switch, "hostname")
+    serial = get_str(switch, "switchId")
+    hostname = get_str(switch, "hostname")
     # A Node name cannot change, so a host name is used only as it is and if nothing else could claim it.
     is_usable = (
         len(hostname) <= _MAX_NAME_LENGTH and re.fullmatch(patterns.NAME, hostname) and node_names[hostname] == 1

@@ -44,7 +44,8 @@ def _build_table(policy: JsonObject) -> SettingTable:
 
 def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: DeclaredSwitches) -> None:
     """Add an entry to `intent` for each policy that the section `policy` assigns to a switch through its groups."""
-    section, count = read_mapping(intent, sections, "", "policy"), len(intent.problems)
+    section = read_mapping(intent, sections, "", "policy")
+    count = len(intent.problems)
     read_table(intent, section, "/policy", {}, ("policies", "groups", "switches"))
     policies, groups, targets = (
         {at: read_table(intent, node, at, table or {"name": _NAME, **_build_table(node)}) for at, node in items}
@@ -57,7 +58,8 @@ def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: 
     templates = {values.pop("name"): values for values in policies.values()}
     members = {group["name"]: _list_members(intent, at, group, templates) for at, group in groups.items()}
     for pointer, target in targets.items():
-        ref, names = switches.refs.get(target["name"].lower()), target.get("groups", ())
+        ref = switches.refs.get(target["name"].lower())
+        names = target.get("groups", ())
         if ref is None:
             intent.problems.append(IntentProblem(f"{pointer}/name", "topology.switches has no such name or address"))
         elif not members.keys() >= set(names):
@@ -102,7 +104,8 @@ async def observe_policies(api: ControllerApi, fabric: Fabric, entries: Sequence
     observed: dict[Key, Observed] = {}
     for entry in entries:
         _, switch_name, name = entry.key.name.split("/", 2)
-        switch, description = fabric.find_switch(SwitchRef(switch_name, "")), "nac_" + re.sub(r"\s+", "_", name)
+        switch = fabric.find_switch(SwitchRef(switch_name, ""))
+        description = "nac_" + re.sub(r"\s+", "_", name)
         listed = await fabric.read_policies(api, switch["serialNumber"]) if switch else ()
         # The controller derives further policies from some, and gives them the same description and a source.
         found: Any = next(

@@ -58,10 +58,8 @@ def _to_template(value: JsonValue) -> str:
 
 
 def _build_servers(prefix: str, **columns: TemplateSetting) -> ItemList:
-    address, vrf = (
-        TemplateSetting(f"{prefix}_SERVER_IP_LIST", to_host),
-        TemplateSetting(f"{prefix}_SERVER_VRF", to_text),
-    )
+    address = TemplateSetting(f"{prefix}_SERVER_IP_LIST", to_host)
+    vrf = TemplateSetting(f"{prefix}_SERVER_VRF", to_text)
     return ItemList({"ip_address": address, "vrf": vrf, **columns})
 
 

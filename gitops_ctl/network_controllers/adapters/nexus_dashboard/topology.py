@@ -135,7 +135,8 @@ class DeclaredSwitches:
 
 def parse_topology(intent: Intent, sections: JsonObject, fabric: str) -> DeclaredSwitches:
     """Add the entries of the section `topology` to `intent`, and return its switches."""
-    section, switches = read_mapping(intent, sections, "", "topology"), DeclaredSwitches()
+    section = read_mapping(intent, sections, "", "topology")
+    switches = DeclaredSwitches()
     read_table(intent, section, "/topology", {}, ("switches", *_LISTS))
     for pointer, node in read_items(intent, section, "/topology", "switches"):
         values = read_table(intent, node, pointer, _choose_switch_table(node), ("interfaces",))
@@ -173,7 +174,9 @@ class TopologyReader:
     """
 
     def __init__(self, api: ControllerApi, fabric: Fabric, entries: Sequence[Entry]) -> None:
-        self._api, self._fabric, self._entries = api, fabric, entries
+        self._api = api
+        self._fabric = fabric
+        self._entries = entries
         switches = (entry.values for entry in entries if entry.key.kind == "switch")
         self._serials = {str(values["name"]): str(values.get("serial_number", "")) for values in switches}
         self._interfaces: dict[tuple[str, str], Members] = {}
@@ -211,7 +214,8 @@ class TopologyReader:
 
     async def _observe(self, entry: Entry, switch: Members) -> Observed | None:
         declared: Any = entry.values
-        kind, serial = entry.key.kind, switch["serialNumber"]
+        kind = entry.key.kind
+        serial = switch["serialNumber"]
         if kind == "switch":
             return Observed(
                 "", decode_table({**self._fabric.settings, **switch}, _choose_switch_table(declared), declared)
@@ -260,7 +264,8 @@ class TopologyReader:
         They come from two policies of the switch. Only a policy's description names the far switch.
         """
         template = f"{self._fabric.name}-{declared['dest_fabric']}-IPV4-EBGP"
-        session, peer = None, {}
+        session = None
+        peer = {}
         for policy in await self._fabric.read_policies(self._api, serial):
             members = policy.get("nvPairs") or {}
             if members.get("TEMPLATE_NAME") == template:

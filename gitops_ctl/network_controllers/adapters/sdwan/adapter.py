@@ -110,7 +110,8 @@ class SdwanAdapter(ConfigAdapter):
         return ControllerInventory(f"{counts}, unreachable: {unreachable}")
 
     def parse(self, sections: JsonObject, managed: Collection[str]) -> Intent:
-        first, second = GroupParser(sections, managed).parse(), ClassicParser(sections, managed).parse()
+        first = GroupParser(sections, managed).parse()
+        second = ClassicParser(sections, managed).parse()
         problems = list(dict.fromkeys(first.problems + second.problems))
         return Intent(
             first.entries + second.entries,
@@ -156,7 +157,8 @@ class SdwanAdapter(ConfigAdapter):
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
         reply = await api.find(join_path("/dataservice/device/action/status", task_id))
         task = reply.json_object() if reply else {}
-        validation, routers = get_object(task, "validation"), get_objects(task, "data")
+        validation = get_object(task, "validation")
+        routers = get_objects(task, "data")
         is_invalid = "failure" in get_str(validation, "status").lower()
         status = get_str(task, "summary", "status").lower()
         if status != "done" and not is_invalid:

@@ -58,7 +58,8 @@ class DocumentReader:
         The names of the device variables that it uses are added to `variables`. Return None if the item has problems,
         which are recorded, or if the rules do not apply to it.
         """
-        mapped, pointer = mapper.map_attributes(rules), mapper.pointer
+        mapped = mapper.map_attributes(rules)
+        pointer = mapper.pointer
         problems = mapper.problems
 
         def report(path: LeafPath, expected: str) -> None:
@@ -150,7 +151,8 @@ def _wrap_secrets(
     Also add the names of the required and the secret device variables to `variables`.
     """
     for attribute in attributes:
-        value, is_secret = values.get(attribute.name), "secret" in attribute.flags
+        value = values.get(attribute.name)
+        is_secret = "secret" in attribute.flags
         if "variable" in attribute.flags and (name := values.get(f"{attribute.name}_variable")):
             # A template needs every variable outside its optional items, a feature those of its required keys.
             is_required = "required" in attribute.flags if attribute.wrapper == OPTION else not is_optional

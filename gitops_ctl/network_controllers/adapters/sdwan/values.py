@@ -82,7 +82,8 @@ def set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str
 
 def _may_be_encrypted_form(found: str, wanted: str) -> bool:
     """Return True if `found` is a ciphertext, or differs from `wanted` only in words that are ciphertexts."""
-    words, wanted_words = found.split(), wanted.split()
+    words = found.split()
+    wanted_words = wanted.split()
     if _CIPHERTEXT not in found.lower() or len(words) not in (1, len(wanted_words)):
         return False
     return all(word == other or _CIPHERTEXT in word.lower() for word, other in zip(words, wanted_words, strict=False))

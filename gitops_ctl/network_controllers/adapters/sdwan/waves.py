@@ -11,7 +11,8 @@ _Router = TypeVar("_Router")
 
 def split_into_waves(routers: Sequence[_Router]) -> Iterator[Sequence[_Router]]:
     """Yield the routers in order, in groups of 1, 4, 16 and then 64 each. The last group may be smaller."""
-    sizes, start = iter(WAVES), 0
+    sizes = iter(WAVES)
+    start = 0
     while start < len(routers):
         size = next(sizes, WAVES[-1])
         yield routers[start : start + size]

@@ -57,7 +57,8 @@ class Checkpoint:
     def add(self, kind: EntryKind, key: Key, observed: Observed | None, now_s: float) -> None:
         declared = self.desired.entries[key].values
         changed = list_changed_leaves(kind, declared, observed.values) if observed else _MISSING
-        self.results[key], self.read_s = _Result(changed, observed.hidden if observed else ()), now_s
+        self.results[key] = _Result(changed, observed.hidden if observed else ())
+        self.read_s = now_s
 
     def forget(self, keys: Iterable[Key]) -> None:
         """Drop the results of these entries, so that they are read again after a write."""
@@ -71,7 +72,8 @@ class Checkpoint:
         """
         earlier = {}
         for key in self.results.keys() - observed.keys():
-            values, (changed, hidden) = self.desired.entries[key].values, self.results[key]
+            values = self.desired.entries[key].values
+            changed, hidden = self.results[key]
             if changed == _MISSING:
                 continue
             for pointer in changed:

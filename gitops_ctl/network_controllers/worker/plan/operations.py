@@ -199,9 +199,11 @@ class _Planner:
         self._leftovers: set[Key] = set()
 
     def find_writes(self) -> Iterator[Difference]:
-        kinds, fingerprints = self._policy.kinds, self._desired.fingerprints
+        kinds = self._policy.kinds
+        fingerprints = self._desired.fingerprints
         for key, entry in self._desired.entries.items():
-            kind, current = kinds[key.kind], self._observed.get(key)
+            kind = kinds[key.kind]
+            current = self._observed.get(key)
             if current is None:
                 yield Difference(key, kind.section, "Add")
                 continue
@@ -216,7 +218,8 @@ class _Planner:
                 yield Difference(key, kind.section, "Update", is_visible=False, write_only=write_only)
 
     def _has_unsent_values(self, key: Key, current: Observed) -> bool:
-        owned, kind = self.journal.owned.get(build_entry_id(key)), self._policy.kinds[key.kind]
+        owned = self.journal.owned.get(build_entry_id(key))
+        kind = self._policy.kinds[key.kind]
         if owned is None or owned.instance != hash_text(current.id):
             # The journal does not know the write-only values. A report cannot call that drift, but an apply sends them.
             is_applied = self._policy.applies and not is_kind_held(self.journal, kind, self._desired.revision)
@@ -234,7 +237,8 @@ class _Planner:
         undeclared = self.journal.owned.keys() - self._desired.entry_ids if self.journal.owned else set()
         deletes: dict[Key, Difference] = {}
         for key, current in self._observed.items() if undeclared and self._policy.prunes else ():
-            entry_id, kind = build_entry_id(key), self._policy.kinds.get(key.kind)
+            entry_id = build_entry_id(key)
+            kind = self._policy.kinds.get(key.kind)
             if entry_id not in undeclared or kind is None or kind.section not in self._policy.managed:
                 continue
             owned = self.journal.owned[entry_id]

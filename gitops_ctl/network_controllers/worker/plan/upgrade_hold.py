@@ -28,7 +28,8 @@ def start_upgrade_hold(journal: Journal, config: JsonObject, policy: PlanPolicy,
     They wait, for as long as the config stays at `revision`, if an earlier release has already handled this generation
     of `config`. The decision is made only once, and only in apply mode.
     """
-    status, kinds = get_object(config, "status"), policy.kinds.values() if policy.applies else ()
+    status = get_object(config, "status")
+    kinds = policy.kinds.values() if policy.applies else ()
     is_same_spec = get_int(status, "observedGeneration") == get_int(config, "metadata", "generation")
     has_run = any(status.get(name) for name in ("journal", "lastAppliedHash", "driftCount"))
     if journal.held_revision is None and any(kind.was_partly_compared for kind in kinds):

@@ -94,7 +94,8 @@ def _convert_policy(context: ClusterContext, source: SourceObject) -> dict[str, 
 
 
 def _get_cluster(source: SourceObject) -> str:
-    server, name = source.take_text("destination.server"), source.take_text("destination.name")
+    server = source.take_text("destination.server")
+    name = source.take_text("destination.name")
     return name or server.rstrip("/")
 
 

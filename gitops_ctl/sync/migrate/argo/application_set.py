@@ -50,7 +50,8 @@ class _Evaluator:
     """Evaluates the generators and templates of one ApplicationSet. Raises ValueError for what needs more than Git."""
 
     def __init__(self, context: ClusterContext, *, is_go: bool) -> None:
-        self._context, self._is_go = context, is_go
+        self._context = context
+        self._is_go = is_go
 
     def generate(self, generator: JsonObject) -> list[JsonObject]:
         """Return the parameter sets of a generator."""
@@ -112,7 +113,8 @@ class _Evaluator:
         names |= {
             f"{key}Normalized": re.sub(r"[^a-z0-9.-]", "-", name.lower()).strip("-.") for key, name in names.items()
         }
-        prefix, segments = get_str(settings, "pathParamPrefix"), directory.split("/")
+        prefix = get_str(settings, "pathParamPrefix")
+        segments = directory.split("/")
         if self._is_go:
             described: JsonObject = {"path": {"path": directory, "segments": list(segments), **names}}
             return {prefix: described} if prefix else described

@@ -44,7 +44,9 @@ def convert_plugin(
     Findings say to install the plugin, and name the secrets and downloads that it would lack. `env` has the plugin's
     expanded variables.
     """
-    field, location, known = f"{at}.plugin", context.locate(draft), context.options.plugin_definitions
+    field = f"{at}.plugin"
+    location = context.locate(draft)
+    known = context.options.plugin_definitions
     name = source.take_text(f"{field}.name") or _discover(known, location)
     if not name:
         source.report(
@@ -107,7 +109,8 @@ def _read_inputs(location: Location, settings: str) -> tuple[list[str], dict[str
     paths, except Markdown files.
     """
     files, directory = location
-    roots, texts = [directory], dict[str, str]()
+    roots = [directory]
+    texts = dict[str, str]()
 
     def follow(text: str, home: str) -> None:
         for path in filter(None, (join_path(home, found) for found in _PARENT_PATH.findall(text))):

@@ -32,8 +32,10 @@ def convert_source(context: ClusterContext, source: SourceObject, at: str, *, sp
 
     Return None if the source only provides values files, or its repository or directory cannot be found.
     """
-    url, revision = source.take_text(f"{at}.repoURL"), source.take_text(f"{at}.targetRevision")
-    chart, path = source.take_text(f"{at}.chart"), source.take_text(f"{at}.path")
+    url = source.take_text(f"{at}.repoURL")
+    revision = source.take_text(f"{at}.targetRevision")
+    chart = source.take_text(f"{at}.chart")
+    path = source.take_text(f"{at}.path")
     is_only_values = source.take_text(f"{at}.ref") and not path and not chart
     label = source.take_text(f"{at}.name") or chart or posixpath.basename(path.rstrip("/"))
     name = f"{source.id.name}-{label}" if at != "source" else source.id.name
@@ -60,7 +62,8 @@ def convert_source(context: ClusterContext, source: SourceObject, at: str, *, sp
 
 
 def _resolve_repository(context: ClusterContext, source: SourceObject, at: str) -> RepositoryFiles | None:
-    url, revision = source.take_text(f"{at}.repoURL"), source.take_text(f"{at}.targetRevision")
+    url = source.take_text(f"{at}.repoURL")
+    revision = source.take_text(f"{at}.targetRevision")
     return context.resolve_source(source, f"{at}.repoURL", url, revision)
 
 
@@ -129,9 +132,12 @@ def _copy_kustomization(source: SourceObject, at: str, location: Location, outpu
 
 def _convert_manifests(source: SourceObject, at: str, draft: SyncDraft, location: Location) -> None:
     """Make a Sync read the same files of a directory as Argo CD."""
-    (files, directory), recurses = location, source.take(f"{at}.directory.recurse")
+    files, directory = location
+    recurses = source.take(f"{at}.directory.recurse")
     include, exclude = (source.take_text(f"{at}.directory.{name}") for name in ("include", "exclude"))
-    prefix, patterns, programs = f"{directory}/" if directory else "", dict[str, None](), list[JsonValue]()
+    prefix = f"{directory}/" if directory else ""
+    patterns = dict[str, None]()
+    programs = list[JsonValue]()
     for file in (path.removeprefix(prefix) for path in files.all_paths[1] if path.startswith(prefix)):
         is_wanted = (not include or match_braces(include, file)) and not match_braces(exclude, file)
         if "/" in file and not recurses:
@@ -210,14 +216,16 @@ def _convert_helm(context: ClusterContext, source: SourceObject, at: str, draft:
         source.report(
             FindingSeverity.DROPPED, f"{helm}.passCredentials", "a credential goes only to the host in its Secret"
         )
-    text, values = source.take_text(f"{helm}.values"), source.take(f"{helm}.valuesObject")
+    text = source.take_text(f"{helm}.values")
+    values = source.take(f"{helm}.valuesObject")
     try:
         values = values or parse_text(text)
     except ValueError as error:
         source.report(FindingSeverity.BLOCKED, f"{helm}.values", f"the values cannot be read: {error}")
     merged = values if isinstance(values, Mapping) else {}
     for item in source.list_items(f"{helm}.parameters"):
-        name, value = source.take_text(f"{item}.name"), _expand_variables(source, f"{item}.value")
+        name = source.take_text(f"{item}.name")
+        value = _expand_variables(source, f"{item}.value")
         if "[" in name:
             text = "a parameter with an index replaces the whole list of a values file: compare the output"
             source.report(FindingSeverity.TODO, item, text)
@@ -280,7 +288,8 @@ def _locate_value_file(
     for other in source.list_items("sources"):
         if reference == f"${source.peek(f'{other}.ref')}":
             return _resolve_repository(context, source, other), join_path("", rest)
-    name, (files, directory) = _expand_variables(source, item), context.locate(draft)
+    name = _expand_variables(source, item)
+    files, directory = context.locate(draft)
     return files, None if "chart" in _get_helm(draft) or "://" in name else join_path(directory, name)
 
 

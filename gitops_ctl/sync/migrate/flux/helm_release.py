@@ -129,7 +129,8 @@ def _convert_chart_template(
 
     `holder` has the fields of a Flux HelmChart below `prefix`. It is the HelmRelease `source`, or a HelmChart.
     """
-    chart, version = holder.take_text(f"{prefix}chart"), holder.take_text(f"{prefix}version")
+    chart = holder.take_text(f"{prefix}chart")
+    version = holder.take_text(f"{prefix}version")
     files = holder.take_texts(f"{prefix}valuesFiles")
     kind, namespace, name = reference = take_reference(holder, f"{prefix}sourceRef")
     for unneeded in ("interval", "reconcileStrategy"):  # a chart changes only with a commit
@@ -161,10 +162,12 @@ def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[st
     Leading entries of `valuesFrom` that were generated from a file refer to that file. The rest are copied, except for
     Secrets.
     """
-    files, values = list(get_list(helm, "valuesFiles")), dict[str, JsonValue]()
+    files = list(get_list(helm, "valuesFiles"))
+    values = dict[str, JsonValue]()
     at_paths: list[tuple[str, str]] = []
     for path in source.list_items("valuesFrom"):
-        text, target = _read_reference(context, source, path), source.take_text(f"{path}.targetPath")
+        text = _read_reference(context, source, path)
+        target = source.take_text(f"{path}.targetPath")
         if text is None:
             continue
         if not target and not values and not at_paths and (file := _find_values_file(context, source, text)):
@@ -181,7 +184,8 @@ def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[st
                 values = merge_values(values, _parse_values(source, path, text))
     values = merge_values(values, source.take_mapping("values"))
     for path, text in at_paths:  # a target path wins even over inline values
-        target, is_quoted = source.take_text(f"{path}.targetPath"), re.fullmatch(r"""(?s)(["']).*\1""", text)
+        target = source.take_text(f"{path}.targetPath")
+        is_quoted = re.fullmatch(r"""(?s)(["']).*\1""", text)
         if source.take(f"{path}.literal"):
             values = set_literal(values, target, text)
         else:
@@ -191,7 +195,8 @@ def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[st
 
 def _read_reference(context: ClusterContext, source: SourceObject, path: str) -> str | None:
     item = ObjectId("", source.take_text(f"{path}.kind"), source.id.namespace, source.take_text(f"{path}.name"))
-    key, is_optional = source.take_text(f"{path}.valuesKey") or "values.yaml", source.take(f"{path}.optional")
+    key = source.take_text(f"{path}.valuesKey") or "values.yaml"
+    is_optional = source.take(f"{path}.optional")
     provider = context.known.get(item)
     text = _read_key(provider.tree, key) if provider is not None else ""
     if "ENC[" in text or (item.kind, item.name) in context.checkout.encrypted_keys:

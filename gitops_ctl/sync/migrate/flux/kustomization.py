@@ -56,7 +56,8 @@ def convert_kustomization(context: ClusterContext, source: SourceObject) -> list
 
 
 def _convert_overlay(source: SourceObject, location: Location) -> dict[str, JsonValue]:
-    (files, path), components = location, source.take_texts("components")
+    files, path = location
+    components = source.take_texts("components")
     if source.take("ignoreMissingComponents"):
         components = [name for name in components if files.has_directory(join_path(path, name) or "?")]
     options = {name: source.take(name) for name in ("namePrefix", "nameSuffix", "patches", "images")}
@@ -116,10 +117,12 @@ def _convert_substitution(context: ClusterContext, source: SourceObject, draft: 
     }
     copied: dict[str, JsonValue] = {}
     files: list[JsonValue] = []
-    defined, missing = set(inline), set[str]()
+    defined = set(inline)
+    missing = set[str]()
     used = _list_used_variables(context, source, draft) if source.peek("postBuild.substituteFrom") else set()
     for path, item in zip(source.list_items("postBuild.substituteFrom"), list_variable_sources(source), strict=True):
-        is_optional, provider = source.take(f"{path}.optional"), context.known.get(item)
+        is_optional = source.take(f"{path}.optional")
+        provider = context.known.get(item)
         data = {**get_object(provider.tree, "data"), **get_object(provider.tree, "stringData")} if provider else {}
         file = _find_variable_file(context, provider) if provider is not None else ""
         encrypted = context.checkout.encrypted_keys.get((item.kind, item.name), set())

@@ -53,7 +53,8 @@ def convert_resource_set(context: ClusterContext, source: SourceObject) -> list[
     }
     draft = context.add_draft(source, name=f"{get_base_name(source.id)}-set", spec=spec)
     draft.spec["path"] = f"{context.options.output}/_objects/{context.cluster}/{draft.name}"
-    draft.generated, draft.awaits = objects, None if spec["wait"] else set()
+    draft.generated = objects
+    draft.awaits = None if spec["wait"] else set()
     convert_common(context, source, draft)
     for name, annotation in (("interval", "reconcileEvery"), ("timeout", "reconcileTimeout")):
         if text := _get_annotation(source.tree, annotation):
@@ -112,7 +113,8 @@ def _parse_objects(text: str) -> Iterator[JsonObject]:
 
 def find_providers(context: ClusterContext, source: SourceObject, reference: JsonObject) -> list[SourceObject]:
     """Return the input providers seen so far that an item of `inputsFrom` selects."""
-    name, selector = get_str(reference, "name"), get_object(reference, "selector")
+    name = get_str(reference, "name")
+    selector = get_object(reference, "selector")
 
     def is_selected(provider: SourceObject) -> bool:
         labels = {key: str(value) for key, value in get_object(provider.tree, "metadata", "labels").items()}

@@ -79,14 +79,16 @@ def convert_duration(source: SourceObject, path: str, text: str) -> str:
 
 
 def _convert_identity(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> None:
-    account, home = source.take_text("serviceAccountName"), context.options.namespace
+    account = source.take_text("serviceAccountName")
+    home = context.options.namespace
     if account not in _CONTROLLER_ACCOUNTS:
         # The common account would give this tenant the permissions of all others.
         name = draft.spec["serviceAccountName"] = f"{source.id.namespace}-{account}"
         text = f"create the ServiceAccount {home}/{name} with the permissions of {source.id.namespace}/{account}"
         source.report(FindingSeverity.TODO, "serviceAccountName", text)
     if secret := source.take_text("kubeConfig.secretRef.name"):
-        name, key = f"{source.id.namespace}-{secret}", source.take_text("kubeConfig.secretRef.key") or "value"
+        name = f"{source.id.namespace}-{secret}"
+        key = source.take_text("kubeConfig.secretRef.key") or "value"
         draft.spec["kubeConfigSecretRef"] = {"name": name, "key": key}
         text = (
             f"copy the Secret {source.id.namespace}/{secret} to {home}/{name}, and create the Sync's ServiceAccount in "
@@ -103,7 +105,8 @@ def convert_ignore_rules(source: SourceObject, path: str) -> list[JsonValue]:
     """
     rules: list[JsonValue] = []
     for item in source.list_items(path):
-        target, paths = dict(source.take_mapping(f"{item}.target")), source.take_texts(f"{item}.paths")
+        target = dict(source.take_mapping(f"{item}.target"))
+        paths = source.take_texts(f"{item}.paths")
         target.pop("version", None)
         is_literal = all(re.fullmatch(r"[A-Za-z0-9.:-]*", str(value)) for value in target.values())
         if is_literal and target.keys() <= {"group", "kind", "namespace", "name"} and paths and all(paths):
@@ -130,15 +133,14 @@ def resolve_path(context: ClusterContext, source: SourceObject, *, reference: st
     """
     target = take_reference(source, reference)
     target, path, child = _resolve_artifact(context, target, path) or (target, path, "")
-    (kind, namespace, name), repository = target, context.find(target)
+    kind, namespace, name = target
+    repository = context.find(target)
     files: RepositoryFiles | None = context.checkout
     if repository is not None and kind in _REVISIONS:
         files = _open_repository(context, source, reference, repository)
     elif (kind, name) == ("OCIRepository", FLUX_NAMESPACE) and (root := context.checkout.artifact_root) is not None:
-        path, text = (
-            f"{root}/{path}",
-            f"the OCIRepository {name} is not in Git; make sure that it is pushed from ./{root}",
-        )
+        path = f"{root}/{path}"
+        text = f"the OCIRepository {name} is not in Git; make sure that it is pushed from ./{root}"
         context.findings.append(MigrationFinding(FindingSeverity.TODO, text, root or ".", 1, ""))
     elif kind != "GitRepository":
         problem = "is not in Git" if kind in _REVISIONS else "can be neither signed nor pinned"
@@ -215,7 +217,8 @@ def list_ignored(context: ClusterContext, source: SourceObject, location: Locati
 
     The list is empty if the directory has a kustomization, which names its files itself.
     """
-    (files, directory), reference = location, take_reference(source, "sourceRef")
+    files, directory = location
+    reference = take_reference(source, "sourceRef")
     below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
     if (copy := _resolve_artifact(context, reference, source.take_text("path"))) and copy.child:
         if files.find_kustomization(directory):
@@ -262,11 +265,13 @@ def _resolve_artifact(context: ClusterContext, artifact: FluxSourceReference, pa
         if any(copy.keys() != {"from", "to"} for copy in copies):
             return None  # excludes and merges change the content
         for copy in reversed(copies):
-            match, target = _COPY.fullmatch(get_str(copy, "from")), get_str(copy, "to").removeprefix("@artifact/")
+            match = _COPY.fullmatch(get_str(copy, "from"))
+            target = get_str(copy, "to").removeprefix("@artifact/")
             if not match or match[1] not in aliases or not wanted.startswith(target):
                 continue
             kind, namespace, name = (get_str(aliases[match[1]], key) for key in FluxSourceReference._fields)
-            origin, rest = FluxSourceReference(kind, namespace or artifact.namespace, name), wanted.removeprefix(target)
+            origin = FluxSourceReference(kind, namespace or artifact.namespace, name)
+            rest = wanted.removeprefix(target)
             parent, child = posixpath.split(match[2] or "") if not match[3] else (match[2] or "", "")
             if not child or rest.startswith(f"{child}/"):
                 return _ArtifactCopy(origin, posixpath.join(parent, rest.strip("/")))

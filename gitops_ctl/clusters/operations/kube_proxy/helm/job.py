@@ -189,7 +189,8 @@ def observe_jobs(jobs: Iterable[JsonObject]) -> list[HelmJobObservation]:
 
 
 def _observe_job(job: JsonObject) -> HelmJobObservation:
-    name, annotations = get_str(job, "metadata", "name"), get_object(job, "metadata", "annotations")
+    name = get_str(job, "metadata", "name")
+    annotations = get_object(job, "metadata", "annotations")
     complete, failed = (get_condition(get_object(job, "status"), kind) or EMPTY for kind in ("Complete", "Failed"))
     is_failed = get_str(failed, "status") == "True"
     message = (

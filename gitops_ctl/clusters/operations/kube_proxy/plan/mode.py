@@ -103,7 +103,8 @@ def find_restart_proof(cilium: ObservedCilium, baseline: AgentBaseline | None) -
     with or after the configuration: an earlier one was rolled out for another reason, and its pods may have read the
     old values. The API server stores only whole seconds.
     """
-    written, start = _truncate_to_second(cilium.written), _truncate_to_second(cilium.oldest_start)
+    written = _truncate_to_second(cilium.written)
+    start = _truncate_to_second(cilium.oldest_start)
     rolled = _truncate_to_second(cilium.template_written)
     follows = written is not None and rolled is not None and rolled >= written
     if baseline is not None and cilium.checksum and follows and cilium.checksum != baseline.checksum:

@@ -56,7 +56,8 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         return waiting
     problems = run_preflight_checks(inputs.cluster, inputs.machines, observed, target=inputs.target)
     if problems:
-        reason, message = problems[0].reason, messages.describe_problems(problems)
+        reason = problems[0].reason
+        message = messages.describe_problems(problems)
         if all(problem.reason in TRANSIENT_REASONS for problem in problems):
             return wait_step(message, Timeout("reachable", REACHABLE_S, reason, message), reason=reason)
         return pause_step(reason, message)
@@ -89,10 +90,8 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     impact = "no node was changed" if inputs.target is Mode.REPLACED else "kube-proxy and Cilium both serve Services"
     if inputs.target is Mode.ENABLED and (missing := check_kube_proxy(observed.proxy)):
         # kube-proxy was verified before this step, but the step may last a day.
-        impact, message = (
-            "Cilium still serves Services",
-            f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}",
-        )
+        impact = "Cilium still serves Services"
+        message = f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}"
     expired = f"the CNI was not changed in time, {impact}; {message}"
     return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired), *timeouts)
 

@@ -76,7 +76,8 @@ class MachinesContext:
         self.timeouts.append(worker_timeout(f"{request.id} has no receipt"))
 
     def outcome(self) -> StepOutcome:
-        progress, requests = tuple(self.progress.values()), tuple(self.requests)
+        progress = tuple(self.progress.values())
+        requests = tuple(self.requests)
         if self.stop is not None:
             return replace(self.stop, progress=progress, requests=requests)
         if all(entry.state in (MachinePhase.DONE, MachinePhase.ON_HOLD) for entry in progress):
@@ -172,7 +173,8 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
 
     A request that the worker has not started is withdrawn if its machine is now on hold.
     """
-    entry, receipt = context.progress[request.machine], inputs.operation.receipts.get(request.id)
+    entry = context.progress[request.machine]
+    receipt = inputs.operation.receipts.get(request.id)
     is_held = any(machine.held and machine.name == entry.name for machine in inputs.machines)
     if receipt is None and is_held and not inputs.is_claimed(request):
         context.progress[entry.name] = replace(entry, state=MachinePhase.ON_HOLD, message="on hold")

@@ -89,7 +89,8 @@ def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
 
     If probing is not possible, the step passes and says so.
     """
-    request, service = inputs.state.request(Action.PROBE), observed.service
+    request = inputs.state.request(Action.PROBE)
+    service = observed.service
     if missing := check_cilium(observed, inputs.target, inputs.state.baseline):
         # The old kube-proxy rules may answer in place of a broken Cilium, so withdraw the probe and repeat it later.
         not_ready = Timeout(

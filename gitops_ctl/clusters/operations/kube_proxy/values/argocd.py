@@ -137,5 +137,6 @@ class _LayerBuilder:
         )
 
     def _check_source(self, layer: ValuesLayer, source: JsonObject) -> ValuesLayer:
-        url, revision = get_str(source, "repoURL"), get_str(source, "targetRevision")
+        url = get_str(source, "repoURL")
+        revision = get_str(source, "targetRevision")
         return check_layer_source(self._repository, layer, url=url, revision=revision)

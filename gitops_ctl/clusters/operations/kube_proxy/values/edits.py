@@ -244,7 +244,8 @@ class LayerStack:
         steps = parse_pointer(inner[-1].pointer if inner else pointer)
         after: JsonValue = dict(values)
         while len(steps) > 1 and isinstance(self._outer_value(layer, steps[:-1]), Absent):
-            after, steps = {steps[-1]: after}, steps[:-1]
+            after = {steps[-1]: after}
+            steps = steps[:-1]
         if inner:
             inner = (*inner[:-1], EmbeddedLocation(inner[-1].document, format_pointer(steps)))
             return YamlEdit(layer.document, pointer, "add", after=after, inner=inner)

@@ -105,7 +105,8 @@ class RepositoryFiles:
             try:
                 objects = self._text(file).read_documents()
             except SpliceRefused as error:
-                self.unreadable[file], objects = error, ()
+                self.unreadable[file] = error
+                objects = ()
             self._read[file] = tuple(
                 YamlDocument(file, n, obj) for n, obj in enumerate(objects) if isinstance(obj, dict)
             )

@@ -141,7 +141,8 @@ def _check_source(repository: RepositoryFiles, release: YamlDocument, layer: Val
 
 
 def _parse_values_from(repository: RepositoryFiles, release: YamlDocument, source: JsonObject) -> ValuesLayer:
-    kind, name = get_str(source, "kind"), get_str(source, "name")
+    kind = get_str(source, "kind")
+    name = get_str(source, "name")
     key = get_str(source, "valuesKey", default="values.yaml")
     description = f"{key} of {kind} {name}"
     closed = ValuesLayer("C", "", description).block("NotReadable", f"{description} is not in this repository")
@@ -157,7 +158,8 @@ def _parse_values_from(repository: RepositoryFiles, release: YamlDocument, sourc
         return closed.block("SeveralGenerators", message)
     if not matches:
         return closed
-    document, generator = matches[0].document, matches[0].generator
+    document = matches[0].document
+    generator = matches[0].generator
     if generator is not None:
         return _from_generator(repository, document, generator, key=key, description=description)
     return ValuesLayer(

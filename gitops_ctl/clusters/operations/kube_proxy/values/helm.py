@@ -34,7 +34,8 @@ def find_umbrellas(repository: RepositoryFiles) -> Mapping[str, UmbrellaChart]:
     """Return the charts that depend on Cilium or vendor it in `charts/`, by directory."""
     charts: dict[str, UmbrellaChart] = {}
     for document in repository.candidates():
-        directory, name = posixpath.dirname(document.file), get_str(document.obj, "name")
+        directory = posixpath.dirname(document.file)
+        name = get_str(document.obj, "name")
         if posixpath.basename(document.file) not in ("Chart.yaml", "requirements.yaml"):
             continue
         for dependency in get_objects(document.obj, "dependencies"):

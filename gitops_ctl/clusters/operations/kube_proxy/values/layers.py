@@ -48,7 +48,8 @@ def check_layer_source(repository: RepositoryFiles, layer: ValuesLayer, *, url: 
     The deployment tool fetches the layer's file from `url` at `revision`, which may be another repository, another
     branch or a pinned version. If this repository's origin is unknown, a layer that is not pinned gets a note instead.
     """
-    origin, branch = repository.origin, revision.removeprefix("refs/heads/")
+    origin = repository.origin
+    branch = revision.removeprefix("refs/heads/")
     if origin is not None and _normalize_url(url) != _normalize_url(origin.url):
         message = f"{layer.description} is in another repository, {redact_text(url)}"
         return layer.block("OtherRepository", message)

@@ -115,7 +115,8 @@ def _helmfile_layers(
 
 
 def _find_in_object(repository: RepositoryFiles, document: YamlDocument) -> Iterator[ValuesMention]:
-    file, obj = document.file, document.obj
+    file = document.file
+    obj = document.obj
     if document.kind == "ConfigMap" and "kube-proxy-replacement" in get_object(obj, "data"):
         line = repository.line(file, document.index, "/data/kube-proxy-replacement")
         message = f"{file}:{line} is a rendered manifest: editing values alone changes nothing, render it again"
@@ -143,7 +144,8 @@ def _find_in_object(repository: RepositoryFiles, document: YamlDocument) -> Iter
 
 
 def _find_in_text(repository: RepositoryFiles, file: str) -> Iterator[ValuesMention]:
-    name, suffix = posixpath.basename(file), posixpath.splitext(file)[1]
+    name = posixpath.basename(file)
+    suffix = posixpath.splitext(file)[1]
     text = repository.text(file)
     if file.endswith(TEMPLATE_SUFFIXES):
         yield ValuesMention(file, f"{file} is a template: its text is generated", "Generated")

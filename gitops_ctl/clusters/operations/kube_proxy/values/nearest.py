@@ -30,7 +30,8 @@ def resolve_reference(
     Kind, name and namespace must match; a kustomize generator counts as its ConfigMap. The result has several if there
     is a tie, and none if nothing matches or the only match belongs to another release.
     """
-    kind, name = get_str(reference, "kind"), get_str(reference, "name")
+    kind = get_str(reference, "kind")
+    name = get_str(reference, "name")
     namespace = get_str(reference, "namespace") or release.namespace
     candidates = [ReferencedObject(item, item.namespace) for item in repository.objects(kind, name)]
     candidates += _generators(repository, release, name) if kind == "ConfigMap" else ()

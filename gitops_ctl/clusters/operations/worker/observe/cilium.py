@@ -108,7 +108,8 @@ def live_mode(config: JsonObject | None) -> LiveMode:
 
 def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
     """Summarize Cilium's live objects for `status.observed.cilium`: its mode, rollout, restart times and Helm Jobs."""
-    config, daemonset = objects.config, objects.daemonset
+    config = objects.config
+    daemonset = objects.daemonset
     container = _container(daemonset or EMPTY)
     version = _version(get_str(container, "image"))
     own_options = _list_agent_options(objects)

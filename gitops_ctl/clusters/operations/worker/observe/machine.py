@@ -194,7 +194,8 @@ async def read_configuration(machine: MachineConnection, *, base: bytes | None) 
     Raises:
         GitopsError: they cannot be read.
     """
-    active, persistent = await machine.machine_config("v1alpha1"), await machine.machine_config("persistent")
+    active = await machine.machine_config("v1alpha1")
+    persistent = await machine.machine_config("persistent")
     return MachineConfigs(
         active=active,
         base=active if base is None else base,
@@ -319,7 +320,8 @@ class MachineWatch:
             started_s = self._clock.boot_s()
             spec = self.spec
             try:
-                base, connection = self.base(), self.connect()
+                base = self.base()
+                connection = self.connect()
             except GitopsError as error:
                 return MachineSnapshot(spec, started_s, problem=error_to_problem(error))
             return await observe_machine(

@@ -124,7 +124,8 @@ class TargetCluster:
                 # One attempt only: an unanswered write is settled by observing, and observations are repeated anyway.
                 client = KubeClient(config, component="worker", clock=self._clock, limits=KubeClientLimits(attempts=1))
                 self._client = await self._stack.enter_async_context(client)
-                self._kubeconfig_data, self._tls = text, config.tls
+                self._kubeconfig_data = text
+                self._tls = config.tls
             return self._client
 
     def watch(self) -> None:
@@ -152,7 +153,8 @@ class TargetCluster:
 
     async def _close(self) -> None:
         self._client = None  # first, so no watch starts on a closing client
-        self._kubeconfig_data, self._tls = b"", None
+        self._kubeconfig_data = b""
+        self._tls = None
         await cancel_tasks(*self._watches)
         self._watches = []
         await self._stack.aclose()

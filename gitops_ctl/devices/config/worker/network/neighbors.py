@@ -64,7 +64,9 @@ class ManagedNeighbors:
         `own` is the changed device's state, and `ignore` is `checks.ignore`. A neighbor that does not answer, or is
         being changed itself, is left out.
         """
-        self._own, self._ignore, self._started_s = own, ignore, self._deps.worker.clock.boot_s()
+        self._own = own
+        self._ignore = ignore
+        self._started_s = self._deps.worker.clock.boot_s()
         found = self._find_devices([entry for entry in own.entries if not is_ignored(entry, ignore)]) - set(ignore)
         readings = await self._read_all(sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS])
         self._before = {name: reading.value for name, reading in readings.items() if reading.is_complete}
@@ -95,7 +97,8 @@ class ManagedNeighbors:
 
     def _select_shared(self, name: str, entries: Sequence[HealthEntry]) -> list[HealthEntry]:
         """Return those of the device's `entries` that are its sessions with the neighbor `name`, or its ports to it."""
-        addresses, ports = _list_addresses(self._before[name]), self._list_ports_to(name, self._own)
+        addresses = _list_addresses(self._before[name])
+        ports = self._list_ports_to(name, self._own)
         return [
             item for item in entries if (item.name in ports if item.type == "Interface" else item.address in addresses)
         ]

@@ -34,7 +34,8 @@ async def await_members(state: TransactionState) -> str:
 
     At the first stage, it also takes the longest timer extension that any member needs for its network check.
     """
-    clock, is_joining = state.context.clock, state.attempt.group_stage is GroupStage.READY
+    clock = state.context.clock
+    is_joining = state.attempt.group_stage is GroupStage.READY
     assert state.context.read_group is not None
     end_s = clock.boot_s() + (JOIN_TIMEOUT_S if is_joining else -state.compute_overdue_s() - state.options.margin_s)
     while True:

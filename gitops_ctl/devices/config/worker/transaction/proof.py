@@ -92,7 +92,8 @@ class ChangeProver:
         A failure is retried during the check's grace time, and an unreadable network until shortly before
         `confirm_by_s`. The login is new, because a lost route may carry it too.
         """
-        state, clock = self._state, self._clock
+        state = self._state
+        clock = self._clock
 
         async def judge(session: ConfigSession) -> tuple[TransactionReason, str] | None:
             grace_end_s = clock.boot_s() + check.grace_s

@@ -45,7 +45,8 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
     If the result is not known yet, the outcome keeps the record and says when to call again.
     """
     state.note("recovering the transaction", step=state.attempt.step.value)
-    latest_deadline, retries = state.compute_deadline(), state.plan_retries("recover")
+    latest_deadline = state.compute_deadline()
+    retries = state.plan_retries("recover")
     if state.attempt.step is TransactionStep.SENDING_CLI:
         # After a longer outage the device may have been reloaded, which drops the blocks unnoticed.
         retries.until_s = min(retries.until_s, state.context.clock.boot_s() + CUT_OFF_RETRY_S)
@@ -163,7 +164,8 @@ async def _take_lock(state: TransactionState, session: ConfigSession) -> int:
     Returns 0 on success, or if the device names no holder. Another session's lock is waited for only if the commit may
     still be confirmed.
     """
-    attempt, retries = state.attempt, state.plan_retries("lock")
+    attempt = state.attempt
+    retries = state.plan_retries("lock")
     may_confirm = attempt.step is TransactionStep.COMMITTING and attempt.persist_id and not attempt.unchecked
     while True:
         try:
@@ -329,7 +331,8 @@ def _report_unreadable(
             state.update(step=TransactionStep.ROLLING_BACK, deadline=latest_deadline)
     elif attempt.step is TransactionStep.SENDING_CLI and attempt.cli_sent and not attempt.cli_current:
         # The device may come back through a reload, which drops the blocks unnoticed.
-        last, earlier = attempt.cli_sent[-1], attempt.cli_sent[:-1]
+        last = attempt.cli_sent[-1]
+        earlier = attempt.cli_sent[:-1]
         state.update(cli_sent=earlier, cli_current=last, cause=TransactionReason.CLI_UNKNOWN, detail=message)
     is_timer_running = attempt.mode.has_rollback_timer and state.attempt.step in (
         TransactionStep.CONFIRMING,

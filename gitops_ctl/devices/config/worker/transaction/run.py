@@ -196,7 +196,8 @@ class _Transaction:
             return self._block(TransactionReason.NOT_WRITABLE, "the device's driver sends no CLI blocks")
         if (turns := state.context.endpoint.login.turns) is not None:
             turns.require_try_left()  # the change could not be proved without a new login
-        state.is_applied, state.before_payload = change.is_applied, before.payload
+        state.is_applied = change.is_applied
+        state.before_payload = before.payload
         state.begin(
             Attempt(
                 mode=self._mode,
@@ -334,7 +335,8 @@ class _Transaction:
             everything = await self._state.read_all(self._session)
         except TransientError as error:
             self._state.note_suppressed("read in the first session", error)
-            everything, is_locked = await self._prover.read_all(), False
+            everything = await self._prover.read_all()
+            is_locked = False
         return await run_callback(partial(change.steps.review, sender.before, everything, is_locked=is_locked))
 
     async def _roll_back(self, sender: EditSender, failure: ChangeFailed) -> TransactionOutcome | None:

@@ -85,11 +85,13 @@ class EditSender:
 
     async def _write(self, edit: Payload) -> NetconfRefused | None:
         """Bring one edit into running. Return None on success, or the device's refusal to change running."""
-        state, clock = self._state, self._state.context.clock
+        state = self._state
+        clock = self._state.context.clock
         if self._mode.has_candidate:
             await self._edit_candidate(edit)
         await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
-        self.is_touched, started_s = True, clock.boot_s()
+        self.is_touched = True
+        started_s = clock.boot_s()
         send = self._commit if self._mode.has_candidate else partial(self._session.edit, "running", edit)
         try:
             # The first write gives up its locks instead, which the sync may be waiting for.
@@ -120,9 +122,11 @@ class EditSender:
         if not self._mode.has_rollback_timer:
             await self._session.commit()
             return
-        timeout_s, persist_id = self._state.timer_s, self._state.attempt.persist_id
+        timeout_s = self._state.timer_s
+        persist_id = self._state.attempt.persist_id
         await self._session.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
-        self._is_pending, self._timer_end_s = True, self._state.context.clock.boot_s() + timeout_s
+        self._is_pending = True
+        self._timer_end_s = self._state.context.clock.boot_s() + timeout_s
 
     async def _edit_candidate(self, edit: Payload) -> None:
         """Send an edit to the candidate, and read it back; raises ChangeFailed."""
@@ -147,7 +151,8 @@ class EditSender:
 
         Raises ChangeFailed if another order cannot help.
         """
-        steps, commands = self._change.steps, [text for error in refusal.errors for text in error.bad_commands]
+        steps = self._change.steps
+        commands = [text for error in refusal.errors for text in error.bad_commands]
         smaller = await run_callback(partial(steps.postpone, commands)) if steps and commands else None
         if smaller is None:
             reason = TransactionReason.COMMIT_REFUSED if self._mode.has_candidate else TransactionReason.EDIT_REFUSED
@@ -191,7 +196,8 @@ class EditSender:
         With a rollback timer, the commit is cancelled. Without one, reverse edits take the stages back, the last one
         first. Further reverse edits then mend what neither has restored.
         """
-        state, session = self._state, self._session
+        state = self._state
+        session = self._session
         state.is_never_live = not (self._writes or self._may_have_run) and state.is_old(await state.read(session))
         if self._mode.has_candidate:
             # A refused commit leaves the edit in the candidate, where it would block every later commit.
@@ -220,7 +226,8 @@ class EditSender:
 
     async def lock_again(self) -> None:
         """Lock the device again for another write, retrying while it is busy and time is left; raises DeviceBusy."""
-        state, session = self._state, self._session
+        state = self._state
+        session = self._session
         retries = state.plan_retries("lock")
         while True:
             try:
@@ -245,13 +252,15 @@ class EditSender:
         If `within`, a filtered read, is given or running is not locked, others may have written too. Then only the
         filtered part is restored, to its state before the change.
         """
-        state, build = self._state, self._change.build_reverse
+        state = self._state
+        build = self._change.build_reverse
         if build is None:
             return
         if within is None and state.running_locked:
             now = await state.read_all(self._session)
         else:
-            target, now = state.before_payload, (within or await state.read(self._session)).payload
+            target = state.before_payload
+            now = (within or await state.read(self._session)).payload
         if (edit := await run_callback(partial(build, target, now))) is not None:
             datastore: Final = "candidate" if self._mode.has_candidate else "running"
             await state.wait_while_busy(partial(self._session.edit, datastore, state.driver.drop_unreadable(edit)))

@@ -212,7 +212,8 @@ class TransactionState:
 
         An error while closing it after the block has finished is only logged.
         """
-        client, is_finished = client or self.context.client, False
+        client = client or self.context.client
+        is_finished = False
         try:
             async with self.driver.connect(client, self.context.endpoint, self._list_secrets) as session:
                 yield session

@@ -34,7 +34,8 @@ def get_staging_path(app: str) -> str:
 def list_unsupported_volumes(pod: JsonObject) -> Iterator[tuple[str, str]]:
     """Yield the JSON pointer and a description of each volume and mount that a device cannot have."""
     for index, volume in enumerate(get_objects(pod, "spec", "volumes")):
-        name, pointer = get_str(volume, "name"), f"/spec/volumes/{index}"
+        name = get_str(volume, "name")
+        pointer = f"/spec/volumes/{index}"
         if reference := find_reference(volume):
             modes = (get_int(item, "mode") for item in get_objects(reference.fields, "items"))
             if {get_int(reference.fields, "defaultMode"), *modes} - {0, _DEFAULT_MODE}:
@@ -43,7 +44,8 @@ def list_unsupported_volumes(pod: JsonObject) -> Iterator[tuple[str, str]]:
         elif not name.startswith("kube-api-access-"):
             yield pointer, f"volume {name} (it only copies the files of a secret or configMap volume)"
     for index, mount, _ in iter_mounts(pod):
-        pointer, path = f"/spec/containers/0/volumeMounts/{index}", get_str(mount, "mountPath")
+        pointer = f"/spec/containers/0/volumeMounts/{index}"
+        path = get_str(mount, "mountPath")
         if not _PATH.fullmatch(posixpath.normpath(path)):
             yield f"{pointer}/mountPath", f"the mountPath {path} (IOx copies files only to {APP_DATA} and below)"
         if mount.get("subPathExpr"):

@@ -69,10 +69,12 @@ def translate_pod(pod: JsonObject, hosting: JsonObject, inputs: PodInputs | None
         return AppProblem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
     if invalid := next(iter(check_values(pod)), None):
         return AppProblem("InvalidPod", invalid[1])
-    container, inputs = get_container(pod), inputs or _read_literal_inputs(pod)
+    container = get_container(pod)
+    inputs = inputs or _read_literal_inputs(pod)
     if message := _check_inputs(pod, inputs):
         return AppProblem(CONFIG_ERROR, message)
-    source, app = _parse_source(pod), get_app_name(get_str(pod, "metadata", "uid"))
+    source = _parse_source(pod)
+    app = get_app_name(get_str(pod, "metadata", "uid"))
     return AppSpec(
         package=files.get_package_path(app) if source else get_str(container, "image"),
         resources=_read_requests(container),

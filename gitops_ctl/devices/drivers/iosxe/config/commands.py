@@ -75,7 +75,8 @@ class DataScope:
         return filled and (filled[0].strip(), filled[1])
 
     def _fill_parts(self, parts: TemplateParts) -> tuple[str, list[DataNode]] | None:
-        text, read = "", list[DataNode]()
+        text = ""
+        read = list[DataNode]()
         for part in parts:
             if isinstance(part, str):
                 text += part.lstrip(" ") if text.endswith(" ") else part
@@ -85,7 +86,8 @@ class DataScope:
                     text += optional[0].lstrip(" ") if text.endswith(" ") else optional[0]
                     read += optional[1]
             elif (node := self.find(part.variable)) is not None and node.is_value:
-                text, read = text + _format_value(node, part), [*read, node]
+                text = text + _format_value(node, part)
+                read = [*read, node]
             elif not part.word:
                 return None
         return text, read
@@ -281,14 +283,19 @@ def _add_group(group: Rule, scope: DataScope, commands: Commands, top: Commands)
 
 
 def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
-    template, own = rule["$line"].removeprefix("~"), scope.own
+    template = rule["$line"].removeprefix("~")
+    own = scope.own
     head, *rest = SEPARATOR.split(template)
-    read, name, line = scope.check(rule.get("$when", "")), scope.fill(head), scope.fill(" ".join([head, *rest[1:]]))
+    read = scope.check(rule.get("$when", ""))
+    name = scope.fill(head)
+    line = scope.fill(" ".join([head, *rest[1:]]))
     if read is None or name is None or line is None:
         return
-    text, undo = line[0], f"no {name[0]}"
+    text = line[0]
+    undo = f"no {name[0]}"
     if own is not None and own not in line[1] and own.items == ("false",):
-        text, undo = undo, ""
+        text = undo
+        undo = ""
     if rule["$line"].startswith("~"):
         undo = f"default {name[0]}"
     if "$undo" in rule:

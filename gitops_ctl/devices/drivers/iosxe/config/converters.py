@@ -48,7 +48,8 @@ def _parse_vlan(value: JsonValue) -> int:
 
 
 def _expand_range(first: JsonValue, last: JsonValue) -> range:
-    start, end = _parse_vlan(first), _parse_vlan(last)
+    start = _parse_vlan(first)
+    end = _parse_vlan(last)
     if start > end:
         raise ValueError(f"the VLAN range {start}-{end} ends before it starts")
     return range(start, end + 1)
@@ -60,7 +61,8 @@ def parse_vlans(value: JsonValue) -> set[int]:
     Raises ValueError for an invalid ID or range.
     """
     if isinstance(value, Mapping):
-        ids, ranges = value.get("ids") or [], value.get("ranges") or []
+        ids = value.get("ids") or []
+        ranges = value.get("ranges") or []
         if value.keys() - {"ids", "ranges"} or not isinstance(ids, list) or not isinstance(ranges, list):
             raise ValueError("expected only the lists ids and ranges")
         vlans = {_parse_vlan(vlan) for vlan in ids}

@@ -239,7 +239,8 @@ def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:
     if has_enable:
         yield "enable"
     for user in find_all(root, ("username",)):
-        name, privilege = user.findtext("{*}name", ""), user.findtext("{*}privilege", "").strip()
+        name = user.findtext("{*}name", "")
+        privilege = user.findtext("{*}privilege", "").strip()
         if has_enable or privilege == "15" or name.casefold() == worker.casefold():
             yield f"username[name={name}]"
 

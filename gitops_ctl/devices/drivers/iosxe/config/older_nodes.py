@@ -137,7 +137,8 @@ def read_older_nodes(native: etree._Element, profile: DeviceProfile | None) -> e
     """
     if profile is None or not profile.is_older:
         return native
-    native, schema = deepcopy(native), load_facts(profile)
+    native = deepcopy(native)
+    schema = load_facts(profile)
     if profile.release.startswith("16."):
         move_older_processes(native)
     for pair in NODE_PAIRS:
@@ -174,7 +175,8 @@ def _find_older_nodes(
     pair: NodePair, native: etree._Element, root: YangNode
 ) -> Iterator[tuple[etree._Element, etree._Element, tuple[YangNode, ...]]]:
     """Yield each older node of a pair, the ancestor that it shares with the known node, and the steps from there."""
-    shown, known = pair.shown.split("/"), pair.known.split("/")
+    shown = pair.shown.split("/")
+    known = pair.known.split("/")
     shared = next(depth for depth, (old, new) in enumerate(zip_longest(shown, known)) if old != new)
     for element in list(native.iter(f"{{*}}{shown[-1]}")):
         trail = [*reversed(list(element.iterancestors())), element]
@@ -201,7 +203,8 @@ def _find_steps(root: YangNode, tags: tuple[str, ...], names: tuple[str, ...]) -
 
 def _move(pair: NodePair, element: etree._Element, parent: etree._Element, steps: tuple[YangNode, ...]) -> None:
     while steps and (existing := parent.find(steps[0].tag)) is not None:
-        parent, steps = existing, steps[1:]
+        parent = existing
+        steps = steps[1:]
     if not steps or (steps[-1].kind != "leaf" and not len(element)):
         return
     for step in steps:
@@ -236,7 +239,8 @@ def _wrap_native_vlan(switchport: etree._Element) -> None:
     if (native := switchport.find("{*}trunk/{*}native")) is None:
         return
     namespace = f"{{{etree.QName(native).namespace}}}"
-    leaf, container = native.find("{*}vlan"), native.find("{*}vlan-config")
+    leaf = native.find("{*}vlan")
+    container = native.find("{*}vlan-config")
     if container is None:
         container = etree.SubElement(native, "vlan")
     container.tag = f"{namespace}vlan"

@@ -158,7 +158,8 @@ class _IosXeDialect(Dialect):
         for top, *below in paths:
             port = next((node for node in below if node.keys), None)
             if port is not None and "." in port.keys[0]:
-                name, keys = port.node_id[0], (port.keys[0].partition(".")[0],)
+                name = port.node_id[0]
+                keys = (port.keys[0].partition(".")[0],)
                 schema = top.schema.children[name]
                 set_node(root, (top, ConfigNode(schema, build_node_id(name, schema, keys), keys)), "")
         for top, child, *_ in paths:
@@ -168,7 +169,8 @@ class _IosXeDialect(Dialect):
 
     def add_owner(self, root: ConfigNode, trail: Trail) -> None:
         if trail[1:] and (owner := _OWNERS.get((trail[0].node_id[0], trail[1].node_id[0]))):
-            schema, keys = trail[0].schema.children[owner], trail[1].keys
+            schema = trail[0].schema.children[owner]
+            keys = trail[1].keys
             set_node(root, (trail[0], ConfigNode(schema, build_node_id(owner, schema, keys), keys)), "")
 
     def render_commands(

@@ -53,7 +53,8 @@ def split_roots(native: etree._Element) -> etree._Element:
     """
     if native.tag != NATIVE_TAG or native.find(TELEMETRY_TAG) is None:
         return native
-    config, native = etree.Element(f"{BASE}config", nsmap={None: BASE[1:-1]}), deepcopy(native)  # type: ignore[dict-item]
+    native = deepcopy(native)
+    config = etree.Element(f"{BASE}config", nsmap={None: BASE[1:-1]})  # type: ignore[dict-item]
     config.extend(native.findall(TELEMETRY_TAG))
     if len(native):
         config.insert(0, native)
@@ -71,7 +72,8 @@ def join_roots(roots: Iterable[etree._Element]) -> etree._Element | None:
     The element is created if there are only subscriptions. None if there is neither.
     """
     by_tag = {root.tag: root for root in roots}
-    native, telemetry = by_tag.get(NATIVE_TAG), by_tag.get(TELEMETRY_TAG)
+    native = by_tag.get(NATIVE_TAG)
+    telemetry = by_tag.get(TELEMETRY_TAG)
     if telemetry is not None and len(telemetry):
         native = etree.Element(NATIVE_TAG) if native is None else native
         native.append(telemetry)

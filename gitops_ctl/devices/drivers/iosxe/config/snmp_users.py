@@ -17,7 +17,8 @@ def assume_users(observed: ConfigNode, owned: Ownership, desired: DesiredConfig)
     for name in _PATH:
         if name not in owned.children:
             return observed
-        owned, declared = owned.children[name], declared.children.get((name,)) if declared else None
+        owned = owned.children[name]
+        declared = declared.children.get((name,)) if declared else None
         trail.append(trail[-1].children.get((name,)) or ConfigNode(trail[-1].schema.children[name], (name,)))
     # The record has only a fingerprint of a name that came from a Secret.
     ids = (

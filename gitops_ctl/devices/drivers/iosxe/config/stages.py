@@ -88,7 +88,8 @@ class _Part:
 
 def _list_parts(edit: EditNode, trail: Trail = (), path: str = "") -> Iterator[_Part]:
     for child in edit.children:
-        node, below = child.node, f"{path}{child.node.schema.name}/"
+        node = child.node
+        below = f"{path}{child.node.schema.name}/"
         is_divisible = _is_divisible(child)
         if not is_divisible or (child.observed is None and node.schema.kind != "container"):
             yield _Part(child, (*trail, node), f"{'-' if child.operation == 'remove' else '+'}{below}")
@@ -125,7 +126,8 @@ class OrderedStages(EditStages):
                 self._edit = self._remove_and_rewrite(self._edit, (*interface, *path))
         for part in parts:
             if _NEEDS_REMOVAL.match(part.label) and part.edit.observed:
-                self._cleared[part.edit], self._stages[part.edit] = 0, 1
+                self._cleared[part.edit] = 0
+                self._stages[part.edit] = 1
             elif part.label == _RECEIVER_PROTOCOL and part.edit.observed:
                 self._edit = self._remove_and_rewrite(self._edit, tuple(node.node_id for node in part.trail[:-1]))
         labels = defaultdict(list)
@@ -156,7 +158,8 @@ class OrderedStages(EditStages):
             new = self._remove_and_rewrite(old, path[1:])
         elif old.operation == "merge" and (result := old.build_result()).children:
             new = EditNode("replace", result, observed)
-            self._cleared[new], self._stages[new] = 0, 1
+            self._cleared[new] = 0
+            self._stages[new] = 1
             if path[0] == ("address",):
                 self.rewritten_addresses.add(observed)
         else:
@@ -291,7 +294,8 @@ def _list_moved_interfaces(parts: Iterable[_Part]) -> list[NodePath]:
 
 def list_unmanaged_addresses(plan: ConfigPlan) -> list[Trail]:
     """Return the addresses that the data does not manage, on the interfaces that move to another VRF."""
-    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_parts_with_rules(plan.edit))
+    mask = plan.declared.mask
+    interfaces = _list_moved_interfaces(_list_parts_with_rules(plan.edit))
     result = plan.edit.build_result() if interfaces else plan.observed
     found = []
     for path in ((*interface, *address) for interface in interfaces for address in _ADDRESSES):

@@ -163,7 +163,8 @@ def _plan_toggled_vlans(
     added, removed = (parse_vlans(text) if text else set() for text in (owned.toggled if owned else NOT_TOGGLED))
     try:
         allowed = compute_allowed(observed)
-        to_add, to_remove = compute_allowed(desired, frozenset()), ALL_VLANS - compute_allowed(desired)
+        to_add = compute_allowed(desired, frozenset())
+        to_remove = ALL_VLANS - compute_allowed(desired)
     except ValueError:
         return NOT_TOGGLED, NOT_TOGGLED, None
     after = (to_add - (allowed - added), to_remove & (allowed | removed))
@@ -189,7 +190,8 @@ def _build_vlan_list(observed: ConfigNode, vlans: frozenset[int], desired: Confi
         trail.append(trail[-1].children.setdefault((name,), ConfigNode(trail[-1].schema.children[name], (name,))))
     trail[-1].value = _format(vlans)
     for node in trail:
-        node.pointer, node.restored = desired.pointer if desired else f"/{key}", desired is None
+        node.pointer = desired.pointer if desired else f"/{key}"
+        node.restored = desired is None
     return trail[0]
 
 

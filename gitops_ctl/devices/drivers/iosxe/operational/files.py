@@ -16,7 +16,8 @@ def parse_flash_file(trees: XmlTrees, path: str) -> DeviceReading[FlashFile]:
 
     If several supervisors have it, size and time are those of the first. A missing file gives an empty `FlashFile`.
     """
-    reader, (system, _, name) = LeafReader(), path.partition(":")
+    reader = LeafReader()
+    system, _, name = path.partition(":")
     software = reader.require_container(trees, "platform-software-oper", "cisco-platform-software")
     partitions = [
         (describe_location(location), partition)
@@ -29,7 +30,8 @@ def parse_flash_file(trees: XmlTrees, path: str) -> DeviceReading[FlashFile]:
         if software is not None and not any(_list_entries(partition) for _, partition in partitions):
             reader.add_gap(f"the device lists no files on {system}:")
         return DeviceReading(FlashFile(), tuple(reader.gaps))
-    entry, locations = copies[0][1], tuple(where for where, _ in copies)
+    entry = copies[0][1]
+    locations = tuple(where for where, _ in copies)
     size = reader.read_int(entry, "size", subject=path)
     file = FlashFile() if size is None else FlashFile(size, get_leaf(entry, "modified-time")[:64], locations)
     return DeviceReading(file, tuple(reader.gaps))

@@ -246,7 +246,8 @@ def _parse_bgp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
 
 def _parse_ospfv2(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
     for instance in walk_entries(reader.find_container(trees, "ospf-oper", "ospf-oper-data"), "ospfv2-instance"):
-        process, vrf = get_leaf(instance, "instance-id"), _get_vrf(instance, "vrf-name")
+        process = get_leaf(instance, "instance-id")
+        vrf = _get_vrf(instance, "vrf-name")
         for interface in walk_entries(instance, "ospfv2-area/ospfv2-interface"):
             for entry in walk_entries(interface, "ospfv2-neighbor"):
                 number = reader.read_int(entry, "nbr-id", subject="an OSPF neighbor") or 0
@@ -257,7 +258,8 @@ def _parse_ospfv2(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
 
 def _parse_ospfv3(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
     for table in walk_entries(reader.find_container(trees, "ospf-oper", "ospf-oper-data"), "ospfv3-router/ospfv3-afi"):
-        family, vrf = f"v3 {get_leaf(table, 'af')}", _get_vrf(table, "vrf")
+        family = f"v3 {get_leaf(table, 'af')}"
+        vrf = _get_vrf(table, "vrf")
         for interface in walk_entries(table, "ospfv3-area/ospfv3-intf"):
             for entry in walk_entries(interface, "ospfv3-nbr"):
                 name = reader.read_str(entry, "nbr-id", subject="an OSPFv3 neighbor")
@@ -301,7 +303,8 @@ def _parse_bfd(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
         for entry in walk_entries(container, f"sessions/session/{kind}s/{kind}"):
             name = normalize_address(reader.read_str(entry, "ip", subject="a BFD neighbor"))
             state = reader.read_str(entry, "state", subject=f"BFD neighbor {name}")
-            where, source = (get_leaf(entry, "interface"), _get_vrf(entry, "vrf")), get_leaf(entry, "src-ip")
+            where = (get_leaf(entry, "interface"), _get_vrf(entry, "vrf"))
+            source = get_leaf(entry, "src-ip")
             yield HealthEntry("BFD", name, state.capitalize(), state == "up", *where, family=source, address=name)
 
 

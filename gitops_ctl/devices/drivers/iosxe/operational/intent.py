@@ -178,7 +178,8 @@ class NativeIntent(XmlIntent):
         neighbor through a wrong new address does not count as intended.
         """
         processes = self._list_ospf_processes(entry.vrf)
-        own, address = processes.get(entry.process), entry.local_address or entry.address
+        own = processes.get(entry.process)
+        address = entry.local_address or entry.address
         networks = (network for process in processes.values() for network in find_nodes(process, "network"))
         return {
             "runs": bool(processes),
@@ -229,7 +230,8 @@ class NativeIntent(XmlIntent):
         }
 
     def runs_level(self, entry: HealthEntry) -> bool:
-        port, process = self.ports.get(entry.interface), self._find_isis(entry)
+        port = self.ports.get(entry.interface)
+        process = self._find_isis(entry)
         levels = (
             "" if port is None else get_value(port, "isis circuit-type"),
             "" if process is None else get_value(process, "is-type"),

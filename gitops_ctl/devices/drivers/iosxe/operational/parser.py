@@ -287,7 +287,8 @@ def _parse_version(reader: LeafReader, row: etree._Element, subject: str, *, is_
 
 def get_version_name(row: etree._Element) -> str:
     """Return the full name of a version, including its extension, which is a separate leaf."""
-    base, extension = get_leaf(row, "version"), get_leaf(row, "version-extension")
+    base = get_leaf(row, "version")
+    extension = get_leaf(row, "version-extension")
     return base if not extension or base.endswith(f".{extension}") else f"{base}.{extension}"
 
 

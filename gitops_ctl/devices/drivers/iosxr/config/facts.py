@@ -36,7 +36,8 @@ class _RootRules(PlanningRules):
 
         A router omits a port that a write has left without settings, and its original could not be restored otherwise.
         """
-        overlay, interfaces = TreeOverlay(observed), observed.schema.children[INTERFACES]
+        overlay = TreeOverlay(observed)
+        interfaces = observed.schema.children[INTERFACES]
         for path in (original.path for original in owned.originals if original.content):
             if path[0] == (INTERFACES,) and path[1:] and _is_physical_port(path[1]):
                 port = ConfigNode(interfaces.children[INTERFACE], path[1], path[1][1:])

@@ -36,7 +36,8 @@ def add_path(element: etree._Element, path: str, *, is_new: bool = False) -> etr
 
     With `is_new`, the last element is created even if one exists.
     """
-    namespace, names = etree.QName(element).namespace, path.split("/")
+    namespace = etree.QName(element).namespace
+    names = path.split("/")
     for number, name in enumerate(names, start=1):
         found = None if is_new and number == len(names) else element.find(f"{{{namespace}}}{name}")
         element = etree.SubElement(element, f"{{{namespace}}}{name}") if found is None else found

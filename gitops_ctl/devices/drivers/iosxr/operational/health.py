@@ -148,7 +148,8 @@ def _build_route_filter(rib: etree._Element, family: str, routes: Sequence[Route
             add_path(table, key).text = value
         for address, _, length in (route.prefix.partition("/") for route in routes if route.vrf == vrf):
             entry = add_path(table, "routes/route", is_new=True)
-            add_path(entry, "address").text, add_path(entry, "prefix-length").text = address, length
+            add_path(entry, "address").text = address
+            add_path(entry, "prefix-length").text = length
     return rib
 
 

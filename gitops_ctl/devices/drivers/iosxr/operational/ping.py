@@ -20,7 +20,8 @@ async def ping_targets(session: "NetconfSession", targets: Sequence[PingTarget])
 
     A refused or unusable request is a gap in the reading instead. A lost session raises.
     """
-    entries, gaps = [], []
+    entries = []
+    gaps = []
     for target in targets:
         try:
             state = await _ping(session, target)

@@ -70,7 +70,8 @@ def build_connectivity_filters() -> list[etree._Element]:
 
 def parse_connectivity(trees: XmlTrees) -> DeviceReading[Connectivity]:
     """Parse the interfaces with their rates, and the LLDP and CDP neighbors."""
-    reader, interfaces = GapReader(), []
+    reader = GapReader()
+    interfaces = []
     for entry in health.find_entries(trees, health.INTERFACES, "interface-xr/interface"):
         name = reader.read_str(entry, "interface-name", subject="an interface")
         state = reader.read_str(entry, "line-state", subject=name)

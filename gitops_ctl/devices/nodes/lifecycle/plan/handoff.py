@@ -68,7 +68,8 @@ def check_request(device: JsonObject) -> Condition | None:
 
     It must name the UID of the device's Node, and no handoff by cisco-virtual-kubelet may be unfinished.
     """
-    bound, record = get_str(device, "status", "nodeIdentity", "nodeUID"), get_object(device, "status", RECORD)
+    bound = get_str(device, "status", "nodeIdentity", "nodeUID")
+    record = get_object(device, "status", RECORD)
     if get_request(device) != bound:
         fix = f"set it to {bound}, or remove it" if bound else "remove it"
         message = f"{REQUEST} does not name the UID of this device's Node, so the device stays managed: {fix}"
@@ -173,7 +174,8 @@ def plan_node_release(node: JsonObject) -> JsonObject | None:
 
     Labels, a cordon and other taints stay. The initialization taint is set, because nothing runs Pods there now.
     """
-    annotations, uid = get_object(node, "metadata", "annotations"), get_str(node, "metadata", "uid")
+    annotations = get_object(node, "metadata", "annotations")
+    uid = get_str(node, "metadata", "uid")
     if annotations.get(NODE_MARKER) == uid and names.MANAGED not in annotations:
         return None
     marks: dict[str, JsonValue] = {**dict.fromkeys(_BINDING), NODE_MARKER: uid}

@@ -144,7 +144,8 @@ def became_ready_again(old: JsonObject, node: JsonObject) -> bool:
     That voids the heartbeat. Also True if `old` has none.
     """
     ready = get_condition(get_object(node, "status"), "Ready") or {}
-    since, heartbeat = get_time(ready, "lastTransitionTime"), get_time(old, "nodeReadyHeartbeatTime")
+    since = get_time(ready, "lastTransitionTime")
+    heartbeat = get_time(old, "nodeReadyHeartbeatTime")
     return get_str(ready, "status") == "True" and since is not None and (heartbeat is None or since > heartbeat)
 
 
@@ -181,7 +182,8 @@ def is_newer_sample(accepted: JsonObject, sample: JsonObject) -> bool:
         return True
     if get_str(accepted, "workerPodUID") != get_str(sample, "workerPodUID"):
         return True
-    old, new = accepted.get("sampleSequence"), sample.get("sampleSequence")
+    old = accepted.get("sampleSequence")
+    new = sample.get("sampleSequence")
     return isinstance(new, int) and (not isinstance(old, int) or new > old)
 
 

@@ -37,7 +37,8 @@ class IdentityClaim(NamedTuple):
     @classmethod
     def from_device(cls, device: JsonObject) -> Self:
         """Build a device's claim. If the declared identity is invalid, only a recorded one is claimed."""
-        metadata, status = get_object(device, "metadata"), get_object(device, "status")
+        metadata = get_object(device, "metadata")
+        status = get_object(device, "status")
         try:
             identity = canonical_identity(get_str(device, "spec", "physicalIdentity"))
         except Refused:
@@ -115,7 +116,8 @@ def check_chassis(device: JsonObject, node: JsonObject) -> str:
     if not recorded:
         return "no identity is recorded yet"
     info = get_object(node, "status", "nodeInfo")
-    machine_id, system_uuid = get_str(info, "machineID"), get_str(info, "systemUUID")
+    machine_id = get_str(info, "machineID")
+    system_uuid = get_str(info, "systemUUID")
     if not machine_id and not system_uuid:
         return "the worker has not reported the chassis yet"
     try:

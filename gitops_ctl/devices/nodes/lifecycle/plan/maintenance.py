@@ -92,7 +92,8 @@ def plan_maintenance(inputs: MaintenanceInputs) -> MaintenanceStep:
 
 def _plan_session(inputs: MaintenanceInputs, session: JsonObject) -> MaintenanceStep:
     holder = get_holder(inputs.lease)
-    own, upgrade = get_str(session, "lease", "holder"), decode_upgrade(inputs.upgrade or {})
+    own = get_str(session, "lease", "holder")
+    upgrade = decode_upgrade(inputs.upgrade or {})
     is_gone = inputs.upgrade is None or upgrade.uid != get_str(session, "operation", "uid")
     if _is_over(inputs.device, None if is_gone else upgrade):
         if holder != own or is_gone:  # the worker of a deleted upgrade cannot release the Lease
@@ -196,7 +197,8 @@ def _validate_request(inputs: MaintenanceInputs, lease: JsonObject) -> str:
 
 
 def _validate_lease(inputs: MaintenanceInputs, lease: JsonObject) -> str:
-    metadata, device = get_object(lease, "metadata"), get_object(inputs.device, "metadata")
+    metadata = get_object(lease, "metadata")
+    device = get_object(inputs.device, "metadata")
     purpose = get_str(metadata, "annotations", names.LEASE_PURPOSE)
     if purpose != names.LEASE_MUTATION:
         return f"the purpose of the Lease is {purpose!r}, not {names.LEASE_MUTATION}"
@@ -238,7 +240,8 @@ def _validate_formats(request: Mapping[str, str]) -> str:
 
 
 def _validate_upgrade(inputs: MaintenanceInputs, lease: JsonObject) -> str:
-    request, upgrade = parse_request(lease), decode_upgrade(inputs.upgrade or {})
+    request = parse_request(lease)
+    upgrade = decode_upgrade(inputs.upgrade or {})
     named = f"{request['operation-namespace']}/{request['operation-name']}"
     if upgrade.uid != request["operation-uid"]:
         return f"there is no IOSXESoftwareUpgrade {named} with UID {request['operation-uid']}"

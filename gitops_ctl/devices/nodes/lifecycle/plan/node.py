@@ -74,7 +74,8 @@ def _names_device(device: JsonObject, node: JsonObject) -> bool:
 
 
 def _check_adoption(device: JsonObject, node: JsonObject, *, belongs_to_other: bool) -> DeviceProblem | None:
-    name, uid = get_str(node, "metadata", "name"), get_str(node, "metadata", "uid")
+    name = get_str(node, "metadata", "name")
+    uid = get_str(node, "metadata", "uid")
     if belongs_to_other:
         other = f"{_annotations(node).get(names.DEVICE_NAMESPACE)}/{_annotations(node).get(names.DEVICE_NAME)}"
         return DeviceProblem(
@@ -201,7 +202,8 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
 
     If no Pod of a worker is known, its Pod annotations are kept, because the previous Pod may still be working.
     """
-    labels, annotations = dict(_labels(node)), dict(_annotations(node))
+    labels = dict(_labels(node))
+    annotations = dict(_annotations(node))
     annotations |= build_binding(device, app=desired.app, network=desired.network)
     annotations[names.NODE_UID] = get_str(node, "metadata", "uid")
     annotations.pop(NODE_MARKER, None)
@@ -226,7 +228,8 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
 
 def is_projected(node: JsonObject, projection: LabelProjection) -> bool:
     """Return True if the Node has all labels of `projection`, and annotations that record its keys and hash."""
-    annotations, labels = _annotations(node), _labels(node)
+    annotations = _annotations(node)
+    labels = _labels(node)
     return (
         annotations.get(names.PROJECTION_HASH) == projection.hash
         and annotations.get(names.PROJECTED_KEYS) == ",".join(sorted(projection.labels))

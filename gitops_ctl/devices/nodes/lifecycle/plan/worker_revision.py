@@ -147,7 +147,8 @@ def prove_app_revision(
     pod = worker.sole_pod
     annotations = get_object(node or {}, "metadata", "annotations")
     writer = get_condition(get_object(node or {}, "status"), names.MANAGED_WRITER) or {}
-    heartbeat, started = get_time(writer, "lastHeartbeatTime"), get_time(get_object(pod or {}, "status"), "startTime")
+    heartbeat = get_time(writer, "lastHeartbeatTime")
+    started = get_time(get_object(pod or {}, "status"), "startTime")
     message = ""
     if pod is None or get_str(annotations, names.APP_WORKER_POD_UID) != get_str(pod, "metadata", "uid"):
         message = "the Node is not bound to the worker's Pod yet"
@@ -165,7 +166,8 @@ def _build_proof(
     worker: WorkerDeployment, old: JsonObject, evidence: _Evidence, *, desired: str, now: datetime
 ) -> RevisionProof:
     observed, time_field, since, message = evidence
-    pod, deployment = worker.sole_pod or {}, worker.deployment or {}
+    pod = worker.sole_pod or {}
+    deployment = worker.deployment or {}
     fields: dict[str, JsonValue] = {
         "desiredRevision": desired,
         "observedRevision": observed,

@@ -123,11 +123,9 @@ def evaluate_add(
     `stable_s`: a busy device drops the request without an error, and a version is listed a little after its install has
     finished.
     """
-    is_late, path, target = (
-        has_passed(get_install_deadline(upgrade), now),
-        get_flash_path(upgrade),
-        upgrade.target_version,
-    )
+    is_late = has_passed(get_install_deadline(upgrade), now)
+    path = get_flash_path(upgrade)
+    target = upgrade.target_version
     if problem := device.quiescence_problem or device.history.gap_summary:
         return _wait_or_fail(INSTALL_UNKNOWN, problem, is_late=is_late)
     result = device.history.value.find_result(get_add_id(upgrade))
@@ -155,7 +153,8 @@ def _explain_unproven_install(upgrade: Upgrade, device: DeviceObservation, *, no
     problem = f"the device lists {upgrade.target_version} as {state}, but it is not proven that this install added it"
     if state != "Installed" or not requests:
         return problem
-    version, history = device.install.value.list_matching(upgrade.target_version)[0].name, device.history.value
+    version = device.install.value.list_matching(upgrade.target_version)[0].name
+    history = device.history.value
     if path := get_flash_path(upgrade):
         is_proven = history.find_result(get_add_id(upgrade)) and (version, get_basename(path)) in history.files
         return "" if is_proven else f"{problem}: the install history does not show that it came from {path}"
@@ -204,7 +203,8 @@ def evaluate_activation(
         if is_late:
             return EndUpgrade("RebootTimeout", "RebootTimeout", f"the device did not come back: {device.problem}")
         return KeepWaiting(device.problem, is_unreachable=device.is_unreachable)
-    running, previous = device.running, get_str(upgrade.status, "previousVersion")
+    running = device.running
+    previous = get_str(upgrade.status, "previousVersion")
     if matches_target(device.full_running, upgrade.target_version):
         return _evaluate_target_version(upgrade, device, is_late=is_late, may_commit=may_commit)
     if not previous or is_same_version(running, previous):

@@ -67,7 +67,8 @@ async def check_file_unchanged(ctx: StepContext, upgrade: Upgrade, session: Netc
     """
     path = get_flash_path(upgrade)
     reading = await ctx.access.state_reader.read_flash_file(session, path)
-    file, pinned = reading.value, (get_int(upgrade.status, "sourceSize"), get_str(upgrade.status, "sourceModified"))
+    file = reading.value
+    pinned = (get_int(upgrade.status, "sourceSize"), get_str(upgrade.status, "sourceModified"))
     if not reading.is_complete:
         return ClaimDenial("SourceUnreachable", reading.gap_summary)
     if file.locations and (file.size, file.modified) == pinned:
@@ -81,12 +82,16 @@ def _get_sha256(upgrade: Upgrade) -> str:
 
 
 async def _check_file(ctx: StepContext, upgrade: Upgrade) -> _CheckedFile:
-    reader, path, target = ctx.access.state_reader, upgrade.local_path, upgrade.target_version
+    reader = ctx.access.state_reader
+    path = upgrade.local_path
+    target = upgrade.target_version
     async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
         install = await reader.read_install_state(session)
         platform = await reader.read_platform_info(session)
         reading = await reader.read_flash_file(session, path)
-    file, installed, expected = reading.value, find_installed(install, target), _get_sha256(upgrade)
+    file = reading.value
+    installed = find_installed(install, target)
+    expected = _get_sha256(upgrade)
     checks = (
         check_flash_file(reading, path),
         ctx.access.upgrade_driver.check_flash_space(

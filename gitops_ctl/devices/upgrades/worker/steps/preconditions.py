@@ -135,11 +135,17 @@ def _is_first_claim(upgrade: Upgrade, stage: str) -> bool:
 def _check_deadline(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | None:
     """Deny a claim for good if the deadline of its kind (install, activation or rollback) has passed."""
     if stage in INSTALL_STAGES:
-        deadline, reason, kind = get_transfer_deadline(upgrade, stage), "InstallTimeout", "install"
+        deadline = get_transfer_deadline(upgrade, stage)
+        reason = "InstallTimeout"
+        kind = "install"
     elif stage == "RollbackActivation":
-        deadline, reason, kind = get_rollback_deadline(upgrade), "RollbackTimeout", "rollback"
+        deadline = get_rollback_deadline(upgrade)
+        reason = "RollbackTimeout"
+        kind = "rollback"
     elif stage in ACTIVATIONS:
-        deadline, reason, kind = get_activation_deadline(upgrade), "ActivationTimeout", "activation"
+        deadline = get_activation_deadline(upgrade)
+        reason = "ActivationTimeout"
+        kind = "activation"
     else:
         return None
     return ClaimDenial(reason, f"the {kind} deadline has passed", is_final=True) if has_passed(deadline, now) else None
@@ -238,7 +244,8 @@ async def _check_apps(ctx: StepContext, upgrade: Upgrade) -> ClaimDenial | None:
 async def _check_device(
     ctx: StepContext, observed: UpgradeObservation, stage: str
 ) -> tuple[UpgradeObservation, ClaimDenial | None]:
-    upgrade, device = observed.upgrade, await observe_device(ctx.deps, ctx.access)
+    upgrade = observed.upgrade
+    device = await observe_device(ctx.deps, ctx.access)
     if stage == "RollbackActivation":
         return observed, _check_rollback(upgrade, device) or await _check_next_boot(ctx, device)
     if denial := _check_quiescent(upgrade, stage, device) or _check_supervisors(upgrade, stage, device):
@@ -252,7 +259,8 @@ def _check_rollback(upgrade: Upgrade, device: DeviceObservation) -> ClaimDenial 
 
     A missing stack member denies it too.
     """
-    problem, previous = find_third_version_problem(device), get_str(upgrade.status, "previousVersion")
+    problem = find_third_version_problem(device)
+    previous = get_str(upgrade.status, "previousVersion")
     if not problem and (device.running == previous or matches_target(device.full_running, upgrade.target_version)):
         problem = f"the device has since changed to {device.running}"
     if problem:

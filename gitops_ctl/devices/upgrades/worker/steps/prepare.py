@@ -32,7 +32,8 @@ async def finish_preparation(ctx: StepContext, observed: UpgradeObservation, _ac
 
     Until then it waits, and at the install deadline it fails.
     """
-    upgrade, device = observed.upgrade, await observe_device(ctx.deps, ctx.access)
+    upgrade = observed.upgrade
+    device = await observe_device(ctx.deps, ctx.access)
     if problem := _explain_unproven(device, upgrade.target_version):
         if not has_passed(get_install_deadline(upgrade), ctx.now):
             return _wait(ctx, upgrade, "InstallConverging", problem)
@@ -66,7 +67,8 @@ def _build_receipt(ctx: StepContext, upgrade: Upgrade, device: DeviceObservation
     admission = upgrade.admission
     assert admission is not None
     assert device.verified is not None
-    stored, secret_versions = upgrade.status, ctx.access.secret_versions
+    stored = upgrade.status
+    secret_versions = ctx.access.secret_versions
     claims = [
         claim for claim in get_objects(stored, "managedMutationClaims") if get_str(claim, "stage") in PREPARING_STAGES
     ]
@@ -122,7 +124,8 @@ async def invalidate_preparation(ctx: StepContext, observed: UpgradeObservation,
     expects. Nothing is deleted on the device.
     """
     upgrade = observed.upgrade
-    receipt, request = upgrade.receipt or {}, get_object(upgrade.status, "managerInvalidation")
+    receipt = upgrade.receipt or {}
+    request = get_object(upgrade.status, "managerInvalidation")
     if problem := _find_request_problem(upgrade, receipt, request):
         return _wait(ctx, upgrade, "InvalidationRefused", problem)
     device = await observe_device(ctx.deps, ctx.access)

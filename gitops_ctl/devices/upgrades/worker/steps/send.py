@@ -70,7 +70,8 @@ async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage:
 
     This is the call that reloads a switch, unless the strategy is NoReboot. The result has a denial or the response.
     """
-    upgrade, is_rollback = observed.upgrade, stage == "RollbackActivation"
+    upgrade = observed.upgrade
+    is_rollback = stage == "RollbackActivation"
     version = get_str(upgrade.status, "previousVersion" if is_rollback else "validatedVersion")
     if not is_rollback and not matches_target(version, upgrade.target_version):
         message = f"the device validated {version or 'no version'}, but the plan has {upgrade.target_version}"
@@ -139,12 +140,15 @@ async def send_add(ctx: StepContext, observed: UpgradeObservation, stage: str) -
     observed, denial = await check_before_claim(ctx, observed, stage)
     if denial:
         return StepResult(finding=denial, observed=observed)
-    upgrade, is_claiming, outcome = observed.upgrade, False, None
+    upgrade = observed.upgrade
+    is_claiming = False
+    outcome = None
     try:
         async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
             if denial := await check_file_unchanged(ctx, upgrade, session) or check_unexpired(ctx, observed, stage):
                 return StepResult(finding=denial, observed=observed)
-            driver, is_claiming = ctx.access.upgrade_driver, True
+            driver = ctx.access.upgrade_driver
+            is_claiming = True
             upgrade = await claim_stage(ctx, upgrade, stage)
             try:
                 outcome = await driver.send_add(
@@ -168,12 +172,14 @@ async def send_install_commit(ctx: StepContext, observed: UpgradeObservation, _a
     upgrade = observed.upgrade
     if denial := check_commit(ctx, observed):
         return _postpone_commit(ctx, upgrade, denial)
-    is_claiming, outcome = False, None
+    is_claiming = False
+    outcome = None
     try:
         async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
             if denial := await _check_commit_needed(ctx, upgrade, session):
                 return _postpone_commit(ctx, upgrade, denial)
-            driver, is_claiming = ctx.access.upgrade_driver, True
+            driver = ctx.access.upgrade_driver
+            is_claiming = True
             upgrade = await claim_commit(ctx, upgrade)
             try:
                 outcome = await driver.send_commit(
@@ -216,7 +222,8 @@ async def _open_image(ctx: StepContext, upgrade: Upgrade, stack: AsyncExitStack,
 
     `stack` closes it. Raises the errors of `run_while_allowed`.
     """
-    spec, limiter = get_image_spec(upgrade), ctx.create_limiter(upgrade)
+    spec = get_image_spec(upgrade)
+    limiter = ctx.create_limiter(upgrade)
     image = ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=limiter)
     return await run_while_allowed(ctx, upgrade, stack.enter_async_context(image), seconds=timeout_s)
 

@@ -59,7 +59,8 @@ async def settle_install(ctx: StepContext, observed: UpgradeObservation, action:
 
     It is used for the install of a file on the device, and for a transfer whose response is unknown.
     """
-    upgrade, is_standby = observed.upgrade, action.stage == "StandbyInstall"
+    upgrade = observed.upgrade
+    is_standby = action.stage == "StandbyInstall"
     device = _restrict_to_stage(upgrade, await _observe(ctx, upgrade), action.stage)
     evaluate, phase = (
         (evaluate_add, "Validating") if get_flash_path(upgrade) else (evaluate_install, "TransferInterrupted")
@@ -202,13 +203,16 @@ async def give_up(ctx: StepContext, observed: UpgradeObservation, action: Upgrad
     If the device is not idle by the deadline, for example because its supervisors run different versions, the upgrade
     fails with its outcome unproven.
     """
-    upgrade, reason = observed.upgrade, action.reason
+    upgrade = observed.upgrade
+    reason = action.reason
     if not upgrade.claims:
         return StepResult(status.mark_ended(upgrade, "Failed", now=ctx.now, reason=reason, message=action.message))
-    device, stage = await _observe(ctx, upgrade), get_last_stage(upgrade)
+    device = await _observe(ctx, upgrade)
+    stage = get_last_stage(upgrade)
     may_still_act = stage in ACTIVATIONS and not is_unsent(ctx.deps.journal, observed, stage)
     verdict = evaluate_quiescence(device, stable_s=ctx.deps.stable_s if may_still_act else 0.0)
-    is_proven, message = isinstance(verdict, StageProven), f"{action.message}; {verdict.message}"
+    is_proven = isinstance(verdict, StageProven)
+    message = f"{action.message}; {verdict.message}"
     if not is_proven and not (device.quiescence_problem and has_passed(get_last_deadline(upgrade), ctx.now)):
         return StepResult(status.report_waiting(upgrade, reason, message, now=ctx.now), Requeue.AFTER_POLL)
     ended = status.mark_ended(upgrade, "Failed", now=ctx.now, reason=reason, message=message, settled=is_proven)
@@ -217,7 +221,9 @@ async def give_up(ctx: StepContext, observed: UpgradeObservation, action: Upgrad
 
 async def accept_recovery(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
     """Mark an upgrade's outcome as settled because two people verified it by hand. An unfinished one ends as Failed."""
-    upgrade, reason, message = observed.upgrade, "OutcomeVerifiedByHand", "two people verified the outcome"
+    upgrade = observed.upgrade
+    reason = "OutcomeVerifiedByHand"
+    message = "two people verified the outcome"
     settled = status.build_settled_condition(message, reason=reason)
     if upgrade.is_terminal:
         return StepResult(status.set_conditions(upgrade, settled, now=ctx.now))

@@ -44,7 +44,9 @@ _UNSUPPORTED_STRATEGIES: Final = ("ISSU",)
 
 async def restore_claims(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
     """Add the claims that the journal has and a restored cluster has lost. This precedes every other step."""
-    upgrade, claims, commit = observed.upgrade, action.journal.lost_claims, action.journal.lost_commit
+    upgrade = observed.upgrade
+    claims = action.journal.lost_claims
+    commit = action.journal.lost_commit
     patch = status.add_claims(upgrade, claims) if claims else {}
     if not upgrade.claims and any(claim.key.stage in ACTIVATIONS for claim in claims):
         # Until its first claim an upgrade may restart on another version, so the backup's is not safe to roll back to.

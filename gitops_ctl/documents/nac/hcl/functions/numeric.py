@@ -67,7 +67,8 @@ def _compute_subnet(network: Network, bits: int, number: int) -> str:
 
 
 def _allocate_subnets(network: Network, *all_bits: int) -> list[str]:
-    subnets, used = [], 0
+    subnets = []
+    used = 0
     for bits in all_bits:
         size = _compute_subnet_size(network, bits)
         number = -(-used // size)

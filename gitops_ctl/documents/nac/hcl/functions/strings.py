@@ -29,7 +29,8 @@ _GROUP_REFERENCE: Final = re.compile(r"\$(?:(\$)|\{(\w+)\}|(\w+))", re.ASCII)
 
 
 def _join_checked(separator: str, pieces: Iterator[str] | list[str]) -> str:
-    kept, length = [], 0
+    kept = []
+    length = 0
     for piece in pieces:
         length += len(piece) + len(separator)
         check_text_length(length)
@@ -176,7 +177,8 @@ def _format_list(pattern: str, *values: Any) -> list[str]:
     lengths = {len(value) for value in values if isinstance(value, list)} or {1}
     if len(lengths) > 1:
         raise HclError("the lists have different lengths")
-    results, length = [], 0
+    results = []
+    length = 0
     for row in range(lengths.pop()):
         results.append(_format(pattern, *(value[row] if isinstance(value, list) else value for value in values)))
         length += len(results[-1]) + len(pattern)

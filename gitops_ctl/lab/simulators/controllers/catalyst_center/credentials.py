@@ -71,7 +71,8 @@ def _assign(call: ApiCall) -> Callable[[], object]:
 
     A credential type that the request leaves out keeps its value. The site Global needs every type.
     """
-    site_id, design = call.find("sites")["id"], call.store.design
+    site_id = call.find("sites")["id"]
+    design = call.store.design
     if site_id == design.root_id and len(drop_members(call.body)) < len(CREDENTIAL_SLOTS):
         raise BadRequest("Global needs every type of credential", "NCND01090")
 

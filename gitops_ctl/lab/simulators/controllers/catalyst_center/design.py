@@ -201,7 +201,8 @@ class NetworkDesign:
         """
         records = self.get_records(kind)
         require(not identifier or identifier in records, "The object does not exist")
-        record, old = {"id": identifier or self.create_id(), **body}, records.get(identifier)
+        record = {"id": identifier or self.create_id(), **body}
+        old = records.get(identifier)
         if kind in _PARENT_TYPES:
             self._prepare_site(kind, record, old)
         else:
@@ -265,7 +266,8 @@ class NetworkDesign:
         reservation["siteName"] = site["name"]
 
     def _check_reserved_space(self, space: Record, version: int) -> None:
-        pool, network = self.pools.get(space["globalPoolId"], {}), _parse_space(space)
+        pool = self.pools.get(space["globalPoolId"], {})
+        network = _parse_space(space)
         require(pool.get("poolType") == "Generic", "The global pool does not exist or is a tunnel pool")
         whole = _parse_space(pool["addressSpace"])
         is_inside = network[0] in whole and network[-1] in whole

@@ -85,7 +85,8 @@ def _release_fabric(store: SimulatedObjects, fabric: Record) -> None:
 
 
 def _prepare_network(store: SimulatedObjects, network: Record, old: Record | None) -> None:
-    now, before = set(network["fabricIds"]), set(old["fabricIds"] if old else ())
+    now = set(network["fabricIds"])
+    before = set(old["fabricIds"] if old else ())
     for identifier in now:
         _get_fabric(store, identifier)
     for name, identifier in itertools.product(("anycastGateways", "ipTransits"), before - now):
@@ -154,7 +155,8 @@ def _has_control_plane(devices: list[Record]) -> bool:
 
 
 def _prepare_device(store: SimulatedObjects, device: Record, old: Record | None) -> None:
-    fabric, roles = _get_fabric(store, device["fabricId"]), device["deviceRoles"]
+    fabric = _get_fabric(store, device["fabricId"])
+    roles = device["deviceRoles"]
     site_id = store.get("provisionDevices", networkDeviceId=device["networkDeviceId"])["siteId"]
     require(fabric["siteId"] in store.design.list_lineage(site_id), "The device is provisioned outside the fabric")
     settings = device.get("borderDeviceSettings", {})

@@ -132,7 +132,8 @@ def _list_members(call: ApiCall) -> Record:
 
 
 def _add_members(call: ApiCall) -> Callable[[], object]:
-    store, tag_id = call.store, call.find("tag")["id"]
+    store = call.store
+    tag_id = call.find("tag")["id"]
 
     def add() -> None:
         members = [

@@ -71,7 +71,8 @@ def _list_templates(call: ApiCall) -> Record:
 
 def _list_sites(call: ApiCall) -> Record:
     """Reply with the sites that use a profile, including those that inherit it from a site above."""
-    profile, design = _find_profile(call), call.store.design
+    profile = _find_profile(call)
+    design = call.store.design
     kind = profile["type"]
     direct = {item["siteId"]: item[kind] for item in call.store.select("siteAssignments", type=kind)}
     nearest = {site: next((direct[s] for s in design.list_lineage(site) if s in direct), "") for site in design.sites}
@@ -79,7 +80,9 @@ def _list_sites(call: ApiCall) -> Record:
 
 
 def _assign(call: ApiCall) -> Callable[[], object]:
-    profile, store, items = _find_profile(call), call.store, call.body.get("items") or [call.body]
+    profile = _find_profile(call)
+    store = call.store
+    items = call.body.get("items") or [call.body]
     shared = {"type": profile["type"], profile["type"]: profile["id"]}
     for item in items:
         require_members(item, "id")

@@ -79,7 +79,8 @@ def select_page(path: str, query: Mapping[str, str], records: list[Record]) -> l
     Raises BadRequest if either is invalid. `path` decides the largest limit, which is also the default.
     """
     most = get_page_limit(path)
-    offset, limit = query.get("offset", "1"), query.get("limit", str(most))
+    offset = query.get("offset", "1")
+    limit = query.get("limit", str(most))
     if not (offset.isdecimal() and limit.isdecimal() and int(offset) >= 1 and 1 <= int(limit) <= most):
         raise BadRequest(f"offset starts at 1, and limit is from 1 to {most}")
     return records[int(offset) - 1 :][: int(limit)]
@@ -92,7 +93,8 @@ def build_routes(table: ObjectTable) -> list[Route]:
     """
     if table.style is TableStyle.CUSTOM:
         return []
-    item, is_list = f"{table.path}/{{id}}", table.style is TableStyle.LIST
+    item = f"{table.path}/{{id}}"
+    is_list = table.style is TableStyle.LIST
     routes = [
         Route("GET", table.path, partial(list_objects, table)),
         Route("GET", f"{table.path}/count", lambda call: wrap({"count": len(_select(table, call))})),

@@ -121,7 +121,8 @@ class CatalystCenterSimulator(ControllerSimulator):
 
     def finish_tasks(self) -> None:
         """Carry out the changes of all running tasks in order, and record in each task its result or its error."""
-        running, self._running = self._running, []
+        running = self._running
+        self._running = []
         for task, change in running:
             self.store.task_id = task["id"]
             try:
@@ -218,7 +219,8 @@ class CatalystCenterSimulator(ControllerSimulator):
         return self._start_task(delete)
 
     async def _get_settings(self, name: str, request: web.Request) -> web.Response:
-        site_id, inherited = _find(request, self.design.sites)["id"], request.query.get("_inherited", "")
+        site_id = _find(request, self.design.sites)["id"]
+        inherited = request.query.get("_inherited", "")
         settings = self.design.read_settings(site_id, SETTING_MEMBERS[name], inherited=inherited.lower() == "true")
         if name == "aaa" and all(settings.values()) and Quirk.TACACS_READS_AS_RADIUS in self.quirks:
             settings["aaaNetwork"]["protocol"] = "RADIUS"

@@ -205,7 +205,8 @@ def _list_locations(rank: str, call: ApiCall) -> Record:
 
 
 def _provision_controller(call: ApiCall) -> Callable[[], object]:
-    store, device = call.store, call.find("devices")
+    store = call.store
+    device = call.find("devices")
 
     def provision() -> None:
         require(device.get("siteId"), "The controller is not assigned to a site")
@@ -217,7 +218,8 @@ def _provision_controller(call: ApiCall) -> Callable[[], object]:
 
 def _map_ssids(call: ApiCall) -> Callable[[], object]:
     """Return the function that replaces the SSIDs of the fabric VLANs that the request names. Others keep theirs."""
-    store, fabric = call.store, {"fabricId": call.find("fabricSites")["id"]}
+    store = call.store
+    fabric = {"fabricId": call.find("fabricSites")["id"]}
 
     def change() -> None:
         for vlan in call.body:

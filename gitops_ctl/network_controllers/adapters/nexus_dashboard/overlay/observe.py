@@ -49,7 +49,9 @@ class OverlayReader:
     """
 
     def __init__(self, api: ControllerApi, fabric: Fabric, scope: ObserveScope) -> None:
-        self._api, self._fabric, self._scope = api, fabric, scope
+        self._api = api
+        self._fabric = fabric
+        self._scope = scope
         self._observed: dict[Key, Observed] = {}
         self._vrf_targets: dict[tuple[str, str], Key] = {}
         self._declared: dict[tuple[str, str], list[Entry]] = {}
@@ -124,7 +126,8 @@ class OverlayReader:
     ) -> None:
         """Record the observed deployment on a switch or vPC pair, and its attachment unless `values` is None."""
         parent = self._observed[definition]
-        attachment, deployment = Key(overlay.attachment, name), Key(overlay.deployment, name)
+        attachment = Key(overlay.attachment, name)
+        deployment = Key(overlay.deployment, name)
         vrfs = {self._vrf_targets.get((vrf.name, serial)) for vrf in parent.needs for serial in serials}
         self._observed[deployment] = Observed(parent.id, {}, (definition, *filter(None, vrfs)), serials)
         if values is not None:
@@ -135,16 +138,16 @@ class OverlayReader:
     async def _decode_attachment(
         self, overlay: Overlay, definition: Key, declared: Members, switches: Mapping[str, Members]
     ) -> Values:
-        fabric, name, details = self._fabric, definition.name.split("/", 1)[1], {}
+        fabric = self._fabric
+        name = definition.name.split("/", 1)[1]
+        details = {}
         if overlay is VRF and any(values.keys() & VRF.switch_table.keys() for values in declared.values()):
             serials = [switch["serialNumber"] for switch in switches.values()]
             details = await read_vrf_details(self._api, fabric.name, name, serials)
         values = {}
         for switch_name, switch in switches.items():
-            row, detail = (
-                fabric.attachments[overlay.kind, name][switch["serialNumber"]],
-                details.get(switch["serialNumber"], {}),
-            )
+            row = fabric.attachments[overlay.kind, name][switch["serialNumber"]]
+            detail = details.get(switch["serialNumber"], {})
             members = {**detail, **read_json_member(detail, "instanceValues"), **row}
             members["ports"] = ",".join(split_ports(row, switch)[0])
             values[switch_name] = decode_table(members, {**SWITCH_FACTS, **overlay.switch_table}, declared[switch_name])

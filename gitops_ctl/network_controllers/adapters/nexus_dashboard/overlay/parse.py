@@ -33,7 +33,9 @@ class OverlayParser:
     """Adds the entries for the VRFs and networks of the section `overlay` to an intent."""
 
     def __init__(self, intent: Intent, fabric: str, switches: DeclaredSwitches) -> None:
-        self._intent, self._fabric, self._switches = intent, fabric, switches
+        self._intent = intent
+        self._fabric = fabric
+        self._switches = switches
         self._attached: set[Key] = set()
         self._vnis: dict[int, str] = {}
         self._last_allocation: tuple[Key, ...] = ()
@@ -44,14 +46,16 @@ class OverlayParser:
         lists = [f"{overlay.kind}{suffix}" for overlay in OVERLAYS for suffix in ("s", "_attach_groups")]
         read_table(intent, section, "/overlay", {}, lists)
         for overlay in OVERLAYS:
-            groups, group_key = self._read_groups(overlay, section), f"{overlay.kind}_attach_group"
+            groups = self._read_groups(overlay, section)
+            group_key = f"{overlay.kind}_attach_group"
             table = {**overlay.table, group_key: _REFERENCE}
             for pointer, node in read_items(intent, section, "/overlay", f"{overlay.kind}s"):
                 known = len(intent.unsupported)
                 values = read_table(intent, node, pointer, table)
                 if "name" not in values:
                     continue
-                group, at = values.pop(group_key, None), f"{pointer}/{group_key}"
+                group = values.pop(group_key, None)
+                at = f"{pointer}/{group_key}"
                 disabled = find_disabled_keys(values, overlay.table)
                 intent.unused += (
                     IntentProblem(f"{pointer}/{name}", f"{other} turns it off") for name, other in disabled
@@ -66,7 +70,8 @@ class OverlayParser:
                     intent.problems.append(IntentProblem(at, f"{group_key}s has no group of this name"))
 
     def _read_groups(self, overlay: Overlay, section: JsonObject) -> dict[str, dict[SwitchRef, Values]]:
-        intent, groups = self._intent, {}
+        intent = self._intent
+        groups = {}
         users = read_items(Intent(), section, "", f"{overlay.kind}s")
         used = {str(node.get(f"{overlay.kind}_attach_group")) for _, node in users}
         for pointer, node in read_items(intent, section, "/overlay", f"{overlay.kind}_attach_groups"):
@@ -101,7 +106,8 @@ class OverlayParser:
             self._intent.problems.append(IntentProblem(f"{pointer}/{overlay.id_key}", f"{first} has the same VNI"))
         if not (vni and (values.get("vlan_id") or values.get("enable_l3_vni_no_vlan"))):
             # The controller proposes the same free number until an object has taken it.
-            needs, self._last_allocation = needs + self._last_allocation, (key,)
+            needs = needs + self._last_allocation
+            self._last_allocation = (key,)
         self._intent.entries.append(Entry(key, pointer, values, tuple(need for need in needs if need != key)))
 
     def _check_network(self, values: Values, pointer: str) -> tuple[Key, ...]:
@@ -133,7 +139,8 @@ class OverlayParser:
             deploy_needs: tuple[Key, ...] = (attachment,)
             vrf = build_key(VRF.attachment, self._fabric, values.get("vrf_name", ""), target)
             if vrf in self._attached:
-                needs, deploy_needs = (*needs, vrf), (*deploy_needs, Key(VRF.deployment, vrf.name))
+                needs = (*needs, vrf)
+                deploy_needs = (*deploy_needs, Key(VRF.deployment, vrf.name))
             elif overlay is NETWORK and not values.get("is_l2_only"):
                 message = "the data does not attach the network's VRF to every switch of this attach group"
                 self._intent.warnings.append(IntentProblem(pointer, message))

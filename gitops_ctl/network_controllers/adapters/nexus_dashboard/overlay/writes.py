@@ -37,7 +37,8 @@ async def build_request(api: ControllerApi, operation: EntryOperation, observed:
 
     Raise ControllerError if the switch is still deploying, or the fabric does not match the document.
     """
-    key, overlay = operation.key, OVERLAY_OF_KIND[operation.key.kind]
+    key = operation.key
+    overlay = OVERLAY_OF_KIND[operation.key.kind]
     fabric_name, name = key.name.split("/")[:2]
     fabric: Fabric = observed[Key("fabric", fabric_name)].raw
     definition = observed.get(build_key(overlay.kind, fabric_name, name))
@@ -82,7 +83,8 @@ async def _build_definition(
 
     An update replaces the whole object, so the members that are not declared are sent as `record` has them.
     """
-    kind, word = overlay.kind, "VRF" if overlay is VRF else "Network"
+    kind = overlay.kind
+    word = "VRF" if overlay is VRF else "Network"
     current = read_json_member(record, f"{kind}TemplateConfig")
     context = {**current, "REPLICATION_MODE": fabric.settings.get("REPLICATION_MODE")}
     config = {**current, **encode_table(values, overlay.table, context)}
@@ -121,7 +123,8 @@ def _find_switches(fabric: Fabric, declared: Members) -> dict[str, Any]:
         switch = fabric.find_switch(SwitchRef(name, values.get("serial_number", "")))
         if switch is None:
             raise ControllerError("RequestRefused", f"the fabric has no switch {name}; add it in Nexus Dashboard")
-        serial, peer = switch["serialNumber"], fabric.find_peer(switch)
+        serial = switch["serialNumber"]
+        peer = fabric.find_peer(switch)
         if get_switch_name(switch) != name or values.get("serial_number", serial) != serial:
             message = f"the fabric has {name} with another name or serial number; correct topology.switches"
             raise ControllerError("RequestRefused", message)

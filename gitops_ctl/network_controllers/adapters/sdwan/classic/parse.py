@@ -79,7 +79,8 @@ class ClassicParser(DocumentReader):
         for step in place.split("."):
             if node and not isinstance(node, Mapping):
                 self._report(pointer, "must be a mapping")
-            node, pointer = node.get(step) if isinstance(node, Mapping) else None, f"{pointer}/{step}"
+            node = node.get(step) if isinstance(node, Mapping) else None
+            pointer = f"{pointer}/{step}"
         return node, pointer
 
     def _parse_object(self, kind: str, item: JsonObject, pointer: str) -> None:

@@ -36,9 +36,11 @@ class VariableTable:
 
         A variable that the template lacks, and a secret that has any value, keep the declared value.
         """
-        values, row = dict(declared), self.rows[device]
+        values = dict(declared)
+        row = self.rows[device]
         for column, name in self._match_columns(declared).items():
-            wanted, found = declared[name], str(row.get(column) or "")
+            wanted = declared[name]
+            found = str(row.get(column) or "")
             if not found if isinstance(wanted, Mapping) else found != _format_cell(wanted):
                 values[name] = found or None
         return values

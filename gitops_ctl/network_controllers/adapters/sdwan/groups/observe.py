@@ -62,7 +62,8 @@ class GroupObserver(ProfileObserver):
         return self.observed
 
     async def _read_group(self, names: GroupType, group: Any, *, with_routers: bool) -> None:
-        key, path = Key(names.group, group["name"]), join_path(names.path, group["id"])
+        key = Key(names.group, group["name"])
+        path = join_path(names.path, group["id"])
         needs = [profile for profile, _ in list_profiles(group) if profile.kind]
         kinds = {POLICY_OBJECTS.kind: POLICY_OBJECTS.kind, **names.profiles}
         values: dict[str, Any] = {
@@ -86,7 +87,9 @@ class GroupObserver(ProfileObserver):
 
         Return those, and the keys of all the excluded features.
         """
-        keys, items, used = self._index_features(), [], []
+        keys = self._index_features()
+        items = []
+        used = []
         for device in get_member((await self._api.get(path)).json(), "topology.devices") or ():
             found = [keys.get(item["parcelId"], Key("", "")) for item in device.get("unsupportedFeatures") or ()]
             items.append(

@@ -131,7 +131,9 @@ class GroupParser(ProfileParser):
             earlier = (entry.key,)
 
     def _parse_membership(self, names: GroupType, router: JsonObject, member: Entry) -> None:
-        group, chassis, here = member.needs[0], member.key.name, f"{member.pointer}/{names.variables}"
+        group = member.needs[0]
+        chassis = member.key.name
+        here = f"{member.pointer}/{names.variables}"
         content = self._find_content(group, f"{member.pointer}/{names.group}", names.section)
         entries = [member]
         variables = self._read_variables(router.get(names.variables), here, content.variables.secret)
@@ -159,12 +161,14 @@ class GroupParser(ProfileParser):
         Each wave waits for the one before. `routers` has the entries of each router. `earlier` has the latest
         deployment of each router and is updated, so that a router's policies are deployed after its configuration.
         """
-        content, waves = self.contents.get(group, DeployContent()), list(split_into_waves(routers))
+        content = self.contents.get(group, DeployContent())
+        waves = list(split_into_waves(routers))
         hold = "" if content.is_complete or SECTION not in self._managed else _HOLD_DEPLOY
         first: tuple[Key, ...] = tuple(self._list_needs(content))
         for number, wave in enumerate(waves, 1):
             key = Key(names.deployment, group.name if number == 1 else f"{group.name} (wave {number})")
-            members, pointer = {entries[0].key.name: True for entries in wave}, wave[0][0].pointer
+            members = {entries[0].key.name: True for entries in wave}
+            pointer = wave[0][0].pointer
             before = {earlier[name]: None for name in members if name in earlier}
             needs = (group, *first, *(entry.key for entries in wave for entry in entries), *before)
             push = DevicePush(group, {model.locate_deploy(name): Key(names.router_status, name) for name in members})

@@ -34,7 +34,8 @@ async def observe_tags(api: ControllerApi) -> dict[Key, Observed]:
 
 def build_write(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the request that creates or deletes a tag, or puts a tag on a router or removes it from one."""
-    key, is_add = operation.key, operation.change == "Add"
+    key = operation.key
+    is_add = operation.change == "Add"
     if key.kind == TAG and is_add:
         return Request("POST", _PATH, {"data": [{"name": key.name, "description": key.name}]})
     if key.kind == TAG:

@@ -25,7 +25,8 @@ _VARIABLE_TYPES: Final[Mapping[str, ValueType]] = {
 
 async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the request that writes a group, a router's membership or variables, or deploys a group to routers."""
-    key, names = operation.key, model.TYPES_BY_KIND[operation.key.kind]
+    key = operation.key
+    names = model.TYPES_BY_KIND[operation.key.kind]
     if key.kind == names.router:
         return _build_association(operation, observed)
     if key.kind == names.variables:

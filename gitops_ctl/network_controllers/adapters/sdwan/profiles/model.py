@@ -89,7 +89,8 @@ def _list_features(endpoint: str, place: str, parent: str) -> Iterator[FeatureTy
     for name, resource in RESOURCES.items():
         above, path = re.split(r"/%[vs]/(?!.*%)", resource.endpoint.rstrip("/"))
         if above.replace("%s", "%v") == endpoint:
-            kind, rules = build_kind_name(name), RULES[name]
+            kind = build_kind_name(name)
+            rules = RULES[name]
             children = _list_features(f"{endpoint}/%v/{path}", rules.items, kind) if "name" in rules.attributes else ()
             yield FeatureType(kind, rules.items.removeprefix(place)[1:], path, parent, resource, rules, tuple(children))
 

@@ -52,10 +52,8 @@ class ProfileObserver(Observer):
 
     async def _read_profiles(self, profile_type: ProfileType, *, with_features: bool) -> None:
         for profile in await read_list(self._api, profile_type.path):
-            key, path = (
-                profile_type.build_key(profile["profileName"]),
-                join_path(profile_type.path, profile["profileId"]),
-            )
+            key = profile_type.build_key(profile["profileName"])
+            path = join_path(profile_type.path, profile["profileId"])
             values = {"name": profile["profileName"], "description": profile.get("description") or ""}
             self._add(key, Observed(profile["profileId"], values, raw=path))
             if with_features and (self._scope.is_complete or key in self._needed):
@@ -106,7 +104,8 @@ class ProfileObserver(Observer):
         )
 
     def _compare(self, entry: Entry, payload: Any, release: Release) -> None:
-        kind, declared = entry.key.kind, dict(entry.values)
+        kind = entry.key.kind
+        declared = dict(entry.values)
         values: Any = compare_feature(kind, declared, payload, self._select(entry.needs), release)
         for pointer in list_newer_keys(kind, values, release):
             values = replace_leaf({**values}, parse_pointer(pointer), None) if values == declared else values

@@ -114,7 +114,8 @@ class ProfileParser(DocumentReader):
     ) -> None:
         for feature_type in types:
             for feature, pointer in self._find_items(*owner, feature_type.key, is_list=feature_type.is_list):
-                count, item = len(self._intent.problems), Located(feature, pointer)
+                count = len(self._intent.problems)
+                item = Located(feature, pointer)
                 is_named = feature_type.is_list or (feature_type.key and feature.get("name") is not None)
                 keys = (*parents, feature_type.build_key(parents[-1], self._read_name(*item) if is_named else ""))
                 self._items[keys[-1]] = item
@@ -122,7 +123,9 @@ class ProfileParser(DocumentReader):
                 self._find_features(feature_type.children, item, keys, content)
 
     def _parse_feature(self, keys: tuple[Key, ...], item: Located, content: DeployContent) -> None:
-        key, feature_type, count = keys[-1], model.FEATURES[keys[-1].kind], len(self._intent.problems)
+        key = keys[-1]
+        feature_type = model.FEATURES[keys[-1].kind]
+        count = len(self._intent.problems)
         known = (*_list_known_keys(key.kind), *_list_shared_keys(key.kind))
         item, renamed = _rename_keys(item, known)
         unknown = list(find_unknown_keys(*item, known)) if feature_type.key else []
@@ -130,7 +133,8 @@ class ProfileParser(DocumentReader):
         content.is_complete &= not unknown
         mapper = ItemMapper(item, partial(self._find_target, keys[:-1]), model.RULES)
         if entry := self._map_entry(key, feature_type.resource, feature_type.rules, mapper, content.variables):
-            entry.needs, entry.hold = (keys[-2], *entry.needs), HOLD if unknown else ""
+            entry.needs = (keys[-2], *entry.needs)
+            entry.hold = HOLD if unknown else ""
             entry.origins = {**(entry.origins or {}), **{f"/{new}": f"/{old}" for old, new in renamed.items()}}
             self._intent.problems += _CHECKS[key.kind](entry) if key.kind in _CHECKS else ()
             self._add(entry)

@@ -98,7 +98,8 @@ def compare_feature(
     def encode(values: Attributes) -> Any:
         return _normalize_addresses(_encode(kind, resolve_values(values, ids), release))
 
-    reply, request = _normalize_addresses(reply), encode(declared)
+    reply = _normalize_addresses(reply)
+    request = encode(declared)
     values = compare_bodies(resource, declared, request, reply)
     request = request if values == declared else encode(values)
     return values | {OTHER_SETTINGS: _list_changes(reply["data"], request["data"])}

@@ -19,7 +19,8 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
     if operation.change == "Delete":
         return Request("DELETE", observed[key].raw)
     if key.kind in model.PROFILES:
-        collection, body = model.PROFILES[key.kind].path, operation.values
+        collection = model.PROFILES[key.kind].path
+        body = operation.values
     else:
         release = parse_release(await read_release(api))
         sent = resolve_values(operation.values, {need: observed[need] for need in operation.needs})

@@ -136,7 +136,8 @@ def _check_netmask(mapping: JsonObject, steps: _Steps, key: str, mask: int) -> I
 
 
 def _check_wildcard(mapping: JsonObject, steps: _Steps) -> Iterator[ObjectDiagnostic]:
-    prefix, mask = _parse_ipv4(str(mapping.get("prefix"))), _parse_ipv4(str(mapping.get("prefix_mask")))
+    prefix = _parse_ipv4(str(mapping.get("prefix")))
+    mask = _parse_ipv4(str(mapping.get("prefix_mask")))
     if prefix and mask and mask != _ALL_BITS and _is_netmask(mask) and prefix & mask:
         problem = f"{mapping['prefix_mask']} is a subnet mask, but an ACL takes a wildcard"
         yield _report((*steps, "prefix_mask"), problem, f"write {ipaddress.IPv4Address(mask ^ _ALL_BITS)}", "warning")

@@ -85,7 +85,8 @@ def _read_ospf(configuration: JsonObject, item: JsonObject, pointer: str) -> dic
 
     An area set on the interface takes precedence over that of a `network` statement.
     """
-    ospf, address = get_object(item, "ospf"), get_str(item, "ipv4", "address")
+    ospf = get_object(item, "ospf")
+    address = get_str(item, "ipv4", "address")
     areas = [
         LinkSetting(_format_area(area), f"{pointer}/ospf/process_ids/{position}/areas/0")
         for position, process in enumerate(get_objects(ospf, "process_ids"))
@@ -122,7 +123,8 @@ def _read_switchport(switchport: JsonObject, pointer: str) -> dict[str, LinkSett
     settings["native VLAN"] = LinkSetting(
         str(switchport.get("trunk_native_vlan_id", 1)), f"{pointer}/trunk_native_vlan_id"
     )
-    allowed, legacy = get_object(switchport, "trunk_allowed_vlans"), switchport.get("trunk_allowed_vlans_legacy")
+    allowed = get_object(switchport, "trunk_allowed_vlans")
+    legacy = switchport.get("trunk_allowed_vlans_legacy")
     # The other forms change a list that the device has.
     if allowed.keys() <= {"vlans", "all", "none"}:
         with suppress(ValueError):
@@ -142,7 +144,8 @@ def _list_neighbors(bgp: JsonObject) -> Iterator[BgpNeighbor]:
     ]
     for table, pointer in tables:
         for position, item in enumerate(get_objects(table, "neighbors")):
-            source, where = item, f"{pointer}/neighbors/{position}"
+            source = item
+            where = f"{pointer}/neighbors/{position}"
             if "remote_as" not in item:
                 source, where = templates.get(get_str(item, "inherit_peer_session"), (EMPTY, ""))
             if "remote_as" in source and item.get("shutdown") is not True:
