@@ -67,13 +67,17 @@ def observe_peering(switch: CabledSwitch) -> State:
 
 
 def _find_interface(switch: CabledSwitch, name: str) -> _Interface | None:
-    """Return an interface of a switch if it has an address."""
+    """Return an interface of a switch if it has a valid address."""
     native = switch.peek_running().get("native", {})
     settings = index_switch_interfaces(native).get(name, {})
     primary = get_node(settings, "ip", "address", "primary") or {}
     if not primary.keys() >= {"address", "mask"}:
         return None
-    return _Interface(native, name, settings, IPv4Interface(f"{primary['address']}/{primary['mask']}"))
+    try:
+        address = IPv4Interface(f"{primary['address']}/{primary['mask']}")
+    except ValueError:  # the YANG model takes any address as a mask
+        return None
+    return _Interface(native, name, settings, address)
 
 
 class _Segments:
