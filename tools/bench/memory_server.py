@@ -319,7 +319,8 @@ class Copies:
 
     def _copy(self, first: Tree, desired: Tree, *, age_s: int) -> None:
         store = self._api.store
-        namespace, name = (desired["metadata"]["namespace"], desired["metadata"]["name"])
+        namespace = desired["metadata"]["namespace"]
+        name = desired["metadata"]["name"]
         old = first["metadata"]["name"]
         bound = first["status"]["nodeIdentity"]["nodeUID"]
         uids = {first["metadata"]["uid"]: store.new_uid(), bound: store.new_uid()}

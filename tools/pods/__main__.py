@@ -89,7 +89,9 @@ def print_what_ran(*clusters: Cluster) -> None:
 
 async def run_all(provider: type[Cluster], directory: Path) -> int:
     """Run the tests that share an installation, and beside them, on a second cluster, those that replace it."""
-    shared, lifecycle = clusters = provider(directory / "shared"), provider(directory / "lifecycle")
+    shared = provider(directory / "shared")
+    lifecycle = provider(directory / "lifecycle")
+    clusters = (shared, lifecycle)
 
     async def test_shared() -> int:
         await start_cluster(shared, [current], keep=False)

@@ -82,7 +82,9 @@ class PrefixCounters:
         """
         sent, withdrawn = self._counts.get(session["id"], (0, 0)) if session["state"] == "established" else (0, 0)
         growth = session["sent"] - (sent - withdrawn)
-        sent, withdrawn = self._counts[session["id"]] = sent + max(growth, 0), withdrawn + max(-growth, 0)
+        sent += max(growth, 0)
+        withdrawn += max(-growth, 0)
+        self._counts[session["id"]] = (sent, withdrawn)
         return session | {"sent": sent, "withdrawn": withdrawn}
 
 

@@ -130,7 +130,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
     async def _apply(
         self, request: machine_pb2.ApplyConfigurationRequest, context: CallContext
     ) -> machine_pb2.ApplyConfigurationResponse:
-        # Keeps the order of ApplyConfiguration in machined/internal/server/v1alpha1/v1alpha1_server.go.
+        # whole: keeps the order of ApplyConfiguration in machined/internal/server/v1alpha1/v1alpha1_server.go.
         machine = self._machine
         mode = request.mode
         if mode != _Modes.Value("TRY"):
