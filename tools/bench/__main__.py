@@ -179,22 +179,30 @@ async def network_check(report: Report, sizes: Sizes, _directory: Path) -> None:
 
 async def fleet_change(report: Report, sizes: Sizes, directory: Path) -> None:
     variants = ("vlan", "vlan-slow")
-    await asyncio.to_thread(measure_fleet_change, directory, report, devices=sizes.of(200), variants=variants)
+    await asyncio.to_thread(
+        measure_fleet_change, directory, report, devices=sizes.of(200), variants=variants, rounds=sizes.rounds
+    )
 
 
 async def fleet_ports(report: Report, sizes: Sizes, directory: Path) -> None:
     variants = ("ports", "ports-slow")
     await asyncio.to_thread(
-        measure_fleet_change, directory, report, devices=sizes.of(200), variants=variants, has_ansible=True
+        measure_fleet_change,
+        directory,
+        report,
+        devices=sizes.of(200),
+        variants=variants,
+        rounds=sizes.rounds,
+        has_ansible=True,
     )
 
 
 async def campus(report: Report, sizes: Sizes, directory: Path) -> None:
-    await asyncio.to_thread(measure_campus, directory, report, devices=sizes.of(200))
+    await asyncio.to_thread(measure_campus, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
 
 
 async def fleet_growth(devices: int, report: Report, sizes: Sizes, directory: Path) -> None:
-    await asyncio.to_thread(measure_fleet_growth, directory, report, devices=sizes.of(devices))
+    await asyncio.to_thread(measure_fleet_growth, directory, report, devices=sizes.of(devices), rounds=sizes.rounds)
 
 
 async def controller_report(report: Report, sizes: Sizes, directory: Path) -> None:
@@ -270,7 +278,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     **SCALING,
 }
 HEADLINE = ("fleet-change", "campus", "nac-resolve", "onboard", "check", "cold-configmaps", "image-transfer", "search")
-"""What users wait for, chosen to fit into 20 minutes."""
+"""What users wait for, chosen so that one round fits into 20 minutes."""
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:

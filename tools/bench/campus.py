@@ -4,17 +4,25 @@ The reference is one switch at a time, as releases without `devicesAtOnce` work.
 the run, from its edit to its save. That leaves out the time between two writes, so it is less than they would need.
 """
 
+import argparse
+import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
 from gitops_ctl.kube.resources import DEVICE
 from tests.support.runner.processes import until
-from tools.bench.figures import Figure, Report, Target
-from tools.bench.fleet_change import report_outcome, start_product
+from tools.bench.figures import Figure, Report, Target, table
+from tools.bench.fleet_change import Outcome, list_totals, report_outcomes, start_product
 from tools.bench.fleet_change_switches import Change, serve_switches
 
 _SWITCHES_PER_PAIR = 20
+_GOALS = {
+    "logins": Target(4),
+    "reads of configuration": Target(8),
+    "reads of state": Target(5),
+    "status writes": Target(5),
+}
 
 
 def build_campus(devices: int) -> list[tuple[int, int]]:
@@ -40,18 +48,40 @@ def _has_neighbors(device: Any) -> bool:
     return bool(device.get("status", {}).get("healthObservation", {}).get("network", {}).get("complete"))
 
 
-def measure_campus(directory: Path, report: Report, *, devices: int) -> None:
+def measure_campus(directory: Path, report: Report, *, devices: int, rounds: int) -> list[Outcome]:
     cables = build_campus(devices)
-    change = Change(0, "acl", 2.0)
+    ours = []
+    serial_s = []
+    overlaps = 0
     with serve_switches(devices, cables) as fleet, start_product(directory, fleet, is_fresh=True) as product:
         until(lambda: all(map(_has_neighbors, product.server.list_objects(DEVICE.path()))), timeout_s=1500)
-        ours = product.apply(change)
-        spans = fleet.list_write_spans()
-    serial_s = devices * min(end - start for start, end in spans)
+        for number in range(rounds):
+            ours.append(product.apply(Change(number, "acl", 2.0)))
+            spans = fleet.list_write_spans()
+            serial_s.append(devices * min(end - start for start, end in spans))
+            overlaps += count_overlaps(spans, cables)
+
     what = f"one ACL on a campus of {devices} switches"
-    overlaps = count_overlaps(spans, cables)
     report.add(
-        Figure(what, "s", (ours.total_s,), (serial_s,), "one at a time", target=Target(0.1, of_ratio=True)),
+        Figure(what, "s", list_totals(ours), tuple(serial_s), "one at a time", target=Target(0.1, of_ratio=True)),
         Figure("the same, neighbors or pairs that were written together", "", (overlaps,), target=Target(0)),
     )
-    report_outcome(report, what, ours, devices=devices)
+    report_outcomes(report, what, ours, devices=devices, goals=_GOALS)
+    return ours
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m tools.bench.campus", description="One size of the campus.")
+    parser.add_argument("--devices", type=int, default=20)
+    parser.add_argument("--rounds", type=int, default=1)
+    parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
+    options = parser.parse_args()
+    report = Report()
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
+        directory = (options.directory or Path(temporary)).absolute()
+        measure_campus(directory, report, devices=options.devices, rounds=options.rounds)
+    print(table(report.figures))
+
+
+if __name__ == "__main__":
+    main()

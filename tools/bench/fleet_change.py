@@ -6,7 +6,7 @@ The product is the server of docs/howto/server.md with an audit log. It has onbo
 configuration. Each object has a full history, the Sync has no `devicesAtOnce`, and the fleet policy allows as many
 writes at once as a policy can. After the push, the GitSource is asked to fetch, as a webhook would do. Requests and CPU
 are counted until the product is idle again. That is after the last save, when each grant is `Completed` and the
-resolved files are checked.
+resolved files are checked. Each round is a further change on the same server.
 """
 
 import argparse
@@ -23,6 +23,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
 from http.client import HTTPSConnection
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -33,12 +34,20 @@ from gitops_ctl.kube.resources import CONFIG_MAP, GIT_SOURCE, IOSXE_CONFIG, SYNC
 from tests.support.cluster.server import NAMESPACE, Server, run_server
 from tests.support.runner.processes import is_running, until
 from tools.bench.figures import Figure, Report, Target, log, table
-from tools.bench.fleet_change_references import FORKS, apply_with_ansible, apply_with_nornir, install_nornir
+from tools.bench.fleet_change_references import (
+    CAREFUL_SCRIPT,
+    FORKS,
+    PLAIN_SCRIPT,
+    apply_with_ansible,
+    apply_with_nornir,
+    install_nornir,
+)
 from tools.bench.fleet_change_switches import Change, SwitchFleet, serve_switches
 from tools.bench.process import cpu_s, pss_mib, rss_mib, verb_and_resource
 from tools.peers.environments import ANSIBLE, install_environment
 
 VARIANTS = {"vlan": ("vlan", 0.0), "vlan-slow": ("vlan", 2.0), "ports": ("ports", 0.0), "ports-slow": ("ports", 2.0)}
+MAX_SESSIONS = 3
 _ADMISSION = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-admission")
 _POLICY = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-topology-policy")
 _MAX_UNAVAILABLE = 100
@@ -76,12 +85,26 @@ class Outcome:
     first_write_s: float
     cpu_s: dict[str, float]
     rpcs: dict[str, int]
+    most_sessions: int
     requests: Counter[str] = field(default_factory=Counter)
     heartbeats: Counter[str] = field(default_factory=Counter)
     applied_s: float = 0.0
     worker_mib: float = 0.0
     server_mib: float = 0.0
     cpu_until_saved_s: float = 0.0
+
+    def sum_own_cpu_s(self) -> float:
+        return sum(used for name, used in self.cpu_s.items() if name != "switches")
+
+    def count_work(self) -> dict[str, int]:
+        """Return the counts that do not depend on the machine. A refused status write counts too."""
+        is_status_write = re.compile(r" (patch|update) iosxeconfigs/status").search
+        return {
+            "logins": self.rpcs["login"],
+            "reads of configuration": self.rpcs.get("get-config", 0),
+            "reads of state": self.rpcs.get("get", 0),
+            "status writes": sum(total for name, total in self.requests.items() if is_status_write(name)),
+        }
 
 
 def build_outcome(fleet: SwitchFleet, change: Change, *, began: float, used_s: dict[str, float]) -> Outcome:
@@ -90,7 +113,9 @@ def build_outcome(fleet: SwitchFleet, change: Change, *, began: float, used_s: d
         raise RuntimeError(f"{len(lacking)} switches have not saved the change, such as {lacking[0]}")
     times = fleet.collect_times()
     rpcs = {name: len(arrivals) for name, arrivals in times.items()}
-    return Outcome(max(times["save-config"]) - began, min(times["commit"]) - began, used_s, rpcs)
+    return Outcome(
+        max(times["save-config"]) - began, min(times["commit"]) - began, used_s, rpcs, fleet.get_most_sessions()
+    )
 
 
 class AuditTail:
@@ -296,8 +321,10 @@ def start_product(directory: Path, fleet: SwitchFleet, *, is_fresh: bool = False
             product.audit.close()
 
 
-def build_changes(variants: Iterable[str]) -> list[Change]:
-    return [Change(number, *VARIANTS[name]) for number, name in enumerate(variants)]
+def build_changes(variants: Iterable[str], rounds: int) -> list[list[Change]]:
+    """Return the changes of each variant, one for each round."""
+    numbers = count()
+    return [[Change(next(numbers), *VARIANTS[name]) for _ in range(rounds)] for name in variants]
 
 
 def describe_change(change: Change, devices: int) -> str:
@@ -307,37 +334,58 @@ def describe_change(change: Change, devices: int) -> str:
     )
 
 
-def report_outcome(report: Report, what: str, ours: Outcome, *, devices: int, nornir: Outcome | None = None) -> None:
-    """Add all figures but the total time, and print the requests."""
-    share = ours.first_write_s / ours.total_s * 100
-    used_s = dict(ours.cpu_s)
-    switches_s = used_s.pop("switches")
+def list_totals(outcomes: Iterable[Outcome]) -> tuple[float, ...]:
+    return tuple(outcome.total_s for outcome in outcomes)
 
-    def compare(name: str, value: float, read: Callable[[Outcome], float]) -> Figure:
-        return Figure(f"the same, {name}", "s", (value,), (read(nornir),) if nornir else (), "Nornir" if nornir else "")
 
-    report.add(
-        Figure("the same, until the IOSXEConfigs are applied", "s", (ours.applied_s,)),
-        compare("until the first write", ours.first_write_s, lambda other: other.first_write_s),
-        Figure("the same, as a share of the total", "%", (share,)),
-        Figure("the same, API requests per device", "", (ours.requests.total() / devices,)),
-        Figure("the same, heartbeats in all", "", (ours.heartbeats.total(),)),
-        compare("CPU of all processes", sum(used_s.values()), lambda other: other.cpu_s["own"]),
-        *(Figure(f"the same, CPU of {name}", "s", (used,)) for name, used in used_s.items() if used >= 0.1),
-        compare("CPU of the simulated switches", switches_s, lambda other: other.cpu_s["switches"]),
-        Figure("the same, CPU until the last save, switches included", "s", (ours.cpu_until_saved_s,)),
-        Figure("the same, peak memory of the worker", "MiB", (ours.worker_mib,)),
-        Figure("the same, memory of all processes afterwards", "MiB", (ours.server_mib,)),
-    )
-    report.counts[what] = {"requests": ours.requests, "heartbeats": ours.heartbeats, "rpcs": ours.rpcs}
+def report_outcomes(
+    report: Report,
+    what: str,
+    ours: Sequence[Outcome],
+    *,
+    devices: int,
+    nornir: Sequence[Outcome] = (),
+    goals: Mapping[str, Target] | None = None,
+) -> None:
+    """Add all figures but the total time, and print the requests of the last round. `goals` are for `count_work`."""
+
+    def add(name: str, unit: str, read: Callable[[Outcome], float], target: Target | None = None) -> None:
+        report.add(Figure(f"the same, {name}", unit, tuple(map(read, ours)), target=target))
+
+    def compare(name: str, read: Callable[[Outcome], float]) -> None:
+        against = "Nornir" if nornir else ""
+        report.add(Figure(f"the same, {name}", "s", tuple(map(read, ours)), tuple(map(read, nornir)), against))
+
+    last = ours[-1]
+    add("until the IOSXEConfigs are applied", "s", lambda run: run.applied_s)
+    compare("until the first write", lambda run: run.first_write_s)
+    add("as a share of the total", "%", lambda run: run.first_write_s / run.total_s * 100)
+
+    for work in last.count_work():
+        add(f"{work} per device", "", lambda run, work=work: run.count_work()[work] / devices, (goals or {}).get(work))
+    most_sessions = max(run.most_sessions for run in ours)
+    report.add(Figure("the same, most sessions on one device", "", (most_sessions,), target=Target(MAX_SESSIONS)))
+    add("API requests per device", "", lambda run: run.requests.total() / devices)
+    add("heartbeats in all", "", lambda run: run.heartbeats.total())
+
+    compare("CPU of all processes", Outcome.sum_own_cpu_s)
+    for process, used_s in last.cpu_s.items():
+        if used_s >= 0.1 and process != "switches":
+            add(f"CPU of {process}", "s", lambda run, process=process: run.cpu_s[process])
+    compare("CPU of the simulated switches", lambda run: run.cpu_s["switches"])
+    add("CPU until the last save, switches included", "s", lambda run: run.cpu_until_saved_s)
+    add("peak memory of the worker", "MiB", lambda run: run.worker_mib)
+    add("memory of all processes afterwards", "MiB", lambda run: run.server_mib)
+
+    report.counts[what] = {"requests": last.requests, "heartbeats": last.heartbeats, "rpcs": last.rpcs}
     print(f"{what}: requests in all, and per device", file=sys.stderr)
-    for name, count in (*ours.requests.most_common(), *((f"NETCONF {name}", n) for name, n in ours.rpcs.items())):
-        print(f"{count:7} {count / devices:6.2f}  {name}", file=sys.stderr)
+    for name, total in (*last.requests.most_common(), *((f"NETCONF {name}", n) for name, n in last.rpcs.items())):
+        print(f"{total:7} {total / devices:6.2f}  {name}", file=sys.stderr)
 
 
-def measure_product(directory: Path, fleet: SwitchFleet, changes: Sequence[Change]) -> list[Outcome]:
+def measure_product(directory: Path, fleet: SwitchFleet, variants: Sequence[Sequence[Change]]) -> list[list[Outcome]]:
     with start_product(directory, fleet) as product:
-        return [product.apply(change) for change in changes]
+        return [[product.apply(change) for change in changes] for changes in variants]
 
 
 def measure_reference(fleet: SwitchFleet, change: Change, apply: Callable[[SwitchFleet, Change], None]) -> Outcome:
@@ -354,60 +402,75 @@ def measure_reference(fleet: SwitchFleet, change: Change, apply: Callable[[Switc
 
 
 def measure_fleet_change(
-    directory: Path, report: Report, *, devices: int, variants: Sequence[str], has_ansible: bool = False
+    directory: Path, report: Report, *, devices: int, variants: Sequence[str], rounds: int, has_ansible: bool = False
 ) -> None:
     """Measure each variant beside Nornir, and perhaps the first beside Ansible, which takes minutes whatever it sends.
 
     The references run after the product has stopped, which would take their changes for drift and undo them.
     """
     with_nornir = partial(apply_with_nornir, directory, install_nornir())
-    changes = build_changes(variants)
+    planned = build_changes(variants, rounds)
+    numbers = count(len(variants) * rounds)
+
+    def repeat(changes: Sequence[Change], apply: Callable[[SwitchFleet, Change], None]) -> list[Outcome]:
+        return [measure_reference(fleet, replace(change, number=next(numbers)), apply) for change in changes]
+
     with serve_switches(devices) as fleet:
-        for change, ours in zip(changes, measure_product(directory, fleet, changes), strict=True):
-            what = describe_change(change, devices)
-            nornir = measure_reference(fleet, replace(change, number=change.number + 10), with_nornir)
-            target = Target(1.1 if change.commit_s else 3, of_ratio=True)
-            report.add(Figure(what, "s", (ours.total_s,), (nornir.total_s,), "Nornir", target=target))
-            if has_ansible and change is changes[0]:
-                with_ansible = partial(apply_with_ansible, directory, install_environment(ANSIBLE))
-                ansible = measure_reference(fleet, replace(change, number=change.number + 20), with_ansible)
+        for changes, ours in zip(planned, measure_product(directory, fleet, planned), strict=True):
+            what = describe_change(changes[0], devices)
+            totals = list_totals(ours)
+            is_slow = changes[0].commit_s > 0
+            ahead = Target(1, of_ratio=True)
+
+            nornir = repeat(changes, partial(with_nornir, PLAIN_SCRIPT))
+            target = Target(1.3 if is_slow else 4, of_ratio=True)
+            report.add(Figure(what, "s", totals, list_totals(nornir), "Nornir", target=target))
+
+            careful = list_totals(repeat(changes, partial(with_nornir, CAREFUL_SCRIPT)))
+            report.add(Figure("the same", "s", totals, careful, "careful Nornir", target=ahead if is_slow else None))
+
+            if has_ansible and changes is planned[0]:
+                ansible = repeat(changes[:1], partial(apply_with_ansible, directory, install_environment(ANSIBLE)))
                 against = f"Ansible with {FORKS} forks"
-                target = Target(1, of_ratio=True)
-                report.add(Figure("the same", "s", (ours.total_s,), (ansible.total_s,), against, target=target))
-            report_outcome(report, what, ours, devices=devices, nornir=nornir)
+                report.add(Figure("the same", "s", totals, list_totals(ansible), against, target=ahead))
+            report_outcomes(report, what, ours, devices=devices, nornir=nornir)
 
 
-def measure_product_alone(directory: Path, report: Report, *, devices: int, variants: Sequence[str]) -> None:
+def measure_product_alone(
+    directory: Path, report: Report, *, devices: int, variants: Sequence[str], rounds: int
+) -> None:
     """Measure each variant without a reference, for a comparison with another size."""
     with serve_switches(devices) as fleet, start_product(directory, fleet) as product:
-        for change in build_changes(variants):
-            what = describe_change(change, devices)
-            ours = product.apply(change)
-            report.add(Figure(what, "s", (ours.total_s,)))
-            report_outcome(report, what, ours, devices=devices)
+        for changes in build_changes(variants, rounds):
+            what = describe_change(changes[0], devices)
+            ours = [product.apply(change) for change in changes]
+            report.add(Figure(what, "s", list_totals(ours)))
+            report_outcomes(report, what, ours, devices=devices)
 
 
-def measure_fleet_growth(directory: Path, report: Report, *, devices: int) -> None:
+def measure_fleet_growth(directory: Path, report: Report, *, devices: int, rounds: int) -> None:
     """Add one VLAN to a fleet, and to one of ten times the size."""
     outcomes = []
-    changes = build_changes(["vlan"])
-    for count in (devices, devices * 10):
-        with serve_switches(count) as fleet:
-            outcomes += measure_product(directory / str(count), fleet, changes)
+    planned = build_changes(["vlan"], rounds)
+    for size in (devices, devices * 10):
+        with serve_switches(size) as fleet:
+            outcomes += measure_product(directory / str(size), fleet, planned)
+
     small, large = outcomes
-    what = describe_change(changes[0], devices * 10)
+    what = describe_change(planned[0][0], devices * 10)
     against = f"{devices} switches"
     report.add(
-        Figure(what, "s", (large.total_s,), (small.total_s,), against, target=Target(12, of_ratio=True)),
-        Figure("the same, peak memory of the worker", "MiB", (large.worker_mib,), (small.worker_mib,), against),
+        Figure(what, "s", list_totals(large), list_totals(small), against, target=Target(11, of_ratio=True)),
+        Figure("the same, peak memory of the worker", "MiB", (large[-1].worker_mib,), (small[-1].worker_mib,), against),
     )
-    report_outcome(report, what, large, devices=devices * 10)
+    report_outcomes(report, what, large, devices=devices * 10)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tools.bench.fleet_change", description="Beside Nornir.")
     parser.add_argument("variants", nargs="+", choices=VARIANTS, help="one commit for each; may be repeated")
     parser.add_argument("--devices", type=int, default=20)
+    parser.add_argument("--rounds", type=int, default=1)
     parser.add_argument("--alone", action="store_true", help="leave Nornir out")
     parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
     options = parser.parse_args()
@@ -415,7 +478,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
         directory = (options.directory or Path(temporary)).absolute()
         measure = measure_product_alone if options.alone else measure_fleet_change
-        measure(directory, report, devices=options.devices, variants=options.variants)
+        measure(directory, report, devices=options.devices, variants=options.variants, rounds=options.rounds)
     print(table(report.figures))
 
 

@@ -1,6 +1,7 @@
 """The references of the fleet benchmark: Nornir with ncclient, and Ansible. Each is one process, as a user starts it.
 
-They lock, edit, commit, unlock and save with XML that is ready, and check no host key.
+They lock, edit, commit, unlock and save with XML that is ready, and check no host key. The careful script adds what an
+engineer would: a backup, a confirmed commit, a second login and a read-back.
 """
 
 import json
@@ -15,7 +16,7 @@ from tools.peers.environments import NORNIR, install_environment
 FORKS = 20
 """As many as Nornir has threads by default. Ansible's own default is five."""
 
-_NORNIR = f"""
+PLAIN_SCRIPT = f"""
 from ncclient import manager
 from ncclient.xml_ import to_ele
 from nornir import InitNornir
@@ -29,6 +30,36 @@ def configure(task):
 InitNornir(logging=dict(enabled=False)).run(configure).raise_on_error()
 """
 
+CAREFUL_SCRIPT = f"""
+from pathlib import Path
+from lxml import etree
+from ncclient import manager
+from ncclient.xml_ import to_ele
+from nornir import InitNornir
+def connect(host):
+    checks = dict(hostkey_verify=False, allow_agent=False, look_for_keys=False)
+    return manager.connect(host=host.hostname, port=host.port, username=host.username, password=host.password, **checks)
+def list_values(root):
+    return {{(node.tag, node.text) for node in root.iter() if len(node) == 0}}
+def configure(task):
+    host = task.host
+    wanted = to_ele(host["config"])[0]
+    selection = etree.Element(wanted.tag)
+    selection.extend(etree.Element(section.tag) for section in wanted)
+    with connect(host) as session:
+        Path(host.name + ".backup.xml").write_text(session.get_config("running").data_xml)
+        with session.locked("candidate"):
+            session.edit_config(target="candidate", config=host["config"])
+            session.commit(confirmed=True, timeout="120")
+            with connect(host) as second:
+                running = second.get_config("running", filter=("subtree", selection)).data_ele
+            if not list_values(wanted) <= list_values(running):
+                raise RuntimeError("the read-back lacks the change, so it is not confirmed")
+            session.commit()
+        session.dispatch(to_ele('<save-config xmlns="{CISCO_IA}"/>'))
+InitNornir(logging=dict(enabled=False)).run(configure).raise_on_error()
+"""
+
 
 def install_nornir() -> Path:
     """Return its environment, with the bytecode that the first run would otherwise have to write."""
@@ -37,7 +68,7 @@ def install_nornir() -> Path:
     return environment
 
 
-def apply_with_nornir(directory: Path, environment: Path, fleet: SwitchFleet, change: Change) -> None:
+def apply_with_nornir(directory: Path, environment: Path, script: str, fleet: SwitchFleet, change: Change) -> None:
     username, password = fleet.get_login()
     login = {"hostname": "127.0.0.1", "username": username, "password": password}
     hosts = {
@@ -45,7 +76,7 @@ def apply_with_nornir(directory: Path, environment: Path, fleet: SwitchFleet, ch
         for name, port in fleet.get_ports().items()
     }
     (directory / "hosts.yaml").write_text(json.dumps(hosts))
-    subprocess.run([environment / "bin" / "python", "-c", _NORNIR], cwd=directory, env={}, check=True)
+    subprocess.run([environment / "bin" / "python", "-c", script], cwd=directory, env={}, check=True)
 
 
 def apply_with_ansible(directory: Path, environment: Path, fleet: SwitchFleet, change: Change) -> None:

@@ -5,9 +5,10 @@ import os
 import resource
 import time
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from itertools import count, cycle
 from multiprocessing import get_context
 from multiprocessing.managers import BaseManager
@@ -19,7 +20,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, render_xml
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from gitops_ctl.lab.simulators.iosxe.switch import NATIVE
+from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
 from gitops_ctl.lab.simulators.netconf.tree import NETCONF
 from tools.bench.onboarding import build_switch
 
@@ -80,10 +81,23 @@ class SwitchFleet:
             switch.edit(f'<lldp xmlns="{_MODELS}lldp"><run/></lldp>')
         self._ports = {switch.name: self._server.add(switch).port for switch in self._switches}
         self._requests: list[_TimedRequests] = []
+        self._most_sessions = 0
+        for switch in self._switches:
+            switch.open_session = partial(self._count_login, switch)
         # Neither side is to pay for what a first edit loads, or for collecting the whole fleet's garbage.
         for switch in self._switches:
             load_schema(switch.profile)
         gc.freeze()
+
+    def _count_login(self, switch: SimulatedSwitch, disconnect: Callable[[], None], user: str = "") -> int:
+        session_id = SimulatedSwitch.open_session(switch, disconnect, user)
+        switch.requests.append("login")
+        self._most_sessions = max(self._most_sessions, len(switch.session_logins))
+        return session_id
+
+    def get_most_sessions(self) -> int:
+        """Return the largest number of sessions that one switch had at the same time, since `expect`."""
+        return self._most_sessions
 
     def get_pid(self) -> int:
         return os.getpid()
@@ -96,6 +110,7 @@ class SwitchFleet:
 
     def expect(self, change: Change) -> None:
         """Forget the requests so far, and take as long for a commit as the change says."""
+        self._most_sessions = 0
         self._requests = [_TimedRequests() for _ in self._switches]
         for switch, requests in zip(self._switches, self._requests, strict=True):
             switch.requests = requests
@@ -106,7 +121,7 @@ class SwitchFleet:
         return sum("save-config" in requests.times for requests in self._requests)
 
     def collect_times(self) -> dict[str, list[float]]:
-        """Return when each kind of request arrived at any switch."""
+        """Return when each login and each kind of request arrived at any switch."""
         times: dict[str, list[float]] = {}
         for requests in self._requests:
             for name, arrivals in list(requests.times.items()):
