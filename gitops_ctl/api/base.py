@@ -133,6 +133,18 @@ class Model(BaseModel):
             if field is not None and field.description is None:
                 properties[field.alias or name].setdefault("description", description)
 
+    def model_copy(self, *, update: Mapping[str, object] | None = None, deep: bool = False) -> Self:
+        """Return a copy with the values of `update`, whose keys are Python field names. The values are not validated.
+
+        Raises:
+            TypeError: a key is not a field. pydantic would accept it, and leave it out of the JSON form.
+        """
+        fields = self.__pydantic_fields__
+        for name in update or ():
+            if name not in fields:
+                raise TypeError(f"{type(self).__name__} has no field {name!r}")
+        return super().model_copy(update=update, deep=deep)
+
     def to_dict(self, *, minimal: bool = False) -> dict[str, JsonValue]:
         """Return the JSON form without None values. With `minimal`, also omit fields that have their default."""
         obj: dict[str, JsonValue] = self.model_dump(
