@@ -1,0 +1,34 @@
+"""Tells from a read of the whole configuration whether an earlier, filtered read is still current."""
+
+from lxml import etree
+
+
+def matches_filtered_read(
+    whole: etree._Element | None, filtered: etree._Element | None, subtree: etree._Element
+) -> bool:
+    """Return True if `whole` has the same bytes as `filtered` in all that the filter `subtree` selects.
+
+    Devices differ in how they apply a filter, for example to a container without a selected child. Each such doubt
+    gives False, so that the caller asks the device.
+    """
+    if whole is None or filtered is None:
+        return False
+    if not len(subtree):
+        return _serialize([whole]) == _serialize([filtered])
+
+    for tag in {child.tag for child in (*subtree, *filtered)}:
+        selectors = subtree.findall(tag)
+        now = whole.findall(tag)
+        earlier = filtered.findall(tag)
+
+        if len(selectors) == len(now) == len(earlier) == 1:
+            is_same = matches_filtered_read(now[0], earlier[0], selectors[0])
+        else:
+            is_same = _serialize(now) == _serialize(earlier)
+        if not is_same:
+            return False
+    return True
+
+
+def _serialize(elements: list[etree._Element]) -> list[bytes]:
+    return [etree.tostring(element, with_tail=False) for element in elements]
