@@ -224,6 +224,9 @@ class ConfigDriver(Protocol):
     def list_differences(self, left: Payload | None, right: Payload | None) -> list[str]:
         """Return the paths at which two reads differ, without keys or values."""
 
+    def matches_filtered_read(self, whole: Payload | None, filtered: Payload | None, subtree: Payload) -> bool:
+        """Return True if a whole read shows that `filtered`, an earlier read of `subtree`, is current. False is safe."""
+
     def drop_unreadable(self, edit: Payload) -> Payload:
         """Return the edit without the values that the device sent as invalid text, which cannot be written back."""
 
