@@ -41,62 +41,67 @@ nav:
   - Start:
       - tutorial-switches.md
       - tutorial.md
-      - tutorial-first-sync.md
       - limits.md
-  - Configure switches:
+      - explanation/guarantees.md
+  - Switch configuration:
       - howto/everyday-jobs.md
-      - howto/device-access.md
-      - howto/selftest.md
-      - howto/onboard.md
-      - howto/replace-switches.md
-      - howto/adopt-settings.md
-      - howto/configure-devices.md
-      - howto/find-keys.md
-      - howto/waves.md
-      - howto/pause.md
-      - howto/iosxr.md
-      - howto/routes-and-filters.md
-      - howto/network-checks.md
-      - howto/history.md
-      - howto/diagnose.md
-      - howto/review-device-changes.md
-      - howto/review.md
-      - howto/merge-changes.md
-      - howto/remove-access.md
-      - howto/read-status.md
-      - howto/web-view.md
-      - explanation/device-configuration.md
-      - explanation/device-transactions.md
-      - Network as Code: reference/network-as-code.md
-      - reference/configuration-keys.md
-      - reference/campus-ports.md
-      - reference/iosxr-keys.md
-      - reference/template-functions.md
-      - Device lists: reference/device-lists.md
-  - Upgrade switches:
-      - howto/managed-topology.md
-      - howto/fleet-policy.md
+      - Set up:
+          - howto/device-access.md
+          - howto/selftest.md
+          - howto/onboard.md
+          - howto/adopt-settings.md
+          - howto/iosxr.md
+          - Device lists: reference/device-lists.md
+      - Change:
+          - howto/configure-devices.md
+          - howto/find-keys.md
+          - howto/routes-and-filters.md
+          - howto/review-device-changes.md
+          - howto/merge-changes.md
+          - howto/waves.md
+          - howto/network-checks.md
+          - howto/pause.md
+          - howto/replace-switches.md
+      - Observe:
+          - howto/web-view.md
+          - howto/history.md
+          - howto/diagnose.md
+          - howto/read-status.md
+      - How it works:
+          - explanation/device-configuration.md
+          - explanation/device-transactions.md
+          - reference/iosxr.md
+      - The data:
+          - Network as Code: reference/network-as-code.md
+          - reference/configuration-keys.md
+          - reference/campus-ports.md
+          - reference/iosxr-keys.md
+          - reference/template-functions.md
+  - Software upgrades:
       - howto/upgrade-switches.md
+      - howto/fleet-policy.md
       - howto/gnoi-certificate.md
-      - howto/app-hosting.md
-      - reference/rollout-documents.md
-      - reference/rollouts.md
       - reference/upgrade-steps.md
-      - reference/app-hosting.md
-      - reference/worker-accounts.md
-  - Network controllers:
-      - howto/network-controllers.md
-      - reference/network-controllers.md
-      - reference/controller-adapters.md
-      - reference/catalyst-center.md
-      - reference/sdwan.md
-      - reference/iosxr.md
+      - reference/rollouts.md
+      - reference/rollout-documents.md
+  - From kube-proxy to Cilium:
+      - howto/cilium.md
+      - explanation/kube-proxy-switch.md
+      - howto/maintain-talos.md
+  - Topology inventories:
+      - howto/topology.md
+      - howto/topograph.md
+      - howto/model-deployments.md
+      - reference/rack-lists.md
+      - reference/scheduling.md
   - Review and trust:
       - howto/first-repository.md
+      - howto/review.md
       - howto/forges.md
       - howto/ci.md
       - howto/give-consent.md
       - howto/refused-commit.md
+      - howto/remove-access.md
       - explanation/trust.md
       - explanation/security-model.md
       - reference/forges.md
@@ -104,30 +109,33 @@ nav:
   - Run the controller:
       - howto/server.md
       - howto/install.md
+      - howto/managed-topology.md
       - howto/upgrade-notes.md
       - howto/operate.md
       - howto/monitoring.md
       - howto/backup.md
       - troubleshooting.md
       - performance.md
-      - explanation/guarantees.md
       - what-can-go-wrong.md
-  - Kubernetes:
-      - howto/render.md
-      - howto/rights.md
-      - howto/migrate.md
-      - explanation/sync.md
-      - reference/rendering.md
-      - reference/migrate.md
-  - Clusters:
-      - howto/cilium.md
-      - howto/maintain-talos.md
-      - howto/topology.md
-      - howto/topograph.md
-      - howto/model-deployments.md
-      - explanation/kube-proxy-switch.md
-      - reference/scheduling.md
-      - reference/rack-lists.md
+      - reference/worker-accounts.md
+  - Other uses:
+      - Network controllers:
+          - howto/network-controllers.md
+          - reference/network-controllers.md
+          - reference/controller-adapters.md
+          - reference/catalyst-center.md
+          - reference/sdwan.md
+      - Kubernetes manifests:
+          - tutorial-first-sync.md
+          - howto/render.md
+          - howto/rights.md
+          - howto/migrate.md
+          - explanation/sync.md
+          - reference/rendering.md
+          - reference/migrate.md
+      - Pods on switches:
+          - howto/app-hosting.md
+          - reference/app-hosting.md
   - Reference:
       - Command line: reference/cli.md
       - Kinds: reference/kinds.md
