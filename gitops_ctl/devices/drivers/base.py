@@ -156,6 +156,13 @@ class CommandLister(Protocol):
         """Return a text that changes whenever the same configuration could get another listing."""
 
 
+@runtime_checkable
+class ReadMatcher(Protocol):
+    """Optional for a driver: a comparison of a filtered read with a whole one. Without it, a write reads twice more."""
+
+    def matches_filtered_read(self, whole: Payload | None, filtered: Payload | None, subtree: Payload) -> bool: ...
+
+
 class ManagementPath(Protocol):
     """The parts of a running configuration through which the worker and administrators reach the device."""
 
@@ -224,9 +231,6 @@ class ConfigDriver(Protocol):
     def list_differences(self, left: Payload | None, right: Payload | None) -> list[str]:
         """Return the paths at which two reads differ, without keys or values."""
 
-    def matches_filtered_read(self, whole: Payload | None, filtered: Payload | None, subtree: Payload) -> bool:
-        """Return True if a whole read shows that `filtered`, an earlier read of `subtree`, is current. False is safe."""
-
     def drop_unreadable(self, edit: Payload) -> Payload:
         """Return the edit without the values that the device sent as invalid text, which cannot be written back."""
 
@@ -250,6 +254,11 @@ class ConfigDriver(Protocol):
 
 
 CONFIG: Final[DriverCapability[ConfigDriver]] = DriverCapability("config")
+
+
+def is_read_current(driver: ConfigDriver, filtered: Payload | None, subtree: Payload, *, whole: Payload | None) -> bool:
+    """Return True if the read `whole` shows that `filtered`, an earlier read of `subtree`, need not be repeated."""
+    return isinstance(driver, ReadMatcher) and driver.matches_filtered_read(whole, filtered, subtree)
 
 
 def digest_payload(driver: ConfigDriver, payload: Payload | None) -> str:
