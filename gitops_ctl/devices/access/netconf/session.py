@@ -101,6 +101,7 @@ class PinnedSession(SSHSession):
         try:
             self._transport = self._connection.open()
             self._start_subsystem()
+            self._connection.set_polling(is_slow=True)
         except BaseException:
             self.disconnect()
             raise
@@ -165,6 +166,7 @@ class PinnedSession(SSHSession):
     def close_gracefully(self) -> None:
         """Send `close-session` if the session is healthy, then disconnect. Never raises."""
         if self.is_open:
+            self._connection.set_polling(is_slow=False)
             request = etree.Element(f"{BASE}close-session")
             # The device frees the session anyway when the connection closes.
             with log_and_suppress(GitopsError, action="close the session", device=self.endpoint.name):

@@ -28,6 +28,7 @@ from gitops_ctl.devices.access.rate_limiter import SSH_SPACER
 from gitops_ctl.devices.access.suppression import log_and_suppress, log_device_event
 
 SSH_ERRORS: Final = (paramiko.SSHException, OSError, EOFError)
+_FAST_POLL_S: Final = 0.1
 _KEEPALIVE_S: Final = 15
 _SILENCE_S: Final = 120
 """A connection ends after this long without an acknowledgement. It outlasts a spanning tree that converges again."""
@@ -100,6 +101,18 @@ class SshConnection:
             # The jump host acknowledges TCP for a device that is gone.
             transport.require_keepalive_replies(_KEEPALIVE_S, _SILENCE_S)
         return transport
+
+    def set_polling(self, *, is_slow: bool) -> None:
+        """Set how often the SSH threads wake while nothing arrives. Data wakes them at once.
+
+        paramiko's ten times a second add up over the open sessions of a fleet. Only the keepalives need it, and a
+        thread that has missed the end of its connection.
+        """
+        if self._jump is not None:
+            self._jump.set_polling(is_slow=is_slow)
+        if self._transport is not None:
+            with log_and_suppress(OSError, action="set the socket's timeout", device=self._subject):
+                self._transport.sock.settimeout(_KEEPALIVE_S / 5 if is_slow else _FAST_POLL_S)
 
     def read_host_key(self) -> HostKey:
         """Connect without logging in, and return the key that the server presents. Afterwards, call `abort`.
