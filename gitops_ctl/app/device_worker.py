@@ -26,6 +26,7 @@ from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalLocked
 from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient, LabShell
 from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
+from gitops_ctl.devices.access.netconf.device_sessions import MAX_KEPT_SESSIONS, DeviceSessions
 from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
@@ -201,11 +202,12 @@ class NetworkPlane:
         deps = worker.deps
         key = MaskKeyFile(volume)
         self.worker = worker
+        self._sessions = DeviceSessions(netconf, deps.clock)
         self._key_copy = MaskKeyCopy(key, deps.client, deps.namespace)
         fetch_key = partial(fetch_shared_key, key, deps.client, deps.namespace)
         config_deps = ConfigWorkerDependencies(
             devices=worker,
-            netconf=netconf,
+            netconf=self._sessions,
             events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
             steps=StepFiles(volume / "steps"),
             undo_files=UndoFiles(volume / "undo"),
@@ -223,7 +225,7 @@ class NetworkPlane:
         if commands is not None:
             diagnostics = DiagnosticsDependencies(
                 devices=worker,
-                netconf=netconf,
+                netconf=self._sessions.for_guests(),
                 commands=commands,
                 events=config_deps.events,
                 fetch_mask_key=config_deps.fetch_mask_key,
@@ -248,6 +250,7 @@ class NetworkPlane:
             await asyncio.gather(*tasks)
         finally:
             await cancel_tasks(*tasks, *background)
+            await self._sessions.close()
 
     async def _share_key(self) -> None:
         """In the first of several network workers, periodically copy the key that masks secrets to a Secret.
@@ -281,7 +284,7 @@ def add_config_controller(
         if settings.history not in ("", HISTORY_OFF_OPTION)
         else None
     )
-    netconf = _build_netconf_client(settings)
+    netconf = _build_netconf_client(settings, MAX_SESSIONS + MAX_KEPT_SESSIONS)
     commands = CommandClient(netconf.route) if isinstance(netconf, LabNetconfClient) else CommandClient()
     return NetworkPlane(
         worker, metrics, netconf=netconf, volume=settings.journal_dir, history=history, commands=commands

@@ -7,7 +7,7 @@ credential.
 
 import asyncio
 import math
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Collection, Coroutine
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
@@ -31,11 +31,8 @@ from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.devices.model.jump_host import list_secret_names
-from gitops_ctl.devices.model.neighbors import (
-    DeviceAliases,
-    read_aliases,
-)
 from gitops_ctl.devices.model.worker_revision import DeviceSecrets, worker_revision
+from gitops_ctl.devices.worker.change_progress import ChangeProgress
 from gitops_ctl.devices.worker.credentials import DeviceCredentials, build_credentials
 from gitops_ctl.devices.worker.identity import WorkerIdentity
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
@@ -120,6 +117,7 @@ class NetworkWorkerDependencies(DeviceWorkerDependencies):
 
     Attributes:
         share: the devices that it serves.
+        changes: the configuration changes that are under way.
         read_only: never claim anything.
         block_on_unsaved: unsaved configuration blocks an upgrade instead of causing a warning.
         freshness_s: the fleet policy's maximum age of a sample, in seconds.
@@ -136,6 +134,7 @@ class NetworkWorkerDependencies(DeviceWorkerDependencies):
     new_id: Callable[[], str]
     open_shell: ShellFactory = LabShell
     share: WorkerShare = field(default_factory=WorkerShare)
+    changes: ChangeProgress = field(default_factory=ChangeProgress)
     read_only: bool = False
     block_on_unsaved: bool = True
     freshness_s: int = DEFAULT_OBSERVATION_AGE_S
@@ -152,10 +151,13 @@ class DeviceContext:
     """The worker's state for one CiscoDevice.
 
     Attributes:
-        lock: held during every session with the device, except for an install stream and the steps of applications.
+        lock: held during every session with the device, except for an install stream, the steps of applications, the
+            subscription of the history, and the guests of `DeviceSessions`.
         credentials: the loaded credentials; None before the first load.
         write_lease: the mutation Lease as the last configuration write left it, which saves the next one a read.
         written_until_s: when the last configuration write ended; infinite during one.
+        neighbors: the managed devices that it saw at its last read for a network check.
+        neighbor_checks: how many of its own changes have had a check of those.
     """
 
     def __init__(
@@ -173,6 +175,8 @@ class DeviceContext:
         self.credentials: DeviceCredentials | None = None
         self.write_lease: JsonObject = EMPTY
         self.written_until_s = -math.inf
+        self.neighbors: Collection[str] = ()
+        self.neighbor_checks = 0
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
         self.on_new_login: Callable[[], None] = lambda: None
@@ -185,7 +189,6 @@ class DeviceContext:
         self._template_digest = template_digest
         self._input_key: tuple[str, int, tuple[str, ...]] | None = None
         self._parsed: tuple[str, Device] | None = None
-        self._aliases: tuple[str, DeviceAliases] | None = None
         self._outdated = asyncio.Event()
 
     @property
@@ -198,15 +201,6 @@ class DeviceContext:
         if self._parsed is None or self._parsed[0] != version:
             self._parsed = version, decode_device(obj)
         return self._parsed[1]
-
-    @property
-    def aliases(self) -> DeviceAliases:
-        """What the device may announce to its neighbors."""
-        obj = self._get_cached() or EMPTY
-        version = get_str(obj, "metadata", "resourceVersion")
-        if self._aliases is None or self._aliases[0] != version:
-            self._aliases = version, read_aliases(obj)
-        return self._aliases[1]
 
     async def reload_credentials(self) -> DeviceCredentials:
         """Read the device's Secrets again. If they changed, open read-only sessions are aborted.

@@ -40,6 +40,11 @@ class SessionKeeper:
         await self._close()
 
     @property
+    def session(self) -> NetconfSession | None:
+        """The kept session, which has taken no lock."""
+        return self._kept[1] if self._kept else None
+
+    @property
     def for_locks(self) -> NetconfSessionFactory:
         """The factory for a step that takes locks. It reuses the kept session if possible, then closes it."""
         return _Sessions(self, is_new=False, is_kept=False)

@@ -2,22 +2,27 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Protocol
 
 from gitops_ctl.api.cisco.device_operation import HistoryQuery
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.netconf.client import NetconfClient
+from gitops_ctl.devices.access.netconf.device_sessions import DeviceSessions
+from gitops_ctl.devices.access.operational.intent import NetworkState
+from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
+from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
 from gitops_ctl.devices.config.worker.step_records import StepFiles
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles
 from gitops_ctl.devices.config.worker.undo import UndoFiles
+from gitops_ctl.devices.model.neighbors import DeviceDirectory
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.kube.runtime.events import EventRecorder
 
@@ -39,8 +44,8 @@ class DeviceRegistry(Protocol):
         ...
 
     @property
-    def contexts(self) -> Iterable[DeviceContext]:
-        """The context of each device that the worker serves."""
+    def directory(self) -> DeviceDirectory:
+        """Finds the devices that the worker serves by what they announce."""
         ...
 
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
@@ -87,7 +92,7 @@ class ConfigWorkerDependencies:
     """
 
     devices: DeviceRegistry
-    netconf: NetconfClient
+    netconf: DeviceSessions
     events: EventRecorder
     steps: StepFiles
     undo_files: UndoFiles
@@ -99,6 +104,7 @@ class ConfigWorkerDependencies:
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
     history: HistoryDependencies | None = None
     takeovers: Takeovers
+    neighbor_reads: SharedReads[DeviceReading[NetworkState] | None] = field(default_factory=SharedReads)
 
     @property
     def worker(self) -> NetworkWorkerDependencies:

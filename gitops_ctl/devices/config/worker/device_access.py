@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, nullcontext
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final, TypeVar
 
 import structlog
@@ -14,6 +15,7 @@ from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
 from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
@@ -33,6 +35,8 @@ T = TypeVar("T")
 
 RECHECK_S: Final = 1800.0
 _STATE_RETRY_S: Final = 10.0
+_KEPT_READ_S: Final = 15.0
+"""A firewall may have dropped a kept session silently. After this time, a new login takes its place."""
 
 
 @dataclass(slots=True)
@@ -87,20 +91,41 @@ class DeviceAccess:
         After a transient error, it is retried for up to ten seconds, so it must not change the running configuration.
         The check of a neighbor would otherwise have only one chance.
         """
+        return await self._retry(partial(self.keeper.read, partial(self._run_in_session, read)))
 
+    async def read_as_neighbor(
+        self, read: Callable[[ConfigSession], Awaitable[T]], *, changed: str, needs_login: bool
+    ) -> T:
+        """Like `read_state`, but without the device's lock, for the network check of the device `changed`.
+
+        A kept session may serve it, unless it `needs_login`. The session is then kept for the other neighbors.
+        """
+        sessions = self.deps.netconf
+        is_needed = partial(_awaits_neighbor, self.deps, self.context, self.endpoint, besides=changed)
+        if not needs_login and sessions.has_kept(self.endpoint):
+            kept = sessions.for_guests(reuses_kept=True, keep_while=is_needed)
+            with log_and_suppress(
+                GitopsError, TimeoutError, action="read in the kept session", device=self.endpoint.name
+            ):
+                async with asyncio.timeout(_KEPT_READ_S):
+                    return await self._run_in_session(read, kept)
+
+        return await self._retry(partial(self._run_in_session, read, sessions.for_guests(keep_while=is_needed)))
+
+    async def _run_in_session(self, read: Callable[[ConfigSession], Awaitable[T]], client: NetconfSessionFactory) -> T:
+        async with self.driver.connect(client, self.endpoint) as session:
+            return await read(session)
+
+    async def _retry(self, read: Callable[[], Awaitable[T]]) -> T:
         def note_retry(cause: str) -> None:
             log.info("trying again", device=self.endpoint.name, action="read the state", cause=cause)
-
-        async def run(client: NetconfSessionFactory) -> T:
-            async with self.driver.connect(client, self.endpoint) as session:
-                return await read(session)
 
         clock = self.deps.worker.clock
         retries = Retries(clock, clock.boot_s() + _STATE_RETRY_S, note_retry)
         async with self._report_errors():
             while True:
                 try:
-                    return await self.keeper.read(run)
+                    return await read()
                 except TransientError as error:
                     if not await retries.wait(error):
                         raise
@@ -201,9 +226,24 @@ async def access_device(
             what = f"data for the driver {driver_name}" if driver_name else "gitops-ctl"
             message = f"{what} cannot configure CiscoDevice {key}, whose driver is {device.driver or 'none'}"
             raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, message, retry_s=CLUSTER_RETRY_S)
+
+        earlier_checks = context.neighbor_checks
         yield DeviceAccess(
             deps, driver.load(CONFIG), context, endpoint, device.physical_identity, device.driver, keeper
         )
+
+        # If this change had a check of the neighbors, theirs will have one too, which reads this device.
+        if keeper.session is not None and context.neighbor_checks > earlier_checks:
+            deps.netconf.keep_while(keeper.session, partial(_awaits_neighbor, deps, context, endpoint))
+
+
+def _awaits_neighbor(
+    deps: ConfigWorkerDependencies, context: DeviceContext, endpoint: SshEndpoint, *, besides: str = ""
+) -> bool:
+    """Return True if a neighbor of the device waits for a change, and the device still has this address and login."""
+    if context.credentials is None or context.credentials.endpoint != endpoint:
+        return False
+    return any(name in deps.worker.changes.pending for name in context.neighbors if name != besides)
 
 
 async def _load_endpoint(context: DeviceContext, device_version: tuple[str, int]) -> SshEndpoint:

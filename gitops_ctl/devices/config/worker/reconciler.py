@@ -5,18 +5,20 @@ object has a schedule. The device is read when that is due, or when one of its i
 """
 
 import asyncio
-from collections.abc import Callable
 from concurrent.futures import Executor
 from contextlib import ExitStack, closing
 from typing import Final
 
+from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.worker.decision import (
     describe_grant,
     read_opt_in,
 )
+from gitops_ctl.devices.config.worker.delays import ReconcileDelays, compute_routine_delay_s
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.pipeline import ConfigPipeline
 from gitops_ctl.devices.config.worker.reader import ConfigReader
@@ -24,6 +26,7 @@ from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.state import ConfigSchedule, ScheduleInputs
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.undo import is_undo_due
+from gitops_ctl.devices.worker.device_context import DeviceContext
 
 MAX_CONCURRENT_CHECKS: Final = 16
 """Limits the reconciles that have not reached a commit yet.
@@ -43,7 +46,9 @@ class ConfigReconciler:
         stopped: asyncio.Event,
         executor: Executor,
         recorder: HistoryRecorder | None,
+        delays: ReconcileDelays,
     ) -> None:
+        self._delays = delays
         self._deps = deps
         self._recorder = recorder
         self._reader = reader
@@ -57,32 +62,58 @@ class ConfigReconciler:
 
         At most `MAX_CONCURRENT_CHECKS` run at once. One stops counting when it has stored the first step of a write.
         """
+        if wait_s := self._delays.compute_wait_s(key):
+            return wait_s
+        self._delays.note_start(key)
+
+        with await self._wait_for_turn() as turn:
+            if self._stopped.is_set():
+                return None
+
+            obj = self._reader.find_watched(key) or await self._reader.fetch(key)
+            if obj is None or not self._deps.worker.share.has(view_config(obj).spec.device_ref.name):
+                self._forget(key)
+                return None
+
+            with closing(ConfigStore(self._deps, self._reader, obj, on_attempt=turn.close)) as store:
+                clock = self._deps.worker.clock
+                schedule = self._update_schedule(key, store)
+                stored_check = store.status.last_device_check
+
+                left_s = schedule.due_s - clock.boot_s()
+                if left_s > 0 and await _keeps_waiting(store, schedule):
+                    self._note_routine(store, schedule, stored_check)
+                    return left_s
+
+                _reset_schedule(schedule)
+                delay_s = await ConfigPipeline(self._deps, store, schedule, self._executor, self._recorder).run()
+                schedule.due_s = clock.boot_s() + (delay_s or 0.0)
+
+                self._note_routine(store, schedule, stored_check)
+                self._copy_ownership(store)
+                return delay_s
+
+    async def _wait_for_turn(self) -> ExitStack:
+        """Wait until the devices are listed and a comparison may begin. Closing the result ends the turn."""
         # A requeue would put an interrupted write behind the routine checks of the whole fleet.
         while not self._deps.devices.is_ready and not self._stopped.is_set():
             await self._deps.worker.clock.sleep(_STARTUP_POLL_S)
-        with ExitStack() as turn:
-            await self._checks.acquire()
-            turn.callback(self._checks.release)
-            if self._stopped.is_set():
-                return None
-            return await self._read_and_reconcile(key, on_attempt=turn.close)
 
-    async def _read_and_reconcile(self, key: NamespacedName, *, on_attempt: Callable[[], None]) -> float | None:
-        """Reconcile the object, or forget it if it is gone or belongs to another worker."""
-        obj = self._reader.find_watched(key) or await self._reader.fetch(key)
-        if obj is None or not self._deps.worker.share.has(view_config(obj).spec.device_ref.name):
-            self._schedules.pop(key, None)
-            self._reader.forget(key)
-            self._deps.steps.remove(key.name)
-            self._deps.undo_files.remove(key.name)
-            return None
-        with closing(ConfigStore(self._deps, self._reader, obj, on_attempt=on_attempt)) as store:
-            return await self._reconcile(key, store)
+        await self._checks.acquire()
+        turn = ExitStack()
+        turn.callback(self._checks.release)
+        return turn
 
-    async def _reconcile(self, key: NamespacedName, store: ConfigStore) -> float | None:
-        """Run the pipeline if the object is due, and schedule its next run."""
-        client = self._deps.worker.client
-        context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
+    def _forget(self, key: NamespacedName) -> None:
+        """Drop what is kept of an object that is gone, or belongs to another worker."""
+        self._schedules.pop(key, None)
+        self._reader.forget(key)
+        self._deps.steps.remove(key.name)
+        self._deps.undo_files.remove(key.name)
+
+    def _update_schedule(self, key: NamespacedName, store: ConfigStore) -> ConfigSchedule:
+        """Return the object's schedule. If an input has changed, that is a new one, which is due at once."""
+        context = self._find_context(store)
         inputs = ScheduleInputs(
             uid=store.uid,
             generation=store.generation,
@@ -96,17 +127,38 @@ class ConfigReconciler:
         if schedule is None or schedule.inputs != inputs:
             pending_check = schedule.pending_check if schedule and inputs.has_same_spec(schedule.inputs) else None
             schedule = self._schedules[key] = ConfigSchedule(inputs, pending_check=pending_check)
-        if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
-            return left_s
-        schedule.due_s = 0.0
-        schedule.awaits_grant = False
-        schedule.lacks_rollback = False
-        delay_s = await ConfigPipeline(self._deps, store, schedule, self._executor, self._recorder).run()
-        schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
+        return schedule
 
+    def _note_routine(self, store: ConfigStore, schedule: ConfigSchedule, stored_check: str | None) -> None:
+        """Let the next reconcile wait for a large change, unless it is a retry or has a network check to finish.
+
+        `stored_check` is `status.lastDeviceCheck` from before this reconcile, which may not have stored a newer one.
+        """
+        clock = self._deps.worker.clock
+        left_s = schedule.due_s - clock.boot_s()
+        checked = stored_check or store.status.last_device_check
+        is_routine = store.status.phase == "InSync" or schedule.awaits_grant
+        if not is_routine or not checked or left_s <= 0 or schedule.failures or schedule.pending_check is not None:
+            return
+
+        age_s = (clock.wall() - from_rfc3339(checked)).total_seconds() + left_s
+        delay_s = compute_routine_delay_s(interval_s=to_seconds(store.spec.drift_detect_interval), stored_age_s=age_s)
+        self._delays.note_routine(store.key, latest_s=schedule.due_s + delay_s)
+
+    def _copy_ownership(self, store: ConfigStore) -> None:
+        context = self._find_context(store)
         if context and context.device and (chassis := get_str(context.device.spec, "physicalIdentity")):
-            self._deps.takeovers.keep_copy(key.name, store.uid, store.status, chassis=chassis)
-        return delay_s
+            self._deps.takeovers.keep_copy(store.key.name, store.uid, store.status, chassis=chassis)
+
+    def _find_context(self, store: ConfigStore) -> DeviceContext | None:
+        return self._deps.devices.find_context(NamespacedName(store.key.namespace, store.spec.device_ref.name))
+
+
+def _reset_schedule(schedule: ConfigSchedule) -> None:
+    """Clear what the last run of the pipeline has set, so that the object stays due if the next one raises."""
+    schedule.due_s = 0.0
+    schedule.awaits_grant = False
+    schedule.lacks_rollback = False
 
 
 async def _keeps_waiting(store: ConfigStore, schedule: ConfigSchedule) -> bool:

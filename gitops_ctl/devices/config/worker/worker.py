@@ -9,7 +9,6 @@ import asyncio
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from functools import partial
 from operator import attrgetter
 from sys import intern
 from typing import Final
@@ -26,6 +25,7 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.config.model import LARGE_CHANGE, GrantReason
 from gitops_ctl.devices.config.objects import fetch_config, view_config
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, read_places
+from gitops_ctl.devices.config.worker.delays import GRANT_WAIT_S, ReconcileDelays
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.history_service import HistoryService
 from gitops_ctl.devices.config.worker.reader import ConfigReader
@@ -43,8 +43,6 @@ from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 log = structlog.get_logger(__name__)
 
 MAX_CONCURRENT_RECONCILES: Final = 64
-_GRANT_WAIT_S: Final = 30.0
-"""How long the manager may decide nothing in a large change before the worker plans the objects without a grant."""
 _PAGE_SIZE: Final = 20
 _FLUSH_S: Final = 2.0
 _DEVICE_INDEX: Final = "device"
@@ -63,6 +61,8 @@ class ConfigSummary:
     awaits_grant: bool
     may_write: bool
     is_paused: bool
+    awaits_change: bool
+    is_writing: bool
     inputs: tuple[object, ...]
 
 
@@ -73,8 +73,7 @@ class ConfigWorker:
         worker = deps.worker
         self._deps = deps
         self._undecided: set[NamespacedName] = set()
-        self._postponed: set[NamespacedName] = set()
-        self._postponed_until_s = 0.0
+        self._delays = ReconcileDelays(worker.changes, worker.clock)
         self._reader = ConfigReader(worker.client, is_watched=self._is_watched, find_kind=self._find_kind)
         members = [
             Informer(worker.client, kind, trim=self._trim, namespace=worker.namespace, page_size=_PAGE_SIZE)
@@ -110,11 +109,13 @@ class ConfigWorker:
             tasks.append(asyncio.create_task(self._recorder.run(), name="configuration history"))
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
         planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
-        reconciler = ConfigReconciler(self._deps, self._reader, self.queue.closed, planning, self._recorder)
+        reconciler = ConfigReconciler(
+            self._deps, self._reader, self.queue.closed, planning, self._recorder, self._delays
+        )
         controller = Controller(
             "iosxeconfig",
             self.queue,
-            partial(self._reconcile, reconciler),
+            reconciler.reconcile,
             # The queue sets the limit. Idle tasks, one for each place, would all wake at each of its events.
             workers=ONE_PER_KEY,
             intervals=RetryIntervals(blocked_s=poll_s, terminal_s=20 * poll_s),
@@ -139,8 +140,7 @@ class ConfigWorker:
         if (context := self._deps.devices.find_context(device)) is None:
             return
         context.login_changes += 1
-        for key in self._informer.cache.by_index(_DEVICE_INDEX, name):
-            self.queue.add(key)
+        self._check_device(name)
         if self._recorder is not None:
             self._recorder.retry(name)
 
@@ -152,7 +152,7 @@ class ConfigWorker:
         cache = self._informer.cache
         for key in cache.by_index(_DEVICE_INDEX, device.name):
             if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
-                self.queue.add(key)
+                self._enqueue(key)
         if self._recorder is not None:
             self._recorder.retry(device.name)
 
@@ -180,26 +180,18 @@ class ConfigWorker:
 
     def _check_device(self, name: str) -> None:
         for key in self._informer.cache.by_index(_DEVICE_INDEX, name):
-            self.queue.add(key)
+            self._enqueue(key)
 
     def _update_recorder(self, recorder: HistoryRecorder, name: str) -> None:
         """Record a device's history while at least one of its objects is not paused."""
-        cache = self._informer.cache
-        configs = (cache.get(key) for key in cache.by_index(_DEVICE_INDEX, name))
-        if any(config and not config.is_paused for config in configs):
+        if any(not config.is_paused for config in self._list_configs(name)):
             recorder.follow(name)
         else:
             recorder.unfollow(name)
 
-    async def _reconcile(self, reconciler: ConfigReconciler, key: NamespacedName) -> float | None:
-        """Reconcile a configuration, and return the seconds until the next time, or None.
-
-        One that was postponed in a large change only gets the rest of its delay, while the manager decides the grants.
-        """
-        if key in self._postponed and (left_s := self._postponed_until_s - self._deps.worker.clock.boot_s()) > 0:
-            return left_s
-        self._postponed.discard(key)
-        return await reconciler.reconcile(key)
+    def _enqueue(self, key: NamespacedName) -> None:
+        self._delays.note_event(key)
+        self.queue.add(key)
 
     def _is_watched(self, key: NamespacedName) -> bool:
         config = self._informer.cache.get(key)
@@ -216,42 +208,61 @@ class ConfigWorker:
         return summary
 
     def _handle_change(self, change: CacheChange[ConfigSummary]) -> None:
-        """Enqueue a configuration whose inputs have changed, and update which devices have their history recorded.
-
-        One that may be written goes first. In a large change the manager grants writes without waiting for plans. To
-        read each device as soon as its spec arrives would take time from the writes, and it is read again for its write
-        anyway. So a new spec without a grant is postponed until it has one, or until no object has gained or lost a
-        grant for `_GRANT_WAIT_S`.
-        """
+        """Enqueue a configuration whose inputs have changed, and update what the worker tracks of its device."""
+        worker = self._deps.worker
         old, new = change.values
-        if new is not None and not self._deps.worker.share.has(new.device):
-            return
-        if self._recorder is not None:
-            for name in {
-                config.device for config in (old, new) if config and self._deps.worker.share.has(config.device)
-            }:
+        for name in {config.device for config in (old, new) if config and worker.share.has(config.device)}:
+            self._update_progress(name, is_step=_get_stage(old) != _get_stage(new))
+            if self._recorder is not None:
                 self._update_recorder(self._recorder, name)
-        was_undecided = change.key in self._undecided
-        if new is not None and new.awaits_grant:
-            self._undecided.add(change.key)
-        else:
-            self._undecided.discard(change.key)
-        if was_undecided != (change.key in self._undecided):
-            self._postponed_until_s = self._deps.worker.clock.boot_s() + _GRANT_WAIT_S
+        if new is not None and not worker.share.has(new.device):
+            return
+
+        self._update_undecided(change.key, is_undecided=new is not None and new.awaits_grant)
         if old is None and new is not None and new.is_current:
             # After a restart, unfinished work comes first and routine checks are spread out.
-            worker = self._deps.worker
             self.queue.add_after(change.key, worker.intervals.spread_s * worker.client.draw())
         elif old is None or new is None or old.inputs != new.inputs:
-            self._postponed.discard(change.key)
-            is_large = change.key in self._undecided and len(self._undecided) > LARGE_CHANGE
-            if new is not None and new.may_write:
-                self.queue.add(change.key)
-            elif old is not None and new is not None and is_large and old.generation != new.generation:
-                self._postponed.add(change.key)
-                self.queue.add_after(change.key, _GRANT_WAIT_S, lane=Lane.RETRY)
-            else:
-                self.queue.add(change.key, lane=Lane.RETRY)
+            self._enqueue_changed(change.key, old, new)
+
+    def _enqueue_changed(self, key: NamespacedName, old: ConfigSummary | None, new: ConfigSummary | None) -> None:
+        """Enqueue a configuration: first if it may be written, and later if it lacks its grant in a large change."""
+        self._delays.note_event(key)
+        self._delays.end_grant_wait(key)
+        has_new_spec = old is not None and new is not None and old.generation != new.generation
+
+        if new is not None and new.may_write:
+            self.queue.add(key)
+        elif has_new_spec and key in self._undecided and len(self._undecided) > LARGE_CHANGE:
+            self._delays.begin_grant_wait(key)
+            self.queue.add_after(key, GRANT_WAIT_S, lane=Lane.RETRY)
+        else:
+            self.queue.add(key, lane=Lane.RETRY)
+
+    def _update_undecided(self, key: NamespacedName, *, is_undecided: bool) -> None:
+        if is_undecided != (key in self._undecided):
+            self._delays.extend_grant_wait()
+        if is_undecided:
+            self._undecided.add(key)
+        else:
+            self._undecided.discard(key)
+
+    def _update_progress(self, name: str, *, is_step: bool) -> None:
+        changes = self._deps.worker.changes
+        if any(config.awaits_change for config in self._list_configs(name)):
+            changes.pending.add(name)
+        else:
+            changes.pending.discard(name)
+        if is_step:
+            changes.note_step(self._deps.worker.clock.boot_s(), is_large=len(changes.pending) > LARGE_CHANGE)
+
+    def _list_configs(self, device: str) -> list[ConfigSummary]:
+        cache = self._informer.cache
+        return [config for key in cache.by_index(_DEVICE_INDEX, device) if (config := cache.get(key))]
+
+
+def _get_stage(config: ConfigSummary | None) -> tuple[bool, bool] | None:
+    return (config.awaits_change, config.is_writing) if config else None
 
 
 def _summarize(obj: JsonObject) -> ConfigSummary:
@@ -265,15 +276,19 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
     is_decided = grant is not None and grant.generation == generation
     has_slot = grant is not None and is_decided and grant.state == "Granted" and not grant.needs_slot
     is_undo_asked = grant is not None and grant.reason == GrantReason.UNDO
+    is_current = status.observed_generation == generation and not has_attempt
+    is_unfinished = not is_current or status.phase == "Pending"
     return ConfigSummary(
         kind=intern(config.kind),
         created=metadata.creation_timestamp or "",
         device=spec.device_ref.name,
         generation=generation,
         phase=status.phase or "",
-        is_current=status.observed_generation == generation and not has_attempt,
+        is_current=is_current,
         awaits_grant=not is_decided,
         may_write=has_slot or has_attempt or is_undo_asked,
         is_paused=spec.drift_policy == "pause",
+        awaits_change=spec.drift_policy == "revert" and is_unfinished,
+        is_writing=has_attempt,
         inputs=(*reconcile_triggers(obj), get_json(grant)),
     )

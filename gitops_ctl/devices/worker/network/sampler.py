@@ -29,9 +29,11 @@ from gitops_ctl.devices.drivers.operations import (
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.names import TOPOLOGY_READY
+from gitops_ctl.devices.worker.change_progress import MAX_ROUTINE_DELAY_S
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.network.rollout_requests import (
+    SETTLED_PHASES,
     CachedRollouts,
     SampleRequirements,
     get_sample_requirements,
@@ -75,6 +77,9 @@ class NetworkSampler:
         requirements = replace(requirements, has_routing=requirements.has_routing or device.samples_routing)
         if (left_s := self._get_seconds_left(device, credentials, requirements)) > 0:
             return left_s
+        if not is_ready and (wait_s := self._compute_wait_s(requirements, overdue_s=-left_s)):
+            return wait_s
+
         sample = await self._collect(device, credentials, requirements)
         await self._write(device, sample)
         self._latest = sample
@@ -82,24 +87,37 @@ class NetworkSampler:
         self._deps.count_result("sample", bool(sample["complete"]))
         return requirements.freshness_s / 3
 
+    def _compute_wait_s(self, requirements: SampleRequirements, *, overdue_s: float) -> float:
+        """Return how long a due sample waits for a large configuration change; 0 if it does not.
+
+        The last sample must be complete, and keeps a third of its maximum age. No sample waits during a rollout.
+        """
+        phases = (get_str(rollout, "status", "phase") for rollout in self._cached.rollouts())
+        if not self._latest.get("complete") or any(phase not in SETTLED_PHASES for phase in phases):
+            return 0.0
+
+        now_s = self._deps.clock.boot_s()
+        limit_s = min(requirements.freshness_s / 3, MAX_ROUTINE_DELAY_S)
+        return self._deps.changes.compute_wait_s(now_s, latest_s=now_s - overdue_s + limit_s)
+
     def _get_seconds_left(
         self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements
     ) -> float:
         """Return the seconds until the next sample is due; zero or less means now.
 
-        It is due at once if none is stored, or the last is from another Pod or revision or lacks required routing
+        It is minus infinity if none is stored, or the last is from another Pod or revision or lacks required routing
         neighbors.
         """
         stored = device.health.network if device.health is not None else None
         sample = max((stored or {}, self._latest), key=lambda item: get_int(item, "sampleSequence"))
         ours = (self._deps.identity.pod_uid, credentials.revision)
         if (get_str(sample, "workerPodUID"), get_str(sample, "producerRevision")) != ours:
-            return 0.0
+            return -math.inf
         observed = get_time(sample, "observedAt")
         if stored is None or observed is None or (requirements.has_routing and not self._has_routing):
-            return 0.0
+            return -math.inf
         age_s = (self._deps.clock.wall() - observed).total_seconds()
-        return requirements.freshness_s / 3 - age_s if age_s >= 0 else 0.0
+        return requirements.freshness_s / 3 - age_s if age_s >= 0 else -math.inf
 
     async def _collect(
         self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements

@@ -14,6 +14,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.model.handoff import get_handoff_phase
+from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory, read_aliases
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network import rollout_requests
 from gitops_ctl.devices.worker.network.device_tasks import DeviceTasks
@@ -57,6 +58,8 @@ class NetworkWorker:
         self._upgrades: dict[NamespacedName, tuple[NamespacedName, PeriodicTask]] = {}
         self._device_tasks: KeyedTasks[NamespacedName] = KeyedTasks()
         self._upgrade_tasks: KeyedTasks[NamespacedName] = KeyedTasks()
+        self._aliases: dict[str, DeviceAliases] = {}
+        self._directory: DeviceDirectory | None = None
         self._images = ImageChecker(deps)
         self._changed = asyncio.Event()
         self._is_stopping = False
@@ -73,6 +76,13 @@ class NetworkWorker:
     def contexts(self) -> Iterable[DeviceContext]:
         """The context of each device that the worker serves."""
         return [tasks.context for tasks in self._devices.values()]
+
+    @property
+    def directory(self) -> DeviceDirectory:
+        """Finds the devices that the worker serves by what they announce."""
+        if self._directory is None:
+            self._directory = DeviceDirectory(self._aliases.items())
+        return self._directory
 
     @property
     def deps(self) -> NetworkWorkerDependencies:
@@ -184,11 +194,20 @@ class NetworkWorker:
         old, new = change.values
         if _is_served(old) != _is_served(new):
             self._changed.set()
+        self._update_aliases(change.key.name, new)
         if change.key in self._devices:
             self._devices[change.key].on_device_change()
         for device, task in self._upgrades.values():
             if device == change.key:
                 task.trigger()
+
+    def _update_aliases(self, name: str, device: JsonObject | None) -> None:
+        """Have the directory built again only if a device's aliases change, because each network check needs it."""
+        known = self._aliases.pop(name, None)
+        if device is not None and _is_served(device):
+            self._aliases[name] = read_aliases(device)
+        if self._aliases.get(name) != known:
+            self._directory = None
 
     def _on_rollout_change(self, change: CacheChange[JsonObject]) -> None:
         self._changed.set()

@@ -7,7 +7,8 @@ that it was their way to the management network. They are read without their loc
 import asyncio
 from collections import Counter
 from collections.abc import Mapping, Sequence, Set
-from functools import cached_property, lru_cache
+from enum import Enum, auto
+from functools import cached_property, partial
 from ipaddress import ip_address
 from typing import Final
 
@@ -32,16 +33,21 @@ from gitops_ctl.devices.config.worker.device_access import access_device
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.reader import read_network
 from gitops_ctl.devices.model.interfaces import get_parent_interface, is_physical_port
-from gitops_ctl.devices.model.neighbors import (
-    DeviceAliases,
-    DeviceDirectory,
-)
+from gitops_ctl.devices.model.neighbors import DeviceDirectory
 from gitops_ctl.devices.worker.device_context import DeviceContext
 
 MAX_NEIGHBORS: Final = 64
 _EXCUSE_TIMEOUT_S: Final = 10.0
 
 log = structlog.get_logger(__name__)
+
+
+class NeighborQuery(Enum):
+    """What a check asks of a neighbor. A session from before a change would not show that it still accepts a login."""
+
+    STATE = auto()
+    LOGIN = auto()
+    LOGIN_AND_STATE = auto()
 
 
 class ManagedNeighbors:
@@ -68,7 +74,12 @@ class ManagedNeighbors:
         self._ignore = ignore
         self._started_s = self._deps.worker.clock.boot_s()
         found = self._find_devices([entry for entry in own.entries if not is_ignored(entry, ignore)]) - set(ignore)
-        readings = await self._read_all(sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS])
+        if (context := self._find_context(self._device.name)) is not None:
+            context.neighbors = found
+            context.neighbor_checks += 1
+
+        names = sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS]
+        readings = await self._read_all(dict.fromkeys(names, NeighborQuery.STATE))
         self._before = {name: reading.value for name, reading in readings.items() if reading.is_complete}
         return [entry for state in self._before.values() for entry in state.entries if self._is_watched(entry)]
 
@@ -85,7 +96,8 @@ class ManagedNeighbors:
         try:
             # The loss may be the way to that neighbor, and a broken change must not stay live for the answer.
             async with asyncio.timeout(_EXCUSE_TIMEOUT_S):
-                readings = await self._read_all([name for name, entries in shared.items() if entries])
+                names = [name for name, entries in shared.items() if entries]
+                readings = await self._read_all(dict.fromkeys(names, NeighborQuery.LOGIN_AND_STATE))
         except TimeoutError:
             log.info("no neighbor explained a loss in time", device=self._device.name)
         ended = {entry for entry in lost for peer in self._before.values() if takes_address_of_peer(entry, after, peer)}
@@ -127,15 +139,17 @@ class ManagedNeighbors:
         the device itself lacks was then meant to go.
         """
         names = sorted(filter(self._is_untouched, self._find_devices(own.after.entries) & self._before.keys()))
+        queries = {name: _choose_query(self._before[name]) for name in names}
+        readings = await self._read_all(queries)
+
         losses: list[str] = []
-        for name, reading in (await self._read_all(names)).items():
-            if self._is_untouched(name):
-                found = (
-                    self._compare(self._before[name], reading.value, own)
-                    if reading.is_complete
-                    else [reading.gap_summary]
-                )
-                losses += (f"on {name}, {text}" for text in found)
+        for name, reading in readings.items():
+            if not self._is_untouched(name):
+                continue
+            if not reading.is_complete:
+                losses.append(f"on {name}, {reading.gap_summary}")
+            elif queries[name] is NeighborQuery.LOGIN_AND_STATE:
+                losses += (f"on {name}, {text}" for text in self._compare(self._before[name], reading.value, own))
         return losses
 
     def _compare(self, before: NetworkState, after: NetworkState, own: NetworkComparison) -> list[str]:
@@ -193,7 +207,7 @@ class ManagedNeighbors:
 
     @cached_property
     def _directory(self) -> DeviceDirectory:
-        return _build_directory(tuple((context.key.name, context.aliases) for context in self._deps.devices.contexts))
+        return self._deps.devices.directory
 
     def _recognize(self, entry: HealthEntry) -> Set[str]:
         """Return the managed devices that a CDP or LLDP neighbor may be. Any other entry gives none."""
@@ -222,29 +236,42 @@ class ManagedNeighbors:
     def _is_untouched(self, name: str) -> bool:
         return self._find_context(name) is not None and not self._is_busy(name)
 
-    async def _read_all(self, names: Sequence[str]) -> dict[str, DeviceReading[NetworkState]]:
-        readings = await asyncio.gather(*map(self._read, names))
-        return {name: reading for name, reading in zip(names, readings, strict=True) if reading is not None}
+    async def _read_all(self, queries: Mapping[str, NeighborQuery]) -> dict[str, DeviceReading[NetworkState]]:
+        """Ask these neighbors at the same time, sharing each read with the other checks that wait for it."""
+        share = self._deps.neighbor_reads.run
+        reads = (share((name, query), partial(self._read, name, query)) for name, query in queries.items())
+        readings = await asyncio.gather(*reads)
+        return {name: reading for name, reading in zip(queries, readings, strict=True) if reading is not None}
 
-    async def _read(self, name: str) -> DeviceReading[NetworkState] | None:
-        """Read a neighbor's network state. If it does not answer, the reading is incomplete.
+    async def _read(self, name: str, query: NeighborQuery) -> DeviceReading[NetworkState] | None:
+        """Ask a neighbor. If it does not answer, the reading is incomplete. For a login alone, the state is empty.
 
         Returns None if a cause in the cluster, such as a missing Secret, prevents the read.
         """
+
+        async def read(session: object) -> DeviceReading[NetworkState]:
+            if query is NeighborQuery.LOGIN:
+                return DeviceReading(NetworkState())
+            reading = await read_network(session)
+            device.context.neighbors = self._find_devices(reading.value.entries)
+            return reading
+
         key = NamespacedName(self._device.namespace, name)
+        needs_login = query is not NeighborQuery.STATE
         with log_and_suppress(ConfigBlocked, action="read a neighbor", device=name):
             async with access_device(self._deps, key, is_exclusive=False) as device:
                 try:
-                    return await device.read_state(read_network)
+                    return await device.read_as_neighbor(read, changed=self._device.name, needs_login=needs_login)
                 except ConfigBlocked as error:
                     return DeviceReading(NetworkState(), (f"the worker gets no answer any more: {error}",))
         return None
 
 
-@lru_cache(maxsize=1)
-def _build_directory(devices: tuple[tuple[str, DeviceAliases], ...]) -> DeviceDirectory:
-    """Build the directory, or return the last one. All writes of a large change need the same."""
-    return DeviceDirectory(devices)
+def _choose_query(before: NetworkState) -> NeighborQuery:
+    """Return what to ask a neighbor after the change. Only its routing sessions and gateway groups are compared."""
+    if any(entry.type in ROUTING_TYPES for entry in before.entries):
+        return NeighborQuery.LOGIN_AND_STATE
+    return NeighborQuery.LOGIN
 
 
 def _list_addresses(state: NetworkState) -> set[str]:

@@ -9,7 +9,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.network.reader import read_network
-from gitops_ctl.devices.model.neighbors import DeviceAliases
+from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
+from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.peering import observe_peering
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -31,14 +32,15 @@ class DirectNeighbors(ManagedNeighbors):
 
     def __init__(self, name, writers, clock, busy):
         keys = [NamespacedName("campus", other) for other in writers]
-        contexts = {key: SimpleNamespace(key=key, aliases=DeviceAliases()) for key in keys}
-        devices = SimpleNamespace(contexts=contexts.values(), find_context=contexts.get)
-        deps = SimpleNamespace(devices=devices, worker=SimpleNamespace(clock=clock))
+        contexts = {key: SimpleNamespace(key=key) for key in keys}
+        directory = DeviceDirectory((other, DeviceAliases()) for other in writers)
+        devices = SimpleNamespace(directory=directory, find_context=contexts.get)
+        deps = SimpleNamespace(devices=devices, worker=SimpleNamespace(clock=clock), neighbor_reads=SharedReads())
         super().__init__(deps, NamespacedName("campus", name))
         self._writers = writers
         self._is_busy = busy.__contains__
 
-    async def _read(self, name):
+    async def _read(self, name, query):
         writer = self._writers[name]
         async with connect_directly(writer.device, writer.driver) as session:
             return await read_network(session)

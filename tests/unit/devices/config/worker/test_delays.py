@@ -1,0 +1,67 @@
+"""Periodic comparisons and samples wait for a large change, but only while it moves and only so long."""
+
+import pytest
+
+from gitops_ctl.core.json_value import get_int
+from gitops_ctl.devices.config.worker import worker
+from gitops_ctl.devices.config.worker.delays import compute_routine_delay_s
+from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
+from tests.support.devices.nodes.harness import DEVICES
+
+
+@pytest.fixture(autouse=True)
+def _any_change_is_large(monkeypatch):
+    monkeypatch.setattr(worker, "LARGE_CHANGE", 0)
+
+
+async def move_change(rig, seconds):
+    """Every 30 seconds, give one more switch a change that gets no grant."""
+    for _ in range(seconds // 30):
+        name = f"other-{len(rig.other_switches)}"
+        await rig.add_switch(name)
+        await rig.declare(build_vlans(10), name=name, deviceRef={"name": name}, grant=False)
+        await rig.clock.sleep(30)
+
+
+@pytest.mark.parametrize("end", ["limit", "halt", "request"])
+def test_a_periodic_comparison_waits(tmp_path, end):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10), driftDetectInterval="70s")
+        await rig.wait_for_reason("InSync")
+        rig.switch.requests.clear()
+        await move_change(rig, 90)
+        assert not rig.switch.requests
+
+        if end == "limit":
+            await move_change(rig, 120)
+        elif end == "halt":
+            await rig.clock.sleep(65)
+        else:
+            await rig.request()
+        assert rig.switch.requests.count("get-config") == 1
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(("is_ready", "expected"), [("False", [1, 2]), ("True", [2, 3])])
+def test_a_sample_waits_a_third_of_its_maximum_age_unless_a_rollout_can_begin(tmp_path, is_ready, expected):
+    async def scenario(rig):
+        at = "2026-01-01T00:00:00Z"
+        ready = {"type": "TopologyReady", "status": is_ready, "reason": "Set", "message": "", "lastTransitionTime": at}
+        health = {"observedAt": at, "deviceConditionsHash": "sha256:" + "a" * 64}
+        path = f"{DEVICES}/{DEVICE}"
+        await rig.admin.patch_merge(f"{path}/status", {"status": {"healthObservation": health, "conditions": [ready]}})
+
+        for seconds, sequence in zip((180, 60), expected, strict=True):
+            await move_change(rig, seconds)
+            device = await rig.admin.get(path)
+            assert get_int(device, "status", "healthObservation", "network", "sampleSequence") == sequence
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(
+    ("interval_s", "age_s", "delay_s"), [(30, 30, 60), (3600, 3600, 600), (300, 3800, 100), (300, 4000, 0)]
+)
+def test_the_wait_never_makes_a_status_look_stale(interval_s, age_s, delay_s):
+    assert compute_routine_delay_s(interval_s=interval_s, stored_age_s=age_s) == delay_s

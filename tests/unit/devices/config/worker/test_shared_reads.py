@@ -1,0 +1,133 @@
+"""Checks share the reads of a neighbor and the session with it, on virtual time."""
+
+import asyncio
+from collections import Counter
+from contextlib import contextmanager
+
+import pytest
+
+from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
+from tests.support.devices.config.network import UPLINK
+from tests.support.devices.config.worker import DEVICE, open_session, run_with_worker
+from tests.support.simulation.loop import run_virtually
+
+ROUTING = {"system": {"ip_routing": True}}
+
+
+@pytest.mark.parametrize(("cancelled", "expected"), [(None, [0, 10, 10, 20]), (1, [0, 12, 12])])
+def test_a_read_serves_only_the_checks_that_asked_before_it_began(cancelled, expected):
+    async def main():
+        now = asyncio.get_running_loop().time
+        start_s = now()
+        reads = SharedReads()
+
+        async def read():
+            began_s = now() - start_s
+            await asyncio.sleep(10)
+            return round(began_s)
+
+        async def ask(at_s):
+            await asyncio.sleep(at_s)
+            return await reads.run("dist-1", read)
+
+        checks = [asyncio.create_task(ask(at_s)) for at_s in (0, 1, 9, 11)]
+        await asyncio.sleep(12)
+        if cancelled:
+            checks.pop(cancelled).cancel()
+        return await asyncio.gather(*checks)
+
+    assert run_virtually(main()) == expected
+
+
+class SessionCounts:
+    def __init__(self):
+        self.logins = Counter()
+        self.open = Counter()
+        self.peak = 0
+
+    @contextmanager
+    def open_session(self, device, *arguments):
+        self.logins[device.name] += 1
+        self.open[device.name] += 1
+        self.peak = max(self.peak, *self.open.values())
+        try:
+            with open_session(device, *arguments) as session:
+                yield session
+        finally:
+            self.open[device.name] -= 1
+
+
+async def declare_star(rig, names):
+    """Cable these switches to that of the rig, and declare a change for each, without its grant."""
+    counts = SessionCounts()
+    rig.open_session = counts.open_session
+    rig.switch.operational["cdp"] = [
+        {"id": name, "interface": f"GigabitEthernet1/0/{port}"} for port, name in enumerate(names, 1)
+    ]
+    for name in names:
+        switch = await rig.add_switch(name)
+        switch.operational["cdp"] = [{"id": DEVICE, "interface": UPLINK}]
+        await rig.declare(ROUTING, name=name, deviceRef={"name": name}, checks={"mode": "undo"}, grant=False)
+    await rig.clock.sleep(15)
+    return counts
+
+
+async def write(rig, name):
+    await rig.grant(name=name)
+    status = await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), name=name, within_s=100)
+    return status["outcome"]["result"]
+
+
+@pytest.mark.parametrize(("is_dropped", "logins"), [(False, 3), (True, 4)])
+def test_the_login_after_one_change_serves_the_read_before_the_next(tmp_path, is_dropped, logins):
+    async def scenario(rig):
+        counts = await declare_star(rig, ["a", "b"])
+        assert await write(rig, "a") == "Applied"
+        assert +counts.open == {DEVICE: 1}
+        if is_dropped:
+            rig.switch.end_sessions()
+
+        assert await write(rig, "b") == "Applied"
+        assert (counts.logins[DEVICE], rig.switch.requests.count("get"), counts.open.total()) == (logins, 2, 0)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_neighbor_with_a_kept_session_must_still_accept_a_new_login(tmp_path):
+    async def scenario(rig):
+        counts = await declare_star(rig, ["a", "b"])
+        await rig.grant(name="a")
+        await rig.wait_for_reason("Checking", name="a")
+        assert counts.open[DEVICE] == 1
+
+        rig.switch.admit_connection = lambda: False
+        assert await write(rig, "a") == "RolledBack"
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_written_device_keeps_its_session_for_the_check_of_its_neighbor(tmp_path):
+    async def scenario(rig):
+        await rig.declare(ROUTING, checks={"mode": "undo"}, grant=False)
+        counts = await declare_star(rig, ["a"])
+        assert await write(rig, "a") == "Applied"
+
+        counts.logins.clear()
+        assert await write(rig, DEVICE) == "Applied"
+        assert counts.logins == {DEVICE: 3, "a": 1}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_neighbors_that_are_written_together_have_three_sessions_at_most(tmp_path):
+    async def scenario(rig):
+        names = ["a", "b", "c", "d"]
+        counts = await declare_star(rig, names)
+        await rig.declare(ROUTING, checks={"mode": "undo"}, grant=False)
+        await rig.clock.sleep(15)
+        rig.on_point = lambda _point: rig.delays.update(get=2)
+
+        results = await asyncio.gather(*(write(rig, name) for name in (*names, DEVICE)))
+        assert (set(results), counts.peak) == ({"Applied"}, 3)
+
+    run_with_worker(tmp_path, scenario, history_sessions=10)
