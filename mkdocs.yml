@@ -141,6 +141,7 @@ nav:
       - Kinds: reference/kinds.md
       - reference/recordings.md
       - Supported systems: reference/supported-systems.md
+      - reference/claims.md
       - reference/compatibility.md
       - reference/annotations.md
       - reference/chart-values.md
