@@ -13,7 +13,7 @@ from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_bool, get_str
 from gitops_ctl.devices.config.explain.progress import CommitStage
-from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_policy_limit, read_device_change
+from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_policy_limit, read_device_changes
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.kube import resources
 from gitops_ctl.web.cabling_layout import SMALL_WIDTH, Box, add_uplinks, assign_columns, draw_cabling
@@ -131,7 +131,9 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
     ]
     waiting = [item.key for item in enforced if item.stage is CommitStage.WAITING]
     if waiting and (fleet := await _build_fleet(request, waiting[0])):
-        changes = [read_device_change(NamespacedName(*key), snapshot.configs[key]) for key in waiting]
+        unfinished = (item.key for item in enforced if item.stage in (CommitStage.WAITING, CommitStage.WRITING))
+        pending = read_device_changes({NamespacedName(*key): snapshot.configs[key] for key in unfinished})
+        changes = [pending[NamespacedName(*key)] for key in waiting]
         changes = [replace(item, hostname=snapshot.hostnames.get(item.device, "")) for item in changes]
         forecast = await asyncio.to_thread(fleet.forecast, changes, successes=len(done) + len(writing))
         waves += (

@@ -5,7 +5,7 @@ grant, does not depend on them.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from sys import intern
 from typing import Final
 
@@ -19,9 +19,9 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Outcome,
     PublishedPlan,
 )
-from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
+from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
-from gitops_ctl.api.view import get_json
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import NamespacedName
@@ -59,59 +59,74 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     config = view_config(obj)
     uid = config.metadata.uid
     generation = config.metadata.generation
-    if previous is not None and (previous.marked.uid, previous.state.generation) != (uid, generation):
-        previous = None  # it is about another spec
+
+    if previous is None or (previous.marked.uid, previous.state.generation) != (uid, generation):
+        state = _read_spec(config)
+        spec_digest = digest_spec(CONFIG_SPECS[config.kind], obj)
+    else:
+        state = previous.state
+        spec_digest = previous.spec_digest
+
     return CachedConfig(
-        state=_read_state(config, previous.state if previous else None),
+        state=_add_status(state, config),
         marked=OwnedObject(uid, parse_owner(obj)),
-        spec_digest=previous.spec_digest if previous else digest_spec(CONFIG_SPECS[config.kind], obj),
+        spec_digest=spec_digest,
         phase=config.status.phase or "Pending",
         summary=summarize(obj),
     )
 
 
-def _read_state(config: IOSXEConfig, same_spec: ConfigState | None) -> ConfigState:
-    """Return the fields of a live configuration that decide about its grant.
-
-    They are parsed, so that the JSON can be freed. `same_spec` is an earlier result for the same generation, whose
-    values from the spec are reused.
-    """
+def _read_spec(config: IOSXEConfig) -> ConfigState:
+    """Return the state of a configuration with only the fields that stay the same for a whole generation."""
     key = NamespacedName.from_object(get_json(config))
-    generation = config.metadata.generation
     spec = config.spec
-    status = config.status
     inline = get_inline(config)
-    checks = spec.checks
-    outcome = status.outcome
-    mode = checks.mode if checks else None
-    group = same_spec.group if same_spec else parse_or_none(ChangeGroup, get_json(checks.group if checks else None))
-    plan = parse_or_none(PublishedPlan, get_json(status.plan))
-    undo = parse_or_none(UndoStatus, get_json(status.undo))
-    writes = [write for write in status.history if write.trigger != "Undo"]
-    failures = [write for write in writes if write.result in ("Failed", "RolledBack")]
-    is_last_write_failed = bool(failures) and failures[0] is writes[0]
+    checks = view_as(NetworkChecks, get_json(spec.checks))
     return ConfigState(
         key=key,
         kind=intern(config.kind),
         driver=get_driver_name(get_json(config)),
-        generation=generation,
+        generation=config.metadata.generation,
         created=config.metadata.creation_timestamp or "",
         device=NamespacedName(key.namespace, spec.device_ref.name),
         drift_policy=spec.drift_policy,
         keys=frozenset(inline),
-        content=same_spec.content if same_spec else _digest_content(get_json(spec)),
-        hostname=same_spec.hostname if same_spec else read_hostname(inline),
-        group=group,
+        content=_digest_content(get_json(spec)),
+        hostname=read_hostname(inline),
+        group=parse_or_none(ChangeGroup, get_json(checks.group)),
+        is_checked=checks.mode in ("undo", "undo-fleet"),
+    )
+
+
+def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
+    """Return `state` with all its fields from the status replaced. They are parsed, so that the JSON can be freed."""
+    generation = state.generation
+    status = config.status
+    outcome = status.outcome
+    plan = parse_or_none(PublishedPlan, get_json(status.plan))
+    undo = parse_or_none(UndoStatus, get_json(status.undo))
+
+    writes = [write for write in status.history if write.trigger != "Undo"]
+    failures = [write for write in writes if write.result in ("Failed", "RolledBack")]
+    failed_write = None
+    if failures and failures[0] is writes[0]:
+        failed_write = parse_or_none(ApplyRecord, get_json(writes[0]))
+
+    changed_at = ""
+    if config.spec.checks and config.spec.checks.mode == "undo-fleet" and not state.group:
+        changed_at = _find_change_time(writes, generation)
+
+    return replace(
+        state,
         plan=plan if plan is not None and plan.generation == generation else None,
+        undo=undo if undo is not None and undo.generation == generation else None,
         outcome=_read_outcome(status, writes, generation),
         grant=parse_or_none(Grant, get_json(status.grant)),
-        failed_write=parse_or_none(ApplyRecord, get_json(writes[0])) if is_last_write_failed else None,
+        failed_write=failed_write,
         failed_commits=frozenset(write.commit or "" for write in failures),
-        undo=undo if undo is not None and undo.generation == generation else None,
-        changed_at=_find_change_time(writes, generation) if mode == "undo-fleet" and not group else "",
+        changed_at=changed_at,
         applied_commit=status.last_applied_commit or "",
         missed_specs=_count_missed_specs(status, generation),
-        is_checked=mode in ("undo", "undo-fleet"),
         lacks_timer=status.transaction_mode in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(status.attempt),
         wants_slot=_wants_slot(status, generation),

@@ -30,7 +30,8 @@ from gitops_ctl.kube.runtime.workqueue import Lane
 _FLEET: Final = NamespacedName("", "fleet")
 _DEBOUNCE_S_PER_OBJECT: Final = 0.0005
 """A reconcile costs time in proportion to the fleet; a delay in the same proportion bounds its share of the CPU."""
-MAX_QUIET_WAIT_S: Final = 300
+MAX_QUIET_WAIT_S: Final = 900
+"""How long other work waits for a large change. That is enough for 2,000 switches."""
 _RETRY_INTERVALS: Final = RetryIntervals(blocked_s=30.0, terminal_s=60.0)
 
 

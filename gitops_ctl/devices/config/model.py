@@ -208,9 +208,14 @@ class ConfigState:
         return not grant.harmless_only or self.is_harmless or self.may_be_harmless
 
     @property
+    def is_unplanned(self) -> bool:
+        """True if the worker has published neither a plan nor an outcome for this generation."""
+        return self.plan is None and self.outcome is None
+
+    @property
     def may_be_harmless(self) -> bool:
         """True if this generation has no plan or outcome yet, and its worker is known to obey `harmlessOnly` grants."""
-        return self.plan is None and self.outcome is None and self.obeys_slot_terms
+        return self.is_unplanned and self.obeys_slot_terms
 
     @property
     def may_need_slot(self) -> bool:

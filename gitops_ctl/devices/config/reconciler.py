@@ -32,6 +32,7 @@ from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
+from gitops_ctl.devices.config.plan.seen_plans import SeenPlans
 from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
 from gitops_ctl.devices.config.revert import RevertProposer
 from gitops_ctl.devices.config.windows import WindowReader
@@ -64,6 +65,7 @@ class GrantReconciler:
         self.authorizer = ConfigAuthorizer(DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read))
         self._expectations: Expectations[NamespacedName] = Expectations()
         self._notices = NoticeDelay()
+        self._seen_plans = SeenPlans()
         self._windows = WindowReader(deps.client)
         self._reverts = RevertProposer(deps)
         self._checked_kinds: set[str] = set()
@@ -128,7 +130,7 @@ class GrantReconciler:
         grants = plan_grants(fleet)
         self.reserved = list_reserved_devices(fleet, grants)
         self.last_plan = (fleet, grants)
-        due = self._notices.select(grants, {config.key: config for config in fleet.configs}, now_s)
+        due = self._notices.select(grants, fleet, now_s)
         if epoch == self.authorizer.epoch:  # Git has not moved during the reads
             self._has_new_revision = False
         if not await self._write_grants(key, due, entries, epoch):
@@ -172,7 +174,9 @@ class GrantReconciler:
         declarations = await self.authorizer.read_declarations(configs)
         devices = await self._read_devices()
         windows, paces = await self._windows.read(configs.values(), self._deps.inventory)
+        self._seen_plans.update(config.state for config in configs.values())
         return FleetState(
+            disruptive_commits=self._seen_plans.disruptive_commits,
             deleted=deleted,
             configs=[config.state for config in configs.values()],
             declarations=declarations,

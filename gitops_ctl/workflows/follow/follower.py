@@ -31,7 +31,7 @@ from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
 from gitops_ctl.devices.config.explain.progress import CommitStage, assess_secret_progress
-from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_change
+from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_changes
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.reconcile_requests import make_request_token
@@ -353,7 +353,7 @@ class ProgressEstimator:
             return f"{line}, {stopped} stopped."
         if fleet is None or not self._durations_s or not writing:
             return f"{line}."
-        changes = [read_device_change(key, configs.get(key, EMPTY)) for key in left]
+        changes = list(read_device_changes({key: configs.get(key, EMPTY) for key in left}).values())
         waves = fleet.forecast(changes, successes=sum(step.stage is CommitStage.APPLIED for step in devices))
         return f"{line}; about {format_estimate(len(waves) * median(self._durations_s))} left."
 

@@ -13,7 +13,7 @@ from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
-from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.model import DeviceState, Pace
 from gitops_ctl.devices.config.plan.cabling import Cabling, build_cabling
 from gitops_ctl.devices.config.plan.pace import compute_limit, forecast_waves, read_devices_at_once
@@ -99,17 +99,23 @@ class PacedFleet:
         )
 
 
-def read_device_change(key: NamespacedName, config: JsonObject) -> PendingChange:
-    """Return the `PendingChange` of a live configuration: its device, its group, and whether it is harmless.
+def read_device_changes(configs: Mapping[NamespacedName, JsonObject]) -> dict[NamespacedName, PendingChange]:
+    """Return the `PendingChange` of each live configuration that a commit is still to be written to.
 
-    It is harmless only if the plan for its current generation says so.
+    A change is harmless if the plan for its current generation says so. In a large commit, a device has no plan before
+    its turn. It counts as harmless if there are plans of other devices, and all of them are harmless.
     """
-    live = LiveConfig(config)
-    device = NamespacedName(key.namespace, live.spec.device_ref.name or key.name)
-    checks = live.spec.checks
-    return PendingChange(
-        device, bool(live.plan.harmless), group=checks.group.members if checks and checks.group else ()
-    )
+    views = {key: LiveConfig(config) for key, config in configs.items()}
+    planned = {key: bool(live.plan.harmless) for key, live in views.items() if is_present(live.plan)}
+    are_all_harmless = set(planned.values()) == {True}
+
+    changes = {}
+    for key, live in views.items():
+        device = NamespacedName(key.namespace, live.spec.device_ref.name or key.name)
+        checks = live.spec.checks
+        group = checks.group.members if checks and checks.group else ()
+        changes[key] = PendingChange(device, planned.get(key, are_all_harmless), group=group)
+    return changes
 
 
 def read_device_place(device: JsonObject) -> tuple[NamespacedName, DeviceState]:

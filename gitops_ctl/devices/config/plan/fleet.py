@@ -141,15 +141,18 @@ class _GrantPlanner:
     def _admit_all(self, queued: Sequence[ConfigState]) -> dict[NamespacedName, GrantDecision]:
         """Give the free write slots to the queued configurations, and return a decision for each.
 
-        Those whose worker has published no plan get only what the others leave.
+        Those whose worker has published no plan get only what the others leave. But with `devicesAtOnce` they keep
+        their place, or a core switch that happens to have a plan would go before the access switches.
         """
+        last = {config.key: config for config in queued if config.is_unplanned and config.key not in self._fleet.paces}
+        first = self._sort_queue([config for config in queued if config.key not in last])
+
         decisions: dict[NamespacedName, GrantDecision] = {}
-        unplanned = {config.key: config for config in queued if config.plan is None and config.outcome is None}
-        for config in self._sort_queue([config for config in queued if config.key not in unplanned]):
-            decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
-        for config in sorted(unplanned.values(), key=self._rank):
-            decision = self._admit(config)
-            decisions[config.key] = decision if _has_slot(decision) else self._await_plan()
+        for config in (*first, *sorted(last.values(), key=self._rank)):
+            decision = self._admit(config) if config.outcome is None else self._admit_again(config)
+            if config.is_unplanned and not _has_slot(decision):
+                decision = self._await_plan()
+            decisions[config.key] = decision
         return decisions
 
     def _get_device(self, config: ConfigState) -> DeviceState:

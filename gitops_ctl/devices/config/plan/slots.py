@@ -73,7 +73,7 @@ class SlotTable:
         harmless = {item.device: item.is_harmless for item in (*members, *started)}
         if pace is not None:
             wave = pace if successes is None else pace.narrow(successes)
-            if len(harmless) == 1 and members[0].may_be_harmless and not self._pacer.has_room(harmless, wave):
+            if len(harmless) == 1 and self._may_be_harmless(members[0]) and not self._pacer.has_room(harmless, wave):
                 # Without this, devices that are not planned yet would be spaced even for a new description.
                 harmless = {members[0].device: True}
             if not self._pacer.has_room(harmless, wave):
@@ -103,6 +103,11 @@ class SlotTable:
 
         *place, name = rank_by_cabling(self._pacer.cabling, config.device)
         return is_protected, risk_groups, (tuple(place), -missed_specs, name)
+
+    def _may_be_harmless(self, config: ConfigState) -> bool:
+        """Return True if a configuration has no plan, and the plans of its commit do not suggest a disruptive one."""
+        commit = self._fleet.declarations[config.key].commit
+        return config.may_be_harmless and commit not in self._fleet.disruptive_commits
 
     def _get_device(self, config: ConfigState) -> DeviceState:
         return self._fleet.devices.get(config.device) or DeviceState()

@@ -38,6 +38,7 @@ class FleetState:
         windows: by object. One without an entry may be written at any time.
         paces: by object, if its Sync sets `devicesAtOnce`.
         has_default_policy: no administrator has written the fleet policy, so `devicesAtOnce` replaces its limits.
+        disruptive_commits: those whose plans so far could all disturb traffic.
     """
 
     configs: Collection[ConfigState]
@@ -50,6 +51,7 @@ class FleetState:
     windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
     paces: Mapping[NamespacedName, Pace] = field(default_factory=dict)
     has_default_policy: bool = False
+    disruptive_commits: Collection[str] = ()
 
     def build_cabling(self) -> Cabling:
         """Return the links between the devices."""

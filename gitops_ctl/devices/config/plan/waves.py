@@ -210,5 +210,4 @@ class CanaryChoice:
         decision = self._decided[config.key]
         if declaration.is_outdated:  # the Sync has not applied it yet
             return declaration.drift_policy == "revert"
-        is_unplanned = config.plan is None and config.outcome is None
-        return is_unplanned and (decision is None or decision.reason == GrantReason.PLAN_PENDING)
+        return config.is_unplanned and (decision is None or decision.reason == GrantReason.PLAN_PENDING)

@@ -10,6 +10,7 @@ from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeclaredConfig, DeviceState
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
+from gitops_ctl.devices.config.plan.seen_plans import SeenPlans
 from gitops_ctl.devices.config.plan.state import FleetState, list_reserved_devices
 from gitops_ctl.devices.model import names
 from tests.support.devices.config.configs import a_config
@@ -52,6 +53,7 @@ class Fleet:
         self.configs, self.declarations, self.devices, self.overdue = {}, {}, {}, []
         self.writes, self.reserved, self.deleted = 0, frozenset(), []
         self.windows, self.pace, self.has_default_policy = {}, None, False
+        self.seen_plans = SeenPlans()
         for name in objects:
             self.add(name)
 
@@ -107,9 +109,9 @@ class Fleet:
         self.set(name, **members)
         self.declare(name, commit=commit, problem="", is_outdated=False)
 
-    def reconcile(self, lost=(), *, delay=None):
-        """Store the planned grants, except those that are `lost` or that `delay` holds, and return the reason of each."""
-        state = FleetState(
+    def build_state(self):
+        return FleetState(
+            disruptive_commits=self.seen_plans.disruptive_commits,
             configs=list(self.configs.values()),
             declarations=self.declarations,
             devices=self.devices,
@@ -121,11 +123,16 @@ class Fleet:
             paces={config.key: self.pace for config in self.configs.values() if self.pace},
             has_default_policy=self.has_default_policy,
         )
+
+    def reconcile(self, lost=(), *, delay=None):
+        """Store the planned grants, except those that are `lost` or that `delay` holds, and return the reason of each."""
+        self.seen_plans.update(self.configs.values())
+        state = self.build_state()
         grants = plan_grants(state)
         self.deleted = self.deleted if lost else []
         self.reserved, self.last_plan = list_reserved_devices(state, grants), (state, grants)
         if delay is not None:
-            grants = delay.select(grants, {config.key: config for config in state.configs}, self.now.timestamp())
+            grants = delay.select(grants, state, self.now.timestamp())
         if any(changed.name in lost and self._is_granted(changed.name) for changed in grants):
             # The reconciler gives no slot away before every withdrawal is stored.
             grants = {changed: grant for changed, grant in grants.items() if self._is_granted(changed.name)}

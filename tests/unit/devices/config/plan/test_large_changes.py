@@ -75,8 +75,8 @@ def test_a_device_that_must_wait_gets_no_slot_before_its_plan(cause):
 
 
 def select(delay, fleet, grants, now_s):
-    configs = {config.key: config for config in fleet.configs.values()}
-    return {item.name for item in delay.select({key(name): grant for name, grant in grants.items()}, configs, now_s)}
+    changed = {key(name): grant for name, grant in grants.items()}
+    return {item.name for item in delay.select(changed, fleet.build_state(), now_s)}
 
 
 @pytest.mark.parametrize(("admitted", "periods"), [(1, 1), (44, 2)], ids=["slow", "fast"])

@@ -363,8 +363,8 @@ def test_slots_before_plans_keep_disruptive_writes_apart_with_old_and_new_worker
             fleet.set(name, plan=None, obeys_slot_terms=name not in old)
         fleet.reconcile(lost=[name for name in fleet.configs if name != "access-000"])
         fleet.finish("access-000", "Applied")
-        # The uplink gets a slot, so the next switch below it gets none for a disruptive change.
-        fleet.set("dist-1a", plan=a_plan())
+        # The uplink has a slot, so the next switch below it gets none for a disruptive change.
+        fleet.set("dist-1a", grant=fleet.grant("access-000").model_copy(update={"reason": "Admitted"}))
         fleet.reconcile(lost=[name for name in fleet.configs if name not in ("dist-1a", "access-001")])
         harmless.discard("dist-1a")
         while waiting := [name for name, item in fleet.configs.items() if not item.is_settled]:
