@@ -226,14 +226,17 @@ class ConfigWorker:
             self._enqueue_changed(change.key, old, new)
 
     def _enqueue_changed(self, key: NamespacedName, old: ConfigSummary | None, new: ConfigSummary | None) -> None:
-        """Enqueue a configuration: first if it may be written, and later if it lacks its grant in a large change."""
+        """Enqueue a configuration: first if it may be written, and later if it lacks its grant in a large fleet.
+
+        The first specs of a large change look like a small one. But the manager answers a small change at once.
+        """
         self._delays.note_event(key)
         self._delays.end_grant_wait(key)
         has_new_spec = old is not None and new is not None and old.generation != new.generation
 
         if new is not None and new.may_write:
             self.queue.add(key)
-        elif has_new_spec and key in self._undecided and len(self._undecided) > LARGE_CHANGE:
+        elif has_new_spec and key in self._undecided and len(self._informer.cache) > LARGE_CHANGE:
             self._delays.begin_grant_wait(key)
             self.queue.add_after(key, GRANT_WAIT_S, lane=Lane.RETRY)
         else:

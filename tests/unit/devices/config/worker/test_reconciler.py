@@ -177,7 +177,7 @@ def test_the_objects_of_a_large_change_are_read_when_they_get_a_grant_or_after_a
         for name in names[:3]:  # a manager that still decides is waited for
             await rig.clock.sleep(20)
             await rig.grant(name=name, state="Waiting", reason="PlanPending")
-        assert (await rig.read_status(names[-2]))["observedGeneration"] == 1
+        assert {(await rig.read_status(name))["observedGeneration"] for name in names[3:-1]} == {1}
         await rig.wait_for_reason("GrantPending", name=names[-2], within_s=60)
 
     run_with_worker(tmp_path, scenario)
