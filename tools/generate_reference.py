@@ -24,7 +24,7 @@ from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.json_schema import build_editor_schema
-from gitops_ctl.cli.main import COMMANDS, SECTIONS, cli
+from gitops_ctl.cli.main import COMMANDS, OLD_SPELLINGS, SECTIONS, cli
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
@@ -121,10 +121,12 @@ def _walk_rules(schema: Mapping[str, Any], *, path: str) -> Iterator[str]:
 
 
 def render_commands() -> dict[str, str]:
-    """Return one page for each command with its subcommands, and an index in the order of `--help`."""
+    """Return one page for each command with its subcommands, and an index in the order of `--help-all`."""
     pages = {}
     index = [
         "# Command line",
+        "",
+        "`gitops-ctl --help` lists the everyday commands, and `gitops-ctl --help-all` all of these.",
         "",
         "Exit codes: 0 for success or no differences, 1 for an error, 2 for differences.",
         "",
@@ -132,7 +134,11 @@ def render_commands() -> dict[str, str]:
     for title, names in SECTIONS.items():
         index += [f"## {title}", "", "| Command | Purpose |", "|---|---|"]
         index += [*(f"| [`{name}`](cli/{name}.md) | {COMMANDS[name][1]} |" for name in names), ""]
-    for name in COMMANDS:
+    index += ["## Older spellings", "", "These keep working, but the help does not list them.", ""]
+    index += ["| Spelling | The same as |", "|---|---|"]
+    index += [*(f"| `{old}` | [`{new}`](cli/{new.split()[0]}.md) |" for old, new in OLD_SPELLINGS.items()), ""]
+
+    for name in itertools.chain(*SECTIONS.values()):
         pages[f"cli/{name}.md"] = "\n".join(_help(cli.get_command(click.Context(cli), name), f"gitops-ctl {name}"))
     return {"cli.md": "\n".join(index), **pages}
 
@@ -142,7 +148,9 @@ def _help(command: click.Command, path: str) -> Iterator[str]:
     yield from (f"{'#' * path.count(' ')} {path}", "", "```text", command.get_help(context).rstrip(), "```", "")
     if isinstance(command, click.Group):
         for name in command.list_commands(context):
-            yield from _help(command.get_command(context, name), f"{path} {name}")
+            subcommand = command.get_command(context, name)
+            if f"{path} {name}".removeprefix("gitops-ctl ") not in OLD_SPELLINGS:
+                yield from _help(subcommand, f"{path} {name}")
 
 
 def render_chart_values() -> str:

@@ -1,6 +1,7 @@
 """A click group with a default subcommand."""
 
 import click
+from click.shell_completion import CompletionItem
 
 
 class DefaultGroup(click.Group):
@@ -18,6 +19,13 @@ class DefaultGroup(click.Group):
         return super().resolve_command(ctx, args if args[0] in self.commands else [self.default, *args])
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        own = {"-h", "--help"}
-        is_short = args[0][:1] == "-" and not own & set(args) if args else self.runs_without_arguments
+        if args:
+            is_short = args[0].startswith("-") and args[0] not in ("-h", "--help")
+        else:  # while the first word is completed, it may still become a subcommand
+            is_short = self.runs_without_arguments and not ctx.resilient_parsing
         return super().parse_args(ctx, [self.default, *args] if is_short else args)
+
+    def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
+        if incomplete.startswith("-"):
+            return self.commands[self.default].shell_complete(ctx, incomplete)
+        return super().shell_complete(ctx, incomplete)

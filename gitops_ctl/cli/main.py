@@ -17,16 +17,18 @@ from click.shell_completion import CompletionItem
 
 from gitops_ctl import __version__
 from gitops_ctl.api.names import ENV_RENDER_PLUGINS
-from gitops_ctl.cli.output import report_error, report_internal, report_os_error, report_usage
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.cli.output import echo, report_error, report_internal, report_os_error, report_usage
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError, Refused
 
 PROGRAM = "gitops-ctl"
 EXIT_ERROR = 1
 EXIT_INTERRUPTED = 130
+_SHOWS_ALL = f"{__name__}.shows_all"
 
 # Import path (from this package) and summary of each command. Summaries are here so that `--help` imports no command.
 COMMANDS: Mapping[str, tuple[str, str]] = {
-    "approve": (".commands.approve:approve", "Write an approval into a checkout, for you to sign."),
+    "approve": (".rollout.approve:approve", "The same as `rollout approve`."),
     "backup": (".commands.backup:backup", "Save everything that is not in Git to one encrypted file."),
     "bootstrap": (".commands.bootstrap:bootstrap", "Tell the controller which repository to follow and trust."),
     "check": (".commands.check:check", "Validate the data and documents of a checkout, offline."),
@@ -38,7 +40,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "device": (".device.command:device_group", "Replace, retire, rename or group a switch, or change its login."),
     "transcript": (".commands.transcript:transcript", "Print the last failed transaction of a device."),
     "diagnose": (".commands.diagnose:diagnose", "Run ping, traceroute or a show command on a switch."),
-    "diff": (".commands.diff:diff", "Show what a checkout would change in the cluster."),
+    "diff": (".commands.diff:diff", "Show which Kubernetes objects a checkout would change."),
     "doctor": (".commands.doctor:doctor", "Check an installation, and name the fix of each problem."),
     "down": (".commands.up:down", "Stop the local system that `up` started."),
     "events": (".commands.events:events", "Show the Events of the controllers."),
@@ -52,10 +54,11 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "migrate": (".migrate.command:migrate", "Write Syncs for the Flux and Argo CD objects of a checkout."),
     "nac": (".nac.command:nac", "Compare, resolve and import Network as Code data."),
     "notify-test": (".commands.notify_test:notify_test", "Send a test message to notification endpoints."),
-    "onboard": (".onboard.command:onboard", "Read existing switches into a repository, and compare them with it."),
+    "onboard": (".onboard.command:onboard", "Read existing switches into a repository, and compare them."),
     "pause": (".commands.pause:pause", "Stop all writes to some devices or all, without a commit."),
-    "plan": (".scheduling.plan_command:plan", "Preview a scheduling change or a software rollout."),
-    "propose": (".commands.propose:propose", "Reopen a pull request that was declined or reverted."),
+    "plan": (".commands.plan:plan", "Show what `commit` would send to each switch; change nothing."),
+    "proposal": (".commands.proposal:proposal", "Reopen a pull request that was declined or reverted."),
+    "propose": (".commands.proposal:propose", "The same as `proposal`."),
     "reconcile": (".commands.control:reconcile", "Fetch a repository, apply a Sync or compare a switch now."),
     "recover": (".commands.recover:recover", "Revert or ratify rejected commits, without a force push."),
     "render": (".render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
@@ -64,7 +67,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "resume": (".commands.pause:resume", "End a pause, or resume a suspended GitSource or Sync."),
     "review": (".review.command:review", "Have a colleague approve each change."),
     "rights": (".commands.rights:rights", "Print the minimal RBAC objects for a Sync's ServiceAccount."),
-    "rollout": (".rollout.command:rollout", "Prepare a signed change that controls a software rollout."),
+    "rollout": (".rollout.command:rollout", "Approve, pause or cancel a software rollout, for you to sign."),
     "schema": (".commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
     "search": (".commands.history:search", "Search the running configurations of all switches."),
     "secret": (".commands.secret:secret", "Store the value of a password that the data refers to."),
@@ -82,10 +85,24 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "worker": (".run.cluster_worker:worker", "Run a worker, which holds device or cluster credentials."),
 }
 
+# Spellings of earlier releases, and what the help lists in their place. They keep working.
+OLD_SPELLINGS: Mapping[str, str] = {
+    "approve": "rollout approve",
+    "consent switch": "consent kube-proxy",
+    "propose": "proposal",
+}
+
 # The sections of `--help`, with their commands in the order of use.
+EVERYDAY: Mapping[str, tuple[str, ...]] = {
+    "Get started": ("demo", "lab", "onboard", "up", "down"),
+    "Change switches": ("plan", "commit", "follow", "review", "upgrade", "pause", "resume"),
+    "See what happens": ("status", "history", "explain", "doctor"),
+}
+
+# The sections of `--help-all`.
 SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Get started": ("demo", "lab", "selftest", "onboard", "up", "down", "server"),
-    "Change switches": ("commit", "follow", "device", "pause", "resume", "nac", "check", "secret", "consent"),
+    "Change switches": ("plan", "commit", "follow", "device", "pause", "resume", "nac", "check", "secret", "consent"),
     "See what happens": (
         "status",
         "history",
@@ -99,9 +116,9 @@ SECTIONS: Mapping[str, tuple[str, ...]] = {
         "report",
     ),
     "Decide who may change what": ("review", "forge", "trust", "verify", "recover"),
-    "Upgrade switch software": ("upgrade", "plan", "approve", "rollout"),
+    "Upgrade switch software": ("upgrade", "rollout"),
     "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni", "topology"),
-    "Operate": ("backup", "restore", "reconcile", "suspend", "propose", "notify-test", "manager", "worker"),
+    "Operate": ("backup", "restore", "reconcile", "suspend", "proposal", "notify-test", "manager", "worker"),
     "Set up your tools": ("schema", "completion", "version"),
 }
 
@@ -120,17 +137,51 @@ class LazyGroup(click.Group):
         assert isinstance(command, click.Command)
         return command
 
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        name = args[0]
+        if name not in COMMANDS and not name.startswith("-") and not ctx.resilient_parsing:
+            raise Refused(_describe_unknown(name), code=ErrorCode.USAGE, hint="see `gitops-ctl --help-all`")
+        return super().resolve_command(ctx, args)
+
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        width = max(map(len, COMMANDS))
-        for title, names in SECTIONS.items():
+        sections = SECTIONS if ctx.meta.get(_SHOWS_ALL) else EVERYDAY
+        width = max(len(name) for names in sections.values() for name in names)
+        for title, names in sections.items():
             with formatter.section(title):
                 formatter.write_dl([(name.ljust(width), COMMANDS[name][1]) for name in names])
+
+        if sections is EVERYDAY:
+            formatter.write_paragraph()
+            formatter.write_text(
+                "`gitops-ctl --help-all` lists every command, also those for a server, the trust policy, Kubernetes "
+                "objects, Cilium and job queues."
+            )
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
         names = [name for name in self.list_commands(ctx) if name.startswith(incomplete)]
         items = [CompletionItem(name, help=COMMANDS[name][1]) for name in names]
         # Complete the options directly; Group.shell_complete would import every command for its help line.
         return [*items, *click.Command.shell_complete(self, ctx, incomplete)]
+
+
+def _describe_unknown(name: str) -> str:
+    """Return the message for a command that does not exist, with those of a similar name."""
+    from difflib import get_close_matches  # noqa: PLC0415 - only a typo needs it
+
+    message = f"No such command {name!r}."
+    similar = dict.fromkeys(OLD_SPELLINGS.get(match, match) for match in get_close_matches(name, COMMANDS))
+    if similar:
+        message += f" Did you mean {' or '.join(map(repr, similar))}?"
+    return message
+
+
+def _show_all_commands(context: click.Context, _option: click.Parameter, is_given: bool) -> None:
+    if is_given and not context.resilient_parsing:
+        context.meta[_SHOWS_ALL] = True
+        echo(*context.get_help().splitlines())
+        context.exit()
 
 
 @click.group(cls=LazyGroup, name=PROGRAM, context_settings={"help_option_names": ["-h", "--help"]})
@@ -140,6 +191,14 @@ class LazyGroup(click.Group):
     "--render-plugins",
     type=click.Path(exists=True, file_okay=False, resolve_path=True),
     help=f"Directory of render plugins, also for `manager` and `up`. Default: {ENV_RENDER_PLUGINS}, or none.",
+)
+@click.option(
+    "--help-all",
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_show_all_commands,
+    help="List every command and exit.",
 )
 def cli(no_color: bool, render_plugins: str | None) -> None:
     """Configure switches, and the Kubernetes clusters next to them, from signed Git commits.

@@ -101,7 +101,7 @@ def _list_decision_steps(first: UnmetCondition, obj: JsonObject, item: JsonObjec
         if flag := _FLAGS.get(first.reason):
             yield build_checkout_step("To see what comes next, and decide:", "upgrade", flag, "--name", name)
     elif first.reason == "ApprovalRequired":
-        words = ("approve", FILE, f"planHash={get_str(item, 'planHash')}", "--name", name)
+        words = ("rollout", "approve", FILE, f"planHash={get_str(item, 'planHash')}", "--name", name)
         yield build_checkout_step(f"To approve by hand, as someone other than the author, run this, {_SIGN}:", *words)
     elif first.reason in ("Paused", "CanariesPassed"):
         yield build_cluster_step(f"To continue, run this, {_SIGN}:", "rollout", "resume", name, namespace=namespace)

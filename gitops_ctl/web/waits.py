@@ -198,7 +198,7 @@ def _list_proposal_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait
     phase = get_str(item, "phase")
     if get_str(item, "ready") == "False":
         text = "Correct what the message names. To propose the change again:"
-        step = build_cluster_step(text, "propose", "reopen", name, namespace=namespace)
+        step = build_cluster_step(text, "proposal", "reopen", name, namespace=namespace)
         yield _build_wait(item, step, is_failure=True)
     elif phase == "Open" and get_str(item, "url"):
         yield _build_wait(item, NextStep("Review and merge the pull request:", url=get_str(item, "url")))

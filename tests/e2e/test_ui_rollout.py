@@ -35,7 +35,7 @@ async def test_the_shown_command_approves_a_rollout_and_the_open_page_follows_it
         assert await browser.read_texts(".task .badge") == ["ApprovalRequired"]
         assert await browser.read_texts(".task .step a") == [url]
         (command,) = await browser.read_texts(".task .command code")
-        assert command == f"gitops-ctl approve {FIRST.file} planHash={plan} --name {FIRST.name}"
+        assert command == f"gitops-ctl rollout approve {FIRST.file} planHash={plan} --name {FIRST.name}"
 
         await browser.follow("Proposals")
         await check_page(browser, "proposals")

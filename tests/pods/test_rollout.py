@@ -63,7 +63,7 @@ async def request_upgrade(repository: Repository, fleet: SimulatedFleet) -> None
 async def approve(repository: Repository) -> None:
     rollout = await wait_for_field(repository.cluster, ROLLOUT, ".status.frozenPlan.hash")
     await repository.run(
-        f"gitops-ctl approve {RELEASE.file} planHash={rollout['status']['frozenPlan']['hash']}", code=2
+        f"gitops-ctl rollout approve {RELEASE.file} planHash={rollout['status']['frozenPlan']['hash']}", code=2
     )
     signer = f"-c user.signingKey={repository.home}/approver -c user.email=second@example.net"
     await repository.run(f"git {signer} commit -S -a -m Approve && git push")

@@ -14,6 +14,7 @@ import click
 from gitops_ctl.api.names import HISTORY_OFF_OPTION
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.installation import find_system_at, installation_options, load_installation
+from gitops_ctl.cli.namesakes import RestoreCommand
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode
@@ -213,7 +214,7 @@ class _RestoreRequest:
     system: SystemDirectory | None = None
 
 
-@click.command()
+@click.command(cls=RestoreCommand)
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option(
     "-i",
@@ -253,6 +254,8 @@ def restore(  # noqa: PLR0913 - one for each option
     A switch that differs from Git waits for a signed consent. Applications on switches, and sources and controller
     configs that are newer than the backup, are not held. If the command is interrupted, the manager stays stopped until
     you run it again.
+
+    For an earlier configuration of one switch, use `gitops-ctl nac restore`.
 
     Exit code: 0 if everything is Ready, 2 if it was restored and something waits, 1 on error.
     """

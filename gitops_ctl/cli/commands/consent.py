@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from copy import copy
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -82,15 +83,21 @@ def _document_options(function: Callable[..., int]) -> Callable[..., int]:
     return _FILE(_NAME(_NO_CHECK(function)))
 
 
-@consent.command()
+@consent.command("kube-proxy")
 @click.argument("mode", type=click.Choice(("enabled", "replaced")))
 @_document_options
-def switch(mode: str, file: Path, *, name: str, no_check: bool) -> int:
+def allow_kube_proxy_mode(mode: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to migrating the TalosCluster in FILE to the kube-proxy mode MODE."""
     document = find_document(file, kind="TalosCluster", name=name)
     meaning = f"This consents to migrating {document.id} to the kube-proxy mode {mode}."
     advice = ". To renew a consumed consent, remove it in one commit and add it again in a later one"
     return _annotate(document, ANNOTATION_CONFIRM_SWITCH, mode, meaning, no_check=no_check, advice=advice)
+
+
+# The spelling of earlier releases.
+_switch = copy(allow_kube_proxy_mode)
+_switch.hidden = True
+consent.add_command(_switch, "switch")
 
 
 @consent.command("outside-window")

@@ -1,6 +1,7 @@
 """`gitops-ctl diff`: show what a checkout would change in the cluster."""
 
 from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from typing import Final
@@ -10,6 +11,7 @@ import click
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.checkout_options import checkout_option, open_renderer
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
+from gitops_ctl.cli.namesakes import DiffCommand, format_device_diff, has_device
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
@@ -29,7 +31,7 @@ from gitops_ctl.workflows.projects.stale import find_stale
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
 
 
-@click.command()
+@click.command(cls=DiffCommand)
 @click.argument("sync", required=False, default="")
 @checkout_option
 @click.option("--revision", default="", help="Commit to compare. Default: the work tree.")
@@ -53,14 +55,18 @@ def diff(  # noqa: PLR0913 - one parameter per option
 
     SYNC may be omitted if the namespace has only one. The command uses server-side dry runs and writes nothing.
 
+    For the configuration of switches, use `gitops-ctl plan` or `gitops-ctl nac diff`.
+
     Exit code: 2 if something would change, 1 if an object is held or could not be checked, 0 if the cluster matches the
     checkout.
     """
-    require_namespace(target.namespace)
     name = sync.removeprefix("gsync/").removeprefix("sync/")
     settings = DiffOptions(target.namespace, name, directory, revision, as_sync, open_renderer, options)
-    register_domains(options)
-    comparison = run_with_client(target, partial(compare_checkout, settings=settings))
+    with _suggest_device_diff(directory, sync):
+        require_namespace(target.namespace)
+        register_domains(options)
+        comparison = run_with_client(target, partial(compare_checkout, settings=settings))
+
     write_result(build_diff_result(comparison), form=output)
     if output.is_table:
         echo(*format_details(comparison))
@@ -69,6 +75,20 @@ def diff(  # noqa: PLR0913 - one parameter per option
             echo(f"hint: you lack permissions that the Sync may have; {account}", err=True)
     _warn_about_stale_files(directory, revision)
     return comparison.exit_code
+
+
+@contextmanager
+def _suggest_device_diff(directory: Path, name: str) -> Iterator[None]:
+    """Add `nac diff` to the hint of an error if `name` is a device, or is empty in a checkout with devices."""
+    try:
+        yield
+    except GitopsError as error:
+        if has_device(directory, name):
+            advice = (
+                f"for what your edits change on {name or 'the switches'}, run `{format_device_diff(directory, name)}`"
+            )
+            error.hint = "; ".join(filter(None, (error.hint, advice)))
+        raise
 
 
 def _warn_about_stale_files(directory: Path, revision: str) -> None:
@@ -81,7 +101,7 @@ def _warn_about_stale_files(directory: Path, revision: str) -> None:
     for item in stale:
         echo(f"warning: {item.message}", err=True)
     if stale:
-        echo("hint: `gitops-ctl nac diff` shows what the data would change on each device", err=True)
+        echo(f"hint: `{format_device_diff(directory)}` shows what the data would change on each device", err=True)
 
 
 def build_diff_result(comparison: CheckoutComparison) -> CommandResult:

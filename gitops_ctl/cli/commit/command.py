@@ -12,6 +12,9 @@ from gitops_ctl.cli.connection import cluster_options
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.trust.checkout import open_checkout
 
+enforce_option = click.option(
+    "--enforce", is_flag=True, help="From now on, write to each DEVICE. Default: all that are not paused."
+)
 unconfirmed_option = click.option(
     "--allow-unconfirmed",
     "unconfirmed",
@@ -31,7 +34,7 @@ def commit_options(function: Callable[..., Any]) -> Callable[..., Any]:
 
 @click.command()
 @click.argument("devices", nargs=-1, metavar="[DEVICE]...")
-@click.option("--enforce", is_flag=True, help="From now on, write to each DEVICE. Default: all that are not paused.")
+@enforce_option
 @unconfirmed_option
 @commit_options
 def commit(

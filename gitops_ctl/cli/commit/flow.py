@@ -9,16 +9,18 @@
 
 Only step 5 changes the checkout, so a refusal or an interruption before it leaves nothing to clean up. An edit that is
 made while the question is open is not signed, and step 5 fails if another commit has moved HEAD in the meantime.
+`gitops-ctl plan` stops after step 3.
 """
 
 import asyncio
-from collections.abc import Collection, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
 from gitops_ctl.cli.commit.checks import (
+    TrustCheck,
     check_draft,
     require_no_rewrite,
     require_safe_edits,
@@ -41,6 +43,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_ch
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.approvers import list_approvers
+from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import sign_tree
 from gitops_ctl.trust.review_branches import ReviewBranches
@@ -89,6 +92,17 @@ class CommitRequest:
     target: ClusterTarget
 
 
+@dataclass(frozen=True, slots=True)
+class _ShownDraft:
+    """An unsigned commit whose files are checked and shown, with what was read to show it."""
+
+    draft: CommitDraft
+    updates: Sequence[DirectoryUpdate]
+    view: ClusterView
+    branches: ReviewBranches
+    default_message: str
+
+
 def commit_change(
     checkout: Checkout,
     request: CommitRequest,
@@ -109,6 +123,42 @@ def commit_change(
         unconfirmed: the devices that from now on take writes which they cannot roll back.
         tree: the working tree, if the caller has read it already to plan its edits.
     """
+    with _open_draft(checkout, edits=edits, enforced=enforced, unconfirmed=unconfirmed, tree=tree) as (draft, updates):
+        return _commit_draft(checkout, draft, updates, request)
+
+
+def preview_change(
+    checkout: Checkout,
+    target: ClusterTarget,
+    *,
+    policy_path: str,
+    enforced: Collection[str] | None,
+    unconfirmed: Collection[str],
+) -> bool:
+    """Do what `commit_change` does before it asks, and return True if there is something to commit."""
+    with _open_draft(checkout, edits={}, enforced=enforced, unconfirmed=unconfirmed, tree=None) as (draft, updates):
+        shown = _check_and_show(checkout, draft, updates, target, policy_path=policy_path)
+        if shown is None:
+            return False
+
+        if not _has_signing_key(checkout):
+            echo("note: Git names no signing key, so this was not tried against the trust policy", err=True)
+        elif _check_trust(shown, message=shown.default_message, policy_path=policy_path) is None:
+            _check_proposal(shown, policy_path=policy_path)
+            echo("Review is on: nothing is sent before a colleague approves the commit.")
+        return True
+
+
+@contextmanager
+def _open_draft(
+    checkout: Checkout,
+    *,
+    edits: Mapping[str, bytes | None],
+    enforced: Collection[str] | None,
+    unconfirmed: Collection[str],
+    tree: RepositoryTree | None,
+) -> Iterator[tuple[CommitDraft, list[DirectoryUpdate]]]:
+    """Resolve the data, and yield the unsigned commit with the updates of its resolved files."""
     parent = require_plain_head(checkout)
     tree = tree or open_work_tree(checkout.path)
     if unconfirmed:
@@ -121,7 +171,7 @@ def commit_change(
     paths = [path for update in updates for path in resolved.devices[update.target]]
     with build_draft(checkout, parent, updates, resolved=paths, rewritten=edits) as draft:
         require_no_lost_edits(tree.files, updates, draft)
-        return _commit_draft(checkout, draft, updates, request)
+        yield draft, updates
 
 
 def resolve_data(
@@ -155,29 +205,22 @@ def _commit_draft(
     If the trust policy requires review, the commit is published as a proposal instead. Returns the signed commit, or ""
     if the draft changes nothing.
     """
-    changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
-    if not changed.files:
-        echo("Nothing to commit: the data and its resolved files are as in HEAD.")
-        print_left_out(draft)
+    shown = _check_and_show(checkout, draft, updates, request.target, policy_path=request.policy_path)
+    if shown is None:
         return ""
-    check_draft(draft, updates, changed.files)
-    require_safe_edits(changed)
-    diffs, view = show_change(checkout, draft, changed, updates, request.target)
-    request = replace(request, message=request.message.strip() or _build_message(changed, diffs))
-    branches = find_branches(checkout, view.sources)
-    show_policy_effects(branches, draft, view.sources, policy_path=request.policy_path)
-    trust = choose_trust_check(branches, draft.parent, policy_path=request.policy_path)
+
+    request = replace(request, message=request.message.strip() or shown.default_message)
+    trust = _check_trust(shown, message=request.message, policy_path=request.policy_path)
     if trust is None:
-        return _propose(branches, draft, updates, request, view)
-    trust.require_accepted_history(_find_accepted(checkout, view))
-    require_signing_key(checkout)
-    trust.require_accepted_draft(draft, request.message)
-    trust.check_authority(draft, updates)
+        return _propose(shown, request)
+
+    view = shown.view
     push = find_push_arguments(checkout, view.sources) if request.push else ()
     if not request.yes:
         confirm("Sign and commit this?", hint=_CONFIRM_HINT)
     signed = sign_tree(checkout, draft.tree, parents=[draft.parent], message=request.message)
     trust.require_accepted(signed)
+
     move_head(checkout, signed, draft, updates)
     echo("", f"Committed {signed[:12]}: {request.message.splitlines()[0]}")
     if push:
@@ -186,26 +229,70 @@ def _commit_draft(
     return signed
 
 
-def _propose(
-    branches: ReviewBranches,
+def _check_and_show(
+    checkout: Checkout,
     draft: CommitDraft,
     updates: Sequence[DirectoryUpdate],
-    request: CommitRequest,
-    view: ClusterView,
-) -> str:
+    target: ClusterTarget,
+    *,
+    policy_path: str,
+) -> _ShownDraft | None:
+    """Check the files of an unsigned commit, and print what it changes. Return None if it changes nothing."""
+    changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
+    if not changed.files:
+        echo("Nothing to commit: the data and its resolved files are as in HEAD.")
+        print_left_out(draft)
+        return None
+
+    check_draft(draft, updates, changed.files)
+    require_safe_edits(changed)
+
+    diffs, view = show_change(checkout, draft, changed, updates, target)
+    branches = find_branches(checkout, view.sources)
+    show_policy_effects(branches, draft, view.sources, policy_path=policy_path)
+    return _ShownDraft(draft, updates, view, branches, _build_message(changed, diffs))
+
+
+def _check_trust(shown: _ShownDraft, *, message: str, policy_path: str) -> TrustCheck | None:
+    """Refuse a draft that the trust policy would reject, and return the check for the signed commit.
+
+    Returns None, with nothing checked, if the commit must become a proposal.
+    """
+    checkout = shown.branches.checkout
+    trust = choose_trust_check(shown.branches, shown.draft.parent, policy_path=policy_path)
+    if trust is None:
+        return None
+
+    trust.require_accepted_history(_find_accepted(checkout, shown.view))
+    require_signing_key(checkout)
+    trust.require_accepted_draft(shown.draft, message)
+    trust.check_authority(shown.draft, shown.updates)
+    return trust
+
+
+def _check_proposal(shown: _ShownDraft, *, policy_path: str) -> RangeRequest:
+    """Refuse a draft that nobody could approve, and return the history that it builds on."""
+    checkout = shown.branches.checkout
+    accepted = _find_accepted(checkout, shown.view)
+    require_signing_key(checkout)
+    return check_proposal(shown.branches, shown.draft, shown.updates, policy_path=policy_path, accepted=accepted)
+
+
+def _propose(shown: _ShownDraft, request: CommitRequest) -> str:
     """Check an unsigned commit, ask, sign it, and publish it on a branch for review. Return the signed commit.
 
     The main branch does not move.
     """
+    draft = shown.draft
+    branches = shown.branches
     checkout = branches.checkout
-    accepted = _find_accepted(branches.checkout, view)
-    require_signing_key(checkout)
-    history = check_proposal(branches, draft, updates, policy_path=request.policy_path, accepted=accepted)
+    history = _check_proposal(shown, policy_path=request.policy_path)
+
     if not request.yes:
         confirm("Sign this, and propose it for review?", hint=_CONFIRM_HINT)
     signed = sign_tree(checkout, draft.tree, parents=[draft.parent], message=request.message)
     approvers = list_approvers(checkout, history, signed, tree=draft.tree, drafts={})
-    proposal = store_proposal(branches, signed, draft, updates)
+    proposal = store_proposal(branches, signed, draft, shown.updates)
     hand_over(branches, proposal, approvers, by_pull_request=branches.uses_pull_requests(request.policy_path))
     return signed
 
@@ -276,9 +363,13 @@ def _find_accepted(checkout: Checkout, view: ClusterView) -> str:
 
 def require_signing_key(checkout: Checkout) -> None:
     """Refuse if Git's settings name no signing key. Without one, a draft cannot be tried against the trust policy."""
-    settings = ("user.signingkey", "gpg.ssh.defaultKeyCommand")
-    if not any(read_git_config(name, directory=checkout.path) for name in settings):
+    if not _has_signing_key(checkout):
         raise Refused("Git names no key to sign the commit with", code=ErrorCode.USAGE, hint=SIGNING_HINT)
+
+
+def _has_signing_key(checkout: Checkout) -> bool:
+    settings = ("user.signingkey", "gpg.ssh.defaultKeyCommand")
+    return any(read_git_config(name, directory=checkout.path) for name in settings)
 
 
 def _build_message(changed: ChangedSpecs, diffs: Sequence[DeviceDiff]) -> str:

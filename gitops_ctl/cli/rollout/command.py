@@ -16,6 +16,7 @@ from gitops_ctl.cli.commands.consent import write_consent
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import EXIT_UNCHANGED, shorten_path, write_document
+from gitops_ctl.cli.rollout.approve import approve
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
@@ -94,9 +95,9 @@ _DAYS: Final = click.option(
 )
 
 
-@click.group()
+@click.group(commands=[approve])
 def rollout() -> None:
-    """Pause, resume, cancel, activate, invalidate or recover a software rollout.
+    """Approve, pause, resume, cancel, activate, invalidate or recover a software rollout.
 
     Each command edits the rollout's document in this checkout, for you to sign. Nothing is committed or pushed. NAME is
     the rollout's name, or NAMESPACE/NAME. Your name and the time come from your signature.

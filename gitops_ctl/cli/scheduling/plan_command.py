@@ -13,7 +13,6 @@ import click
 
 from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options, run_async, suggest_offline_option
 from gitops_ctl.cli.output import OutputFormat, echo, output_option, write_result
-from gitops_ctl.cli.rollout.plan_command import rollout
 from gitops_ctl.cli.scheduling.forecast import forecast_result, format_summary
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options, read_manager_options
 from gitops_ctl.clusters.scheduling.explain.checkout import CheckoutDocuments, load_checkout_documents, unmet_levels
@@ -34,14 +33,6 @@ _Read = Callable[..., CheckoutDocuments]
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 
 
-@click.group()
-def plan() -> None:
-    """Show what a commit would do before you make it."""
-
-
-plan.add_command(rollout)
-
-
 def _file_option(name: str, text: str) -> Callable[[_FunctionT], _FunctionT]:
     return click.option(
         f"--{name}", type=click.Path(exists=True, dir_okay=False, path_type=Path), metavar="FILE", help=text
@@ -55,7 +46,7 @@ def _parse_syncs(_context: click.Context, _parameter: click.Parameter, values: t
     return frozenset((namespace, name) for namespace, name in keys)
 
 
-@plan.command()
+@click.command()
 @click.argument("path", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path())
 @_file_option("nodes", "Output of `kubectl get nodes -o yaml`. With this option, no cluster is queried.")
 @_file_option("flavors", "ResourceFlavors, in the same format.")

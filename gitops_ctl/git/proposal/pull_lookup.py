@@ -89,5 +89,5 @@ def require_same_project(project: ForgeRepository, record: ProposalRecord) -> No
     if (record.head or record.pushing) and record.repository_id not in ("", project.id):
         raise RepositoryUnavailable(
             f"{project.full_name} is now repository {project.id}, but the change was proposed to repository "
-            f"{record.repository_id}; if it was recreated on purpose, run `gitops-ctl propose reopen`"
+            f"{record.repository_id}; if it was recreated on purpose, run `gitops-ctl proposal reopen`"
         )

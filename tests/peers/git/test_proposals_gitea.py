@@ -213,7 +213,7 @@ async def test_a_repository_that_was_made_again_under_the_name_gets_nothing_unti
     assert harness.repo.api("DELETE", "").status == 204
     harness.repo = harness.gitea.create_repo(harness.repo.name)
     await harness.woken_until("RepositoryUnavailable")
-    assert "gitops-ctl propose reopen" in (await harness.ready())["message"]
+    assert "gitops-ctl proposal reopen" in (await harness.ready())["message"]
     assert [item["name"] for item in harness.repo.api("GET", "/branches").body] == ["main"]
     await harness.annotate(reopen_at="now")
     after = (await harness.woken_until("Open"))["status"]

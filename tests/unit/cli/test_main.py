@@ -1,6 +1,7 @@
 """The entry point: lazy commands, exit codes, the error format and startup time."""
 
 import errno
+import re
 import subprocess
 import sys
 
@@ -77,7 +78,7 @@ def test_a_bug_is_reported_in_the_same_form_and_its_text_cannot_colour_the_termi
 @pytest.mark.parametrize(
     ("arguments", "said", "hint"),
     [
-        (["frobnicate"], "No such command 'frobnicate'.", "gitops-ctl --help"),
+        (["frobnicate"], "No such command 'frobnicate'.", "gitops-ctl --help-all"),
         (["up", "--provider", "vm"], "'vm' is not one of 'auto', 'kind', 'processes'", "gitops-ctl up --help"),
     ],
     ids=["command", "option"],
@@ -137,7 +138,44 @@ def test_every_listed_command_can_be_loaded_and_has_the_name_of_its_entry() -> N
 
 def test_each_command_is_in_one_section_of_the_help() -> None:
     listed = [name for names in main.SECTIONS.values() for name in names]
-    assert sorted(listed) == sorted(main.COMMANDS)
+    assert sorted(listed) == sorted(main.COMMANDS.keys() - main.OLD_SPELLINGS.keys())
+
+
+@pytest.mark.parametrize(("flag", "sections"), [("--help", main.EVERYDAY), ("--help-all", main.SECTIONS)])
+def test_help_lists_the_everyday_commands_and_leads_to_the_rest(capsys, flag, sections) -> None:
+    assert main.run([flag]) == 0
+    text = capsys.readouterr().out
+    assert re.findall(r"^  ([a-z][a-z-]+)  ", text, re.MULTILINE) == [name for row in sections.values() for name in row]
+    assert "--help-all" in text
+
+
+@pytest.mark.parametrize(("typed", "meant"), [("comit", "commit"), ("bakup", "backup"), ("aprove", "rollout approve")])
+def test_a_typo_is_answered_with_the_listed_spelling_of_any_command(capsys, typed, meant) -> None:
+    assert main.run([typed]) == 1
+    assert repr(meant) in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("old", "new"), [*main.OLD_SPELLINGS.items(), ("propose reopen", "proposal reopen")])
+def test_an_old_spelling_has_the_options_of_the_listed_one(capsys, old, new) -> None:
+    texts = []
+    for spelling in (old, new):
+        assert main.run([*spelling.split(), "--help"]) == 0
+        texts.append(capsys.readouterr().out.replace(f"gitops-ctl {spelling} ", "", 1).split())
+    assert texts[0] == texts[1]
+
+
+@pytest.mark.parametrize(
+    ("words", "offered"),
+    [
+        (["boot"], ["bootstrap"]),
+        (["plan", ""], ["commit", "rollout", "topology"]),
+        (["plan", "--enf"], ["--enforce"]),
+        (["consent", "k"], ["kube-proxy"]),
+        (["consent", "s"], []),
+    ],
+)
+def test_completion_knows_what_the_short_help_leaves_out(words, offered) -> None:
+    assert [line.split("\t")[0] for line in list_completions(words)] == offered
 
 
 def test_help_imports_no_command_and_nothing_slow() -> None:

@@ -137,7 +137,7 @@ def require_call(words: list[str]) -> None:
         if isinstance(command, DefaultGroup) and words[0].startswith("-"):
             words = [command.default, *words]
         name, words = words[0], words[1:]
-        if name in ("--help", "--version"):
+        if name in ("--help", "--help-all", "--version"):
             return
         result = command.get_command(context, name)
         assert result is not None, f"{context.command_path} has no command {name}"
@@ -193,6 +193,7 @@ def test_flags_between_backticks_are_flags_of_some_command():
     known |= {"--only", "--quick", "--rounds", "--json"}  # of the benchmark
     foreign = {
         "--help",
+        "--help-all",
         "--version",
         "--server-side",
         "--force-conflicts",

@@ -126,14 +126,14 @@ CASES = {
         with_status(a_config(metadata={"namespace": "team-a"}), conditions=[a_condition()], drift={"total": 2}),
         "nac diff --observed --device access-1 -n team-a",
     ),
-    "approval": (unapproved(), f"approve FILE planHash={PLAN} --name {ROLLOUT}"),
+    "approval": (unapproved(), f"rollout approve FILE planHash={PLAN} --name {ROLLOUT}"),
     "pause": (paused(), f"rollout resume {ROLLOUT} -n team-a"),
     "failed rollout": (planned(phase="Failed"), f"explain rollout {ROLLOUT} -n team-a"),
     "blocked device": (
         planned(targets=[a_summary(1, "Blocked", reason="ClaimHistoryLost")]),
         f"explain rollout {ROLLOUT} -n team-a",
     ),
-    "declined proposal": (failing(a_proposal(), "Declined", phase="Closed"), "propose reopen site-1-cni -n team-a"),
+    "declined proposal": (failing(a_proposal(), "Declined", phase="Closed"), "proposal reopen site-1-cni -n team-a"),
     "controller": (failing(a_controller(), "Unreachable"), "explain NetworkController/campus -n team-a"),
     "node drop": (
         failing(a_topology_source(), "Stale", blockedDropDigest=DIGEST),

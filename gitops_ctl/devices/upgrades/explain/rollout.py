@@ -247,7 +247,7 @@ def _describe_pending_approval(inputs: ExplainInputs, rollout: FrozenRollout) ->
 
 def _how_to_approve(inputs: ExplainInputs, rollout: FrozenRollout) -> str:
     url = inputs.requests.get(f"rollout-approval/{rollout.namespace}/{rollout.name}")
-    by_hand = f"`gitops-ctl approve FILE planHash={rollout.plan_hash}`, signed by someone other than the author"
+    by_hand = f"`gitops-ctl rollout approve FILE planHash={rollout.plan_hash}`, signed by someone other than the author"
     if is_from_command(inputs.rollout):
         by_hand = f"run `gitops-ctl upgrade --approve --name {rollout.name}`"
     return f"merge {url}, or {by_hand}" if url else by_hand

@@ -61,7 +61,7 @@ def approval_text(
         ),
         (
             f"By hand: add `approval: {{planHash: {rollout.plan_hash}}}` to the rollout's spec, in a commit signed "
-            "by someone with the verb approve; `gitops-ctl approve` prepares it."
+            "by someone with the verb approve; `gitops-ctl rollout approve` prepares it."
         ),
     ]
     return "\n".join(lines)

@@ -1,4 +1,4 @@
-"""`gitops-ctl consent` and `approve` change exactly one document and print what to sign."""
+"""`gitops-ctl consent` and `rollout approve` change exactly one document and print what to sign."""
 
 import subprocess
 from pathlib import Path
@@ -51,27 +51,27 @@ def written(name: str, text: str) -> Path:
 
 def test_consent_to_a_switch_adds_the_annotation_and_nothing_else(capsys):
     file = written("north.yaml", CLUSTER)
-    assert run(["consent", "switch", "replaced", "north.yaml"]) == 2
+    assert run(["consent", "kube-proxy", "replaced", "north.yaml"]) == 2
     told = capsys.readouterr().out
     assert file.read_text() == CLUSTER.replace(
         "  namespace: net\n", f"  namespace: net\n  annotations:\n    {CONFIRM}: replaced\n"
     )
     assert f"+    {CONFIRM}: replaced" in told
     assert "git commit -S" in told
-    assert run(["consent", "switch", "replaced", "north.yaml"]) == 0
+    assert run(["consent", "kube-proxy", "replaced", "north.yaml"]) == 0
     assert "nothing to do" in capsys.readouterr().out
 
 
 def test_a_consent_to_the_other_mode_is_replaced():
     file = written("north.yaml", CLUSTER)
-    run(["consent", "switch", "replaced", "north.yaml"])
-    assert run(["consent", "switch", "enabled", "north.yaml"]) == 2
+    run(["consent", "kube-proxy", "replaced", "north.yaml"])
+    assert run(["consent", "kube-proxy", "enabled", "north.yaml"]) == 2
     assert yaml.safe_load(file.read_text())["metadata"]["annotations"] == {CONFIRM: "enabled"}
 
 
 def test_the_right_one_of_several_documents_is_changed():
     file = written("all.yaml", f"---\n{SETTINGS}---\n{CLUSTER}---\n{CLUSTER.replace('north ', 'south ')}")
-    assert run(["consent", "switch", "replaced", "all.yaml", "--name", "south"]) == 2
+    assert run(["consent", "kube-proxy", "replaced", "all.yaml", "--name", "south"]) == 2
     settings, north, south = yaml.safe_load_all(file.read_text())
     assert settings["metadata"]["annotations"] == {"note": "keep"}
     assert "annotations" not in north["metadata"]
@@ -81,10 +81,10 @@ def test_the_right_one_of_several_documents_is_changed():
 def test_several_that_fit_and_none_that_fits_are_rejected(capsys):
     two = f"{CLUSTER}---\n{CLUSTER.replace('north ', 'south ')}"
     written("all.yaml", two)
-    assert run(["consent", "switch", "replaced", "all.yaml"]) == 1
+    assert run(["consent", "kube-proxy", "replaced", "all.yaml"]) == 1
     assert "choose one with --name" in capsys.readouterr().err
     written("settings.yaml", SETTINGS)
-    assert run(["consent", "switch", "replaced", "settings.yaml"]) == 1
+    assert run(["consent", "kube-proxy", "replaced", "settings.yaml"]) == 1
     assert "the file contains no TalosCluster" in capsys.readouterr().err
     assert Path("all.yaml").read_text() == two
 
@@ -125,7 +125,7 @@ def test_what_cannot_be_edited_in_place_is_rejected_and_stays(capsys):
         "apiVersion: ichor.maesh.dev/v1alpha1\nkind: TalosCluster\nmetadata: &m {name: north, namespace: net}\nx: *m\n"
     )
     written("north.yaml", text)
-    assert run(["consent", "switch", "replaced", "north.yaml"]) == 1
+    assert run(["consent", "kube-proxy", "replaced", "north.yaml"]) == 1
     assert "GC3050" in capsys.readouterr().err
     assert Path("north.yaml").read_text() == text
 
@@ -181,16 +181,16 @@ spec:
 
 def test_an_approval_names_what_is_approved_and_no_person(capsys):
     file = written("spring.yaml", ROLLOUT)
-    assert run(["approve", "spring.yaml", f"planHash={DIGEST}"]) == 2
+    assert run(["rollout", "approve", "spring.yaml", f"planHash={DIGEST}"]) == 2
     assert yaml.safe_load(file.read_text())["spec"]["approval"] == {"planHash": DIGEST}
     assert f"This approves IOSXESoftwareRollout.ops.cisco.vk/net/spring: planHash {DIGEST}." in capsys.readouterr().out
-    assert run(["approve", "spring.yaml", f"planHash={DIGEST}"]) == 0
+    assert run(["rollout", "approve", "spring.yaml", f"planHash={DIGEST}"]) == 0
 
 
 @pytest.mark.parametrize("values", [[], ["planHash=md5:0"], ["hash=" + DIGEST], ["planHash"]])
 def test_an_approval_of_nothing_in_particular_is_rejected(values):
     file = written("spring.yaml", ROLLOUT)
-    assert run(["approve", "spring.yaml", *values]) == 1
+    assert run(["rollout", "approve", "spring.yaml", *values]) == 1
     assert file.read_text() == ROLLOUT
 
 
@@ -225,10 +225,10 @@ def arguments(block):
 @pytest.mark.parametrize(("options", "name", "block"), BLOCKS, ids=[name for _, name, _ in BLOCKS])
 def test_every_block_that_approves_can_be_written(options, name, block, capsys):
     file = written("spring.yaml", ROLLOUT)
-    assert run(["approve", "spring.yaml", *options, *arguments(block)]) == 2
+    assert run(["rollout", "approve", "spring.yaml", *options, *arguments(block)]) == 2
     assert yaml.safe_load(file.read_text())["spec"] == {"plan": {"batch": 2}, name: block}
     assert "IOSXESoftwareRollout.ops.cisco.vk/net/spring" in capsys.readouterr().out
-    assert run(["approve", "spring.yaml", *options, *arguments(block)]) == 0
+    assert run(["rollout", "approve", "spring.yaml", *options, *arguments(block)]) == 0
 
 
 @pytest.mark.parametrize(
@@ -251,7 +251,9 @@ def test_every_block_that_approves_can_be_written(options, name, block, capsys):
 )
 def test_what_does_not_fit_a_block_is_rejected(changes, told, capsys):
     file = written("spring.yaml", ROLLOUT)
-    assert run(["approve", "spring.yaml", "--verb", "activate", *arguments({**BLOCKS[0][2], **changes})]) == 1
+    assert (
+        run(["rollout", "approve", "spring.yaml", "--verb", "activate", *arguments({**BLOCKS[0][2], **changes})]) == 1
+    )
     assert told in capsys.readouterr().err
     assert file.read_text() == ROLLOUT
 
@@ -266,7 +268,7 @@ def test_what_does_not_fit_a_block_is_rejected(changes, told, capsys):
 )
 def test_a_block_that_is_not_meant_clearly_is_rejected_with_the_blocks_that_there_are(options, told, capsys):
     written("spring.yaml", ROLLOUT)
-    assert run(["approve", "spring.yaml", *options, "reason=x"]) == 1
+    assert run(["rollout", "approve", "spring.yaml", *options, "reason=x"]) == 1
     shown = capsys.readouterr().err
     assert told in shown
     assert "choose one with --block NAME" in shown
@@ -274,12 +276,12 @@ def test_a_block_that_is_not_meant_clearly_is_rejected_with_the_blocks_that_ther
 
 def test_an_approval_that_is_there_is_not_overwritten(capsys):
     written("spring.yaml", ROLLOUT)
-    run(["approve", "spring.yaml", f"planHash={DIGEST}"])
-    assert run(["approve", "spring.yaml", f"planHash={DIGEST[:-1]}b"]) == 1
+    run(["rollout", "approve", "spring.yaml", f"planHash={DIGEST}"])
+    assert run(["rollout", "approve", "spring.yaml", f"planHash={DIGEST[:-1]}b"]) == 1
     assert "already has a different value" in capsys.readouterr().err
 
 
 def test_a_kind_without_an_approval_reports_it(capsys):
     written("settings.yaml", SETTINGS)
-    assert run(["approve", "settings.yaml"]) == 1
+    assert run(["rollout", "approve", "settings.yaml"]) == 1
     assert "this kind takes no approvals" in capsys.readouterr().err

@@ -58,7 +58,7 @@ async def test_a_plan_that_nobody_approved_waits_for_its_exact_hash_and_says_how
     assert first is not None
     assert first.reason == "ApprovalRequired"
     assert first.message == f"the plan {hash_} is not approved yet; the preflight is done on 2 of 3 devices"
-    assert first.remedy.startswith(f"`gitops-ctl approve FILE planHash={hash_}`")
+    assert first.remedy.startswith(f"`gitops-ctl rollout approve FILE planHash={hash_}`")
 
 
 async def test_an_approval_that_no_commit_has_is_named_as_such():

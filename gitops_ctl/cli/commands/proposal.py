@@ -1,4 +1,4 @@
-"""`gitops-ctl propose reopen`: renew a pull request that was closed, deleted, reverted or outdated."""
+"""`gitops-ctl proposal reopen`: renew a pull request that was closed, deleted, reverted or outdated."""
 
 import click
 
@@ -18,11 +18,11 @@ _POLL_S = 0.2
 
 
 @click.group()
-def propose() -> None:
+def proposal() -> None:
     """Manage the pull requests that the controllers open."""
 
 
-@propose.command()
+@proposal.command()
 @click.argument("name")
 @click.option(
     "--wait/--no-wait", default=True, show_default=True, help="Wait until the controller has handled the request."
@@ -38,6 +38,10 @@ def reopen(*, name: str, wait: bool, timeout: float, target: ClusterTarget) -> N
     """
     require_namespace(target.namespace)
     run_async(_reopen(target, name=validate_name(name), limit_s=timeout if wait else 0.0, clock=SystemClock()))
+
+
+propose = click.Group("propose", commands=proposal.commands, help=proposal.help, hidden=True)
+"""The spelling of earlier releases."""
 
 
 async def _reopen(target: ClusterTarget, *, name: str, limit_s: float, clock: Clock) -> None:

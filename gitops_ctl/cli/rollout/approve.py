@@ -1,9 +1,10 @@
-"""`gitops-ctl approve`: write an approval into a checkout, for the user to sign and commit."""
+"""`gitops-ctl rollout approve`: write an approval into a checkout, for the user to sign and commit."""
 
 from pathlib import Path
 
 import click
 
+from gitops_ctl.cli.namesakes import ApproveCommand
 from gitops_ctl.cli.output import sanitize
 from gitops_ctl.cli.prepare_change import apply_edits
 from gitops_ctl.core.codes import ErrorCode
@@ -12,18 +13,20 @@ from gitops_ctl.documents.edit.location import DocumentLocation, build_block_edi
 from gitops_ctl.documents.rules.approvals import ApprovalBlock, get_approvals
 
 
-@click.command()
+@click.command(cls=ApproveCommand)
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.argument("values", nargs=-1, metavar="[NAME=VALUE]...")
 @click.option("--verb", default="approve", show_default=True, help="Verb of the approval block.")
 @click.option("--block", "block_name", default="", metavar="NAME", help="Name of the block, if the verb has several.")
 @click.option("--name", default="", metavar="NAME", help="Name of the object, if the file declares several.")
 def approve(file: Path, values: tuple[str, ...], *, verb: str, block_name: str, name: str) -> int:
-    """Add an approval block to the object in FILE.
+    """Add an approval block to the rollout in FILE.
 
     The NAME=VALUE arguments identify what is approved. For a list, repeat the argument for each entry and separate the
     fields of an entry with slashes. Nothing is committed or sent. Your name and the time are taken from your signature
     later.
+
+    To approve a colleague's change, use `gitops-ctl review approve`.
 
     Exit code: 2 if the checkout was changed, 0 if the approval already exists, 1 on error.
     """
