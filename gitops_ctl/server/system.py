@@ -24,6 +24,7 @@ from gitops_ctl.server.cluster.kind import (
     create_cluster,
     delete_cluster,
     find_kind,
+    format_processes_hint,
     format_recovery_hint,
     get_cluster_name,
     get_engine_name,
@@ -254,7 +255,7 @@ async def _select_kind(request: UpRequest) -> Path | None:
         raise BlockedError(
             f"kind is not installed, or its container engine {get_engine_name()} is not running",
             code=ErrorCode.TOOL_MISSING,
-            hint="install kind and start the engine, or omit --provider and use another --directory",
+            hint=f"install kind and start the engine; {format_processes_hint(directory)}",
         )
     return result
 
@@ -270,7 +271,7 @@ def _require_kind(directory: SystemDirectory) -> Path:
             "the cluster was created with kind, which is not installed",
             code=ErrorCode.TOOL_MISSING,
             hint=f"install kind, or remove the container {get_cluster_name(directory)}-control-plane and the "
-            f"directory {directory.path}",
+            f"directory {directory.path}; {format_processes_hint(directory)}",
         )
     return Path(kind)
 

@@ -47,7 +47,7 @@ async def test_the_manager_runs_beside_a_kind_cluster_with_its_own_account(
 ) -> None:
     for name, text in {
         "kind": KIND.format(folder=tmp_path, kubeconfig=plane.kubeconfig),
-        "docker": "#!/bin/sh",
+        "docker": "#!/bin/sh\necho Docker version 27.0.0",
     }.items():
         (tmp_path / name).write_text(text)
         (tmp_path / name).chmod(0o755)

@@ -1,6 +1,8 @@
 """How `up` chooses its provider, and the commands that it sends to a fake `kind`."""
 
 import fcntl
+import re
+import shlex
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -10,12 +12,13 @@ import pytest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import BlockedError, TerminalError
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.cluster.kind import find_kind, get_cluster_name
+from gitops_ctl.server.cluster.kind import find_kind, get_cluster_name, get_engine_name
 from gitops_ctl.server.programs.binaries import ASSETS_VARIABLE, PROGRAMS, list_assets_warnings
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.system import (
     Provider,
     UpRequest,
+    _find_running,
     _select_kind,
     bring_up,
     build_job,
@@ -25,11 +28,24 @@ from gitops_ctl.server.system import (
 )
 from tests.support.cluster.listed_cluster import listed_cluster
 
+# The streams and the form of an error are those of kind 0.31. `leaves` is a failure after which the container stays.
 _KIND = """#!/bin/sh
 echo "$@" >> "{folder}/calls"
-if [ "$1 $2" = "get clusters" ]; then cat "{folder}/clusters" || exit 1; fi
-if [ "$1" = create ]; then cat "{kubeconfig}" > "$6"; fi
-if [ -f "{folder}/refuse" ] && [ "$1" != get ]; then echo "no space for the image" >&2; exit 1; fi
+if [ "$1 $2" = "get clusters" ]; then
+  [ -s "{folder}/clusters" ] || echo "No kind clusters found." >&2
+  exec cat "{folder}/clusters"
+fi
+if [ -f "{folder}/refuse" ]; then
+  if [ -f "{folder}/leaves" ]; then echo "$4" > "{folder}/clusters"; fi
+  printf 'ERROR: failed to %s cluster: failed to pull image\\n\\nCommand Output: ' "$1" >&2
+  printf '%s: Pulling fs layer\\n' 1 2 3 4 5 6 7 8 >&2
+  echo "no space for the image" >&2
+  exit 1
+fi
+case $1 in
+  create|export) cat "{kubeconfig}" > "$6"; echo "$4" > "{folder}/clusters";;
+  delete) : > "{folder}/clusters";;
+esac
 """
 
 
@@ -48,8 +64,9 @@ class FakePrograms:
     def add_kind(self) -> None:
         self._script("kind", _KIND.format(folder=self.directory, kubeconfig=self._kubeconfig))
 
-    def add_engine(self, name: str, *, responses: bool) -> None:
-        self._script(name, f"#!/bin/sh\nexit {0 if responses else 1}\n")
+    def add_engine(self, name: str, *, responses: bool, wraps: str = "") -> None:
+        version = f"{wraps or name.replace('docker', 'Docker')} version 5.0.0"
+        self._script(name, f'#!/bin/sh\n[ "$1" = -v ] || exit {0 if responses else 1}\necho "{version}"\n')
 
     @property
     def calls(self) -> list[str]:
@@ -132,15 +149,62 @@ async def test_the_next_up_uses_the_kind_cluster_or_makes_it_again(
     assert [call.split()[0] for call in programs.calls] == ["get", "create", "get", asked]
 
 
-async def test_what_kind_reports_when_it_rejects_reaches_the_person(programs: FakePrograms, tmp_path: Path) -> None:
+def test_the_engine_is_chosen_as_kind_chooses_it(programs: FakePrograms, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("KIND_EXPERIMENTAL_PROVIDER", "unknown")
+    programs.add_engine("docker", responses=True, wraps="podman")
+    programs.add_engine("podman", responses=True)
+    assert get_engine_name() == "podman"
+    programs.add_engine("finch", responses=True)
+    assert get_engine_name() == "finch"
+
+
+def find_offered_directory(hint: str) -> Path:
+    """Return the directory in which a hint starts local processes, and check that `up` takes it."""
+    (path,) = shlex.split(re.search(r"`gitops-ctl up --provider processes --directory (.*?)`", hint)[1])
+    directory = SystemDirectory(Path(path))
+    assert _find_running(UpRequest(directory.path, provider=Provider.PROCESSES), directory, directory.state()) is None
+    return directory.path
+
+
+@pytest.mark.parametrize("is_left", [False, True])
+async def test_a_failed_creation_names_its_cause_and_the_way_without_kind(
+    programs: FakePrograms, tmp_path: Path, is_left: bool
+) -> None:
     programs.add_engine("docker", responses=True)
     programs.add_kind()
     (programs.directory / "refuse").touch()
-    with pytest.raises(TerminalError, match="no space for the image"):
-        await bring_up(UpRequest(tmp_path / "system", environment={}), progress=Silent(), clock=SystemClock())
-    (programs.directory / "refuse").unlink()
-    await take_down(SystemDirectory(tmp_path / "system"), purge=True)
-    assert programs.calls[-1].startswith("delete cluster"), "what is half made goes too"
+    if is_left:
+        (programs.directory / "leaves").touch()
+    directory = SystemDirectory(tmp_path / "system")
+
+    with pytest.raises(TerminalError, match=r"(?s)failed to pull image.*no space for the image") as raised:
+        await bring_up(UpRequest(directory.path, environment={}), progress=Silent(), clock=SystemClock())
+
+    assert ("down --purge" in raised.value.hint) is is_left
+    if is_left:
+        (programs.directory / "refuse").unlink()
+        await take_down(directory, purge=True)
+        assert programs.calls[-1].startswith("delete cluster")
+    assert find_offered_directory(raised.value.hint) == directory.path
+
+
+async def test_with_a_stopped_engine_the_way_without_kind_needs_no_purge(
+    programs: FakePrograms, tmp_path: Path
+) -> None:
+    programs.add_engine("docker", responses=True)
+    programs.add_kind()
+    request = UpRequest(tmp_path / "system", environment={})
+    await bring_up(request, progress=Silent(), clock=SystemClock())
+    programs.add_engine("docker", responses=False)
+    (programs.directory / "refuse").touch()
+
+    with pytest.raises(BlockedError) as starting:
+        await bring_up(request, progress=Silent(), clock=SystemClock())
+    with pytest.raises(TerminalError) as purging:
+        await take_down(SystemDirectory(request.directory), purge=True)
+
+    assert find_offered_directory(starting.value.hint) == find_offered_directory(purging.value.hint)
+    assert uses_kind(SystemDirectory(request.directory))
 
 
 async def test_assets_come_before_kind_when_they_are_complete(programs: FakePrograms, tmp_path: Path) -> None:
