@@ -51,7 +51,7 @@ from gitops_ctl.devices.config.history.model import (
     StateOrigin,
     format_message,
 )
-from gitops_ctl.devices.config.history.revealed import has_revealed
+from gitops_ctl.devices.config.history.revealed import has_revealed, has_unmasked_difference
 from gitops_ctl.devices.config.history.search_index import IndexFiles
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.history.survey import HistorySurvey
@@ -101,7 +101,7 @@ class HistoryRepository:
             tip = read_tip(files, device)
             last = _find_content(files, tip)
             outdated = self.path.joinpath(_OUTDATED_DIRECTORY, *device)
-            is_same = last is not None and (last == content or mask_again(last) == content)
+            is_same = last is not None and _is_same_state(last, content, mask_again)
             if last == content or (last and is_same and not has_revealed(last, content)):
                 outdated.unlink(missing_ok=True)
                 return None
@@ -389,6 +389,13 @@ class HistoryRepository:
             raise HistoryDamaged(DAMAGE_MESSAGE, subject=str(device or self.path), hint=REPAIR_HINT) from error
         except (OSError, KeyError, ValueError, pygit2.GitError) as error:
             raise Unavailable(f"the history cannot be used: {error}", subject=str(self.path)) from error
+
+
+def _is_same_state(last: bytes, content: bytes, mask_again: Callable[[bytes], bytes]) -> bool:
+    if last == content:
+        return True
+    # Most changes show without the cost of masking.
+    return not has_unmasked_difference(last, content) and mask_again(last) == content
 
 
 def _find_content(files: GitFiles, commit_id: str) -> bytes | None:

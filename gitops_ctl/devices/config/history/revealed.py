@@ -14,6 +14,14 @@ def has_revealed(earlier: bytes, later: bytes) -> bool:
     return any(is_masked(_read_text(old)) and not is_masked(_read_text(new)) for old, new in _pair_tags(earlier, later))
 
 
+def has_unmasked_difference(earlier: bytes, later: bytes) -> bool:
+    """Return True if two stored XML documents differ in a way that no masking explains. False for another encoding."""
+    if not later.startswith(b"<"):
+        return False
+    pairs = _pair_tags(earlier, later)
+    return not pairs or any(old.strip() != new.strip() and b"masked-" not in old + new for old, new in pairs)
+
+
 def reveal_values(earlier: bytes, later: bytes, mask: SecretMask) -> bytes:
     """Return `later` if `earlier` differs from it only by the fingerprints of its values. Otherwise return `earlier`."""
     pairs = _pair_tags(earlier, later)

@@ -3,16 +3,21 @@
 import hashlib
 import hmac
 import json
-from collections.abc import Iterator
+import zlib
+from collections.abc import Iterable, Iterator
 from operator import attrgetter
 from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.devices.yang.encoding.masking import find_child_schema
+from gitops_ctl.devices.yang.encoding.sections import build_section_key
 from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.sections import SectionCache
 
 _KEY_NAMES: Final = frozenset(("name", "id", "number", "first", "sequence"))
+_LINES: Final = SectionCache[bytes](8 * 2**20)
+"""The compressed lines of masked sections. The ports of an access switch take 1 to 3 kB."""
 
 
 def compute_digest(payload: etree._Element | None, key: bytes) -> str:
@@ -54,24 +59,42 @@ def list_lines(parent: etree._Element, schema: YangNode | None) -> Iterator[str]
 
     Values are not hidden, so mask the secrets first.
     """
-    return (line for _, line in list_values(parent, schema))
+    for section in parent.iterchildren("*"):
+        node = find_child_schema(schema, section)
+        key = build_section_key(section, node)
+        if packed := _LINES.find(key):
+            yield from zlib.decompress(packed).decode().split("\n")
+            continue
+
+        lines = [line for _, line in _list_own_values(section, schema, "")]
+        if key is not None:
+            packed = zlib.compress("\n".join(lines).encode())
+            _LINES.keep(key, packed, size=len(packed))
+        yield from lines
 
 
 def list_values(
     parent: etree._Element, schema: YangNode | None, start: str = ""
 ) -> Iterator[tuple[etree._Element, str]]:
     """Yield each leaf, and each entry that has only keys, with its line of text. Each line begins with `start`."""
-    keys = find_keys(parent, schema) if start else []
-    start = " ".join(filter(None, (start, *map(_format_value, keys))))
-    children = [element for element in parent.iterchildren("*") if element not in keys]
+    children = list(parent.iterchildren("*"))
+    if start and (keys := find_keys(parent, schema)):
+        start = " ".join(filter(None, (start, *map(_format_value, keys))))
+        children = [element for element in children if element not in keys]
+
     for element in children:
-        line = f"{start} {etree.QName(element).localname}".lstrip()
-        if len(element):
-            yield from list_values(element, find_child_schema(schema, element), line)
-        else:
-            yield element, f"{line} {_format_value(element)}".rstrip()
+        yield from _list_own_values(element, schema, start)
     if start and not children:
         yield parent, start
+
+
+def _list_own_values(
+    element: etree._Element, parent: YangNode | None, start: str
+) -> Iterable[tuple[etree._Element, str]]:
+    line = f"{start} {element.tag.rpartition('}')[2]}".lstrip()
+    if len(element):
+        return list_values(element, find_child_schema(parent, element), line)
+    return [(element, f"{line} {_format_value(element)}".rstrip())]
 
 
 def find_keys(element: etree._Element, schema: YangNode | None) -> list[etree._Element]:

@@ -5,15 +5,18 @@ node, only the name is a clue, so a harmless value may be masked too. Its finger
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from copy import deepcopy
+from functools import lru_cache
 from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.devices.yang.encoding.sections import build_section_key
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import MIN_SUBSTRING_LENGTH, SecretMask, compile_search, is_masked
+from gitops_ctl.devices.yang.sections import SectionCache
 
 SENSITIVE: Final = re.compile(
     r"secret|pass(?!ive)|pwd|key|communit|auth(?!oriz)|psk|pmk|cak|token|credential|md5|sha(?![pr])|hash|string|snmp"
@@ -28,6 +31,10 @@ _IN_COMMAND: Final = re.compile(
 """A secret in the free text of a known leaf, such as a command of an applet."""
 _LOGIN: Final = re.compile(r":[^\s:@]++@")
 """As in `user:password@host`."""
+_FREE_TEXT: Final = re.compile(r"\s|://")
+_SUSPECTS: Final = SectionCache[tuple[tuple[int, bool], ...]](4 * 2**20)
+"""What `_list_suspects` found in a section, with the position of each element. It does not depend on a mask."""
+_SUSPECT_BYTES: Final = 100
 
 
 def format_masked(root: etree._Element, schema: YangNode, mask: SecretMask) -> bytes:
@@ -37,14 +44,19 @@ def format_masked(root: etree._Element, schema: YangNode, mask: SecretMask) -> b
     is not changed.
     """
     root = deepcopy(root)
-    leaves = [leaf for leaf in _list_values(root, schema, is_below_word=False) if not is_masked(leaf[0].text or "")]
-    declared = (element.text.strip() for element, node, _ in leaves if element.text and node and node.secret)
+    suspects: dict[etree._Element, bool] = {}
+    for section in root.iterchildren("*"):
+        suspects |= _find_suspects(section, find_child_schema(schema, section))
+    declared = {(element.text or "").strip() for element, is_declared in suspects.items() if is_declared}
     repeated = [value for value in {*declared, *mask.values} if len(value) >= MIN_SUBSTRING_LENGTH]
-    for element, node, is_below_word in leaves:
-        text = element.text or ""
-        is_secret = mask.has_referenced(text) or _is_secret(text, node, repeated, is_below_word=is_below_word)
-        if is_secret or _is_named_secret(element):
+
+    for element in root.iterdescendants("*"):
+        if len(element) or not (text := element.text):
+            continue
+        is_known = mask.has_referenced(text) or any(map(text.__contains__, repeated))
+        if (is_known or element in suspects or _is_named_secret(element)) and _is_clear_text(text):
             element.text = mask.format_masked(text.strip())
+
     etree.indent(root)
     return etree.tostring(root, encoding="utf-8", with_tail=False) + b"\n"
 
@@ -67,16 +79,38 @@ def _mask_line(line: str, mask: SecretMask) -> str:
     return line[:start] + mask.format_masked(line[start:]) if line[start:] else line
 
 
-def _list_values(
-    parent: etree._Element, schema: YangNode | None, *, is_below_word: bool
-) -> Iterator[tuple[etree._Element, YangNode | None, bool]]:
-    for element in parent.iterchildren("*"):
-        node = find_child_schema(schema, element)
-        is_below = is_below_word or bool(SENSITIVE.search(etree.QName(element).localname))
-        if len(element):
-            yield from _list_values(element, node, is_below_word=is_below)
-        elif (element.text or "").strip():
-            yield element, node, is_below
+def _find_suspects(section: etree._Element, schema: YangNode | None) -> dict[etree._Element, bool]:
+    """Return the result of `_list_suspects` for a top-level section, from the cache if it was seen before."""
+    key = build_section_key(section, schema)
+    if (known := _SUSPECTS.find(key)) is not None:
+        elements = list(section.iter()) if known else []
+        return {elements[position]: is_declared for position, is_declared in known}
+
+    suspects = dict(_list_suspects(section, schema, is_below_word=False))
+    places = tuple((position, suspects[item]) for position, item in enumerate(section.iter()) if item in suspects)
+    _SUSPECTS.keep(key, places, size=len(places) * _SUSPECT_BYTES)
+    return suspects
+
+
+def _list_suspects(
+    element: etree._Element, schema: YangNode | None, *, is_below_word: bool
+) -> Iterator[tuple[etree._Element, bool]]:
+    """Yield each leaf that is masked for its place or its form, and whether the tables declare it as a secret."""
+    is_below_word = is_below_word or _is_sensitive_tag(element.tag)
+    if len(element):
+        for child in element.iterchildren("*"):
+            yield from _list_suspects(child, find_child_schema(schema, child), is_below_word=is_below_word)
+    elif (text := element.text) and _is_secret(text, schema, is_below_word=is_below_word) and _is_clear_text(text):
+        yield element, schema is not None and schema.secret
+
+
+@lru_cache(maxsize=4096)
+def _is_sensitive_tag(tag: str) -> bool:
+    return SENSITIVE.search(etree.QName(tag).localname) is not None
+
+
+def _is_clear_text(text: str) -> bool:
+    return bool(text.strip()) and not is_masked(text)
 
 
 def find_child_schema(parent: YangNode | None, element: etree._Element) -> YangNode | None:
@@ -90,10 +124,10 @@ def _is_named_secret(leaf: etree._Element) -> bool:
     return parent is not None and SENSITIVE.search(parent.findtext("{*}name", "")) is not None
 
 
-def _is_secret(text: str, node: YangNode | None, repeated: Iterable[str], *, is_below_word: bool) -> bool:
+def _is_secret(text: str, node: YangNode | None, *, is_below_word: bool) -> bool:
     if node.secret if node else (is_below_word and text not in ("true", "false")):
         return True
-    if any(value in text for value in repeated) or _LOGIN.search(text):
+    if _LOGIN.search(text):
         return True
-    is_free_text = re.search(r"\s|://", text) is not None
+    is_free_text = _FREE_TEXT.search(text) is not None
     return is_free_text and (bool((_IN_COMMAND if node else SENSITIVE).search(text)) or redact_text(text) != text)

@@ -1,0 +1,36 @@
+"""Remembers results for the sections of configurations. A section is a top-level node with all below it.
+
+A change leaves most sections of a device as they were. Each result is kept under a digest of all its inputs, so none
+ever has to be withdrawn.
+"""
+
+from collections.abc import Hashable
+from threading import Lock
+from typing import Final, Generic, TypeVar
+
+from gitops_ctl.core.lru import LruCache
+
+T = TypeVar("T")
+
+_ENTRY_BYTES: Final = 300
+"""About what an entry takes besides its result."""
+
+
+class SectionCache(Generic[T]):
+    """An LRU cache of about `limit_bytes`, which threads may share. Results must be immutable and hold no secret.
+
+    The key None stands for a section that has no digest. Nothing is kept for it.
+    """
+
+    def __init__(self, limit_bytes: int) -> None:
+        self._lock = Lock()
+        self._results = LruCache[Hashable, T](limit_bytes)
+
+    def find(self, key: Hashable | None) -> T | None:
+        with self._lock:
+            return self._results.get(key)
+
+    def keep(self, key: Hashable | None, result: T, *, size: int = 0) -> None:
+        if key is not None:
+            with self._lock:
+                self._results.put(key, result, weight=size + _ENTRY_BYTES)
