@@ -8,6 +8,7 @@ from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.history.model import StateOrigin
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.drivers.section_parser import parse_sections
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.secret_places import list_placed_values, render_places
@@ -52,7 +53,8 @@ class SecretOrigins:
         trees = [places.render(profile) for places in self.places if places.driver == driver]
         if not trees:
             return []
-        observed = load_driver(driver).parse(running, SecretMask(b""), profile)
+        wanted = {section for tree in trees for section in tree.children}
+        observed = parse_sections(load_driver(driver), running, profile, wanted)
         return [value for tree in trees for value in list_placed_values(tree, observed)]
 
     def build_mask(self, key: bytes, running: Payload, driver: str, profile: DeviceProfile) -> SecretMask:

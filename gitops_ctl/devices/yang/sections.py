@@ -4,9 +4,12 @@ A change leaves most sections of a device as they were. Each result is kept unde
 ever has to be withdrawn.
 """
 
+import hashlib
 from collections.abc import Hashable
 from threading import Lock
 from typing import Final, Generic, TypeVar
+
+import msgspec
 
 from gitops_ctl.core.lru import LruCache
 
@@ -34,3 +37,24 @@ class SectionCache(Generic[T]):
         if key is not None:
             with self._lock:
                 self._results.put(key, result, weight=size + _ENTRY_BYTES)
+
+
+class SectionDigests:
+    """Knows what the sections of one device's desired and observed trees were made from.
+
+    A section is found by the identity of its node. Planning copies a node before it changes anything below it, so a
+    changed section has no digest.
+    """
+
+    def __init__(self) -> None:
+        self._digests: dict[object, bytes] = {}
+
+    def add(self, section: object, digest: bytes) -> None:
+        self._digests[section] = digest
+
+    def build_key(self, desired: object, observed: object, owned: msgspec.Struct | None) -> bytes | None:
+        """Return a digest of all that a section is planned from, or None if one of its nodes has no digest."""
+        if desired not in self._digests or observed not in self._digests:
+            return None
+        inputs = (self._digests[desired], self._digests[observed], owned)
+        return hashlib.sha256(msgspec.msgpack.encode(inputs)).digest()

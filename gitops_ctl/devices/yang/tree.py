@@ -7,6 +7,7 @@ from functools import lru_cache
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.sections import SectionDigests
 from gitops_ctl.devices.yang.values import normalize_value
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
@@ -102,11 +103,13 @@ class DesiredConfig(ConfigNode):
     Attributes:
         secret_leaves: the nodes from the root to each secret leaf, unless its Secret was not read.
         typed_secrets: the pointers of the secrets that stated their own encryption type.
+        digests: with them, a plan skips the sections that an earlier plan found settled.
     """
 
     mask: SecretMask
     secret_leaves: list[tuple[ConfigNode, ...]] = field(default_factory=list)
     typed_secrets: set[str] = field(default_factory=set)
+    digests: SectionDigests = field(default_factory=SectionDigests)
 
 
 class AssumedNode(ConfigNode):

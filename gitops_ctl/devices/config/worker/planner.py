@@ -35,6 +35,7 @@ from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import is_accepted
 from gitops_ctl.devices.drivers.base import ManagementPath, digest_payload
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
+from gitops_ctl.devices.drivers.section_parser import SectionParser
 from gitops_ctl.devices.yang.partial.losses import describe_losses, guard_plan
 from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
@@ -43,6 +44,7 @@ from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership, 
 from gitops_ctl.devices.yang.plan.release_change import move_ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.sections import SectionDigests
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
@@ -115,10 +117,13 @@ class ConfigPlanner:
         self._desired: DesiredConfig | None = None
         self._last_plan: LastResult[ConfigPlan] = LastResult()
         self._last_tree: LastResult[ConfigNode] = LastResult()
+        self._last_digest: LastResult[str] = LastResult()
         self._driver = load_driver(store.driver)
         self._profile = build_profile(store.driver)
         self.mask_key = mask_key
         self.mask = SecretMask(mask_key)
+        self._section_digests = SectionDigests()
+        self._parser = SectionParser(self._driver, self.mask, self._section_digests)
         self.secrets_version = self.mask.fingerprint(canonical_json(secrets.values).decode())
         self.secrets_state = (self.secrets_version, secrets.unread)
         spec = (store.uid, store.generation, store.inline, self.secrets_version, sorted(secrets.unread))
@@ -309,13 +314,20 @@ class ConfigPlanner:
 
     def _digest_read(self, payload: Payload | None) -> str:
         """Return the cache key for the plan of a read: the digest of that read and of all other inputs of the plan."""
-        return self._digest_inputs(sorted(self._store.sibling_keys), digest_payload(self._driver, payload))
+        return self._digest_inputs(sorted(self._store.sibling_keys), self._digest_payload(payload))
+
+    def _digest_payload(self, payload: Payload | None) -> str:
+        """Return the digest of a read. The last one is kept, because several steps ask for it."""
+        if (known := self._last_digest.find(payload)) is None:
+            known = digest_payload(self._driver, payload)
+            self._last_digest.keep(payload, known)
+        return known
 
     def _parse(self, payload: Payload | None) -> ConfigNode:
         """Return the tree of a read. The last one is kept, because the reads of one write are often the same."""
-        inputs = (self._profile, digest_payload(self._driver, payload))
+        inputs = (self._profile, self._digest_payload(payload))
         if (tree := self._last_tree.find(inputs)) is None:
-            tree = self._driver.parse(payload, self.mask, self._profile)
+            tree = self._parser.parse(payload, self._profile)
             self._last_tree.keep(inputs, tree)
         return tree
 
@@ -327,6 +339,7 @@ class ConfigPlanner:
             secret_pointers=self.unread_secrets,
             mask=self.mask,
             branches=RENDERED_BRANCHES,
+            digests=self._section_digests,
         )
         return self._desired
 

@@ -1,11 +1,12 @@
 """Converts between configuration trees and XML."""
 
+from collections.abc import Collection
 from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.yang.schema import NodeRules, YangNode
+from gitops_ctl.devices.yang.schema import NodeId, NodeRules, YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
 
@@ -68,26 +69,33 @@ def build_xml(tree: ConfigNode, *, redact: bool = True) -> etree._Element:
     return root
 
 
-def parse_tree(element: etree._Element | None, schema: YangNode, mask: SecretMask | None = None) -> ConfigNode:
+def parse_tree(
+    element: etree._Element | None, schema: YangNode, mask: SecretMask | None = None, skipped: Collection[NodeId] = ()
+) -> ConfigNode:
     """Parse a device's XML configuration into a tree. None gives an empty tree.
 
     Elements that the schema lacks are kept as raw XML. `mask`, if given, remembers the secrets that are found.
+    The `skipped` top-level containers stay empty.
     """
     root = ConfigNode(schema)
     if element is not None:
-        _parse_children(element, root, mask)
+        _parse_children(element, root, mask, skipped)
         if isinstance(schema.rules, ReadingRules):
             schema.rules.finish_reading(root)
     return root
 
 
-def _parse_children(element: etree._Element, node: ConfigNode, mask: SecretMask | None) -> None:
+def _parse_children(
+    element: etree._Element, node: ConfigNode, mask: SecretMask | None, skipped: Collection[NodeId] = ()
+) -> None:
     for child_element in element.iterchildren("*"):
         name = node.schema.names_by_tag.get(child_element.tag)
         if name is None:
             if node.unmapped is None:
                 node.unmapped = {}
             node.unmapped.setdefault(child_element.tag, []).append(etree.tostring(child_element, with_tail=False))
+        elif skipped and (name,) in skipped:
+            node.children[name,] = ConfigNode(node.schema.children[name], (name,))
         elif name not in node.schema.keys:
             _parse_child(child_element, name, node, mask)
 

@@ -12,11 +12,14 @@ from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_node
 from gitops_ctl.devices.yang.plan.ownership import Ownership, PartialEntry, find_record, hash_content
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.sections import SectionCache
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 MAX_FORMER_ENTRIES: Final = 1000
 """How many partial entries are remembered after the device has lost them."""
 _NOT_OWNED: Final = Ownership()
+_COMPLETE: Final = SectionCache[bool](6 * 2**20)
+"""The sections in which no partial entry was found."""
 
 
 def list_incomplete_commands(
@@ -49,7 +52,7 @@ def find_partial_entries(
     """Return the partial entries that a device has now, and then those that `owned` remembers from before."""
     # An entry that has left the data can stay on the device, because it holds words that are not ours.
     left = {entry.path for entry in owned.partial if entry.is_former and has_left(entry, desired)}
-    found = _EntryFinder(modes, desired.mask).visit(desired, observed, owned, ())
+    found = _EntryFinder(modes, desired.mask).visit_sections(desired, observed, owned)
     present = [entry for entry in found if entry.kind == "neighbor" or entry.path not in left]
 
     paths = {entry.path for entry in present}
@@ -100,6 +103,16 @@ class _EntryFinder:
 
     modes: CommandModes
     mask: SecretMask
+
+    def visit_sections(self, desired: DesiredConfig, observed: ConfigNode, owned: Ownership) -> Iterator[PartialEntry]:
+        for node_id, node in observed.children.items():
+            key = desired.digests.build_key(desired.children.get(node_id), node, find_record(node, owned, self.mask)[0])
+            if _COMPLETE.find(key):
+                continue
+            entries = list(self.visit(desired, ConfigNode(observed.schema, children={node_id: node}), owned, ()))
+            if not entries:
+                _COMPLETE.keep(key, True)
+            yield from entries
 
     def visit(
         self, desired: ConfigNode | None, observed: ConfigNode, owned: Ownership, above: Trail

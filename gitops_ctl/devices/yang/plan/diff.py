@@ -39,10 +39,16 @@ from gitops_ctl.devices.yang.plan.ownership import (
 from gitops_ctl.devices.yang.plan.secrets import fill_kept_secrets, is_changed_by_hand, note_shown_secrets
 from gitops_ctl.devices.yang.schema import NodeRules
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.sections import SectionCache, SectionDigests
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, has_unmapped
 from gitops_ctl.devices.yang.values import normalize_value
 
 _NOTHING: Final = Ownership()
+_SETTLED: Final = SectionCache[int](6 * 2**20)
+"""The number of owned entries in each settled section: one that needs no edit, keeps its record and has no remark.
+
+It holds ten large sections for each of 2,000 devices. No edit ever comes from it.
+"""
 
 
 @dataclass(slots=True)
@@ -79,6 +85,7 @@ class TreePlanner:
 
     mask: SecretMask
     verifying: bool = False
+    digests: SectionDigests = field(default_factory=SectionDigests)
     owned_entries: int = 0
     removed_entries: int = 0
     retained: list[Trail] = field(default_factory=list)
@@ -100,7 +107,11 @@ class TreePlanner:
             record = owned.children.get(owned_id)
             if record is None and child.secret:
                 record = owned.children.get("\t".join(node_id))  # the key has moved to a Secret
-            plans[owned_id] = self._plan_node(child, present.get(node_id), record, observed, trail)
+            if trail:
+                plans[owned_id] = self._plan_node(child, present.get(node_id), record, observed, trail)
+            else:
+                plans[owned_id] = self._plan_section(child, present.get(node_id), record, observed)
+
         undeclared = () if present.keys() <= declared.keys() else present.items()
         is_atomic = bool(undeclared) and not self.verifying and any(node.atomic for node in trail)
         for node_id, child in undeclared if is_atomic or not owned.children.keys() <= plans.keys() else ():
@@ -115,6 +126,29 @@ class TreePlanner:
             for tag, record in list_tag_records(observed, owned):
                 plans[tag] = NodePlan(owned=record, pending=record)
         return _combine_plans(plans, desired, observed)
+
+    def _plan_section(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, root: ConfigNode | None
+    ) -> NodePlan:
+        """Plan a declared top-level node, unless an earlier plan found it settled with the same inputs."""
+        key = self.digests.build_key(desired, observed, owned)
+        settled = NodePlan(owned=owned, pending=owned)
+        if (entries := _SETTLED.find(key)) is not None:
+            self.owned_entries += entries
+            return settled
+
+        entries = self.owned_entries
+        remarks = self._count_remarks()
+        plan = self._plan_node(desired, observed, owned, root, ())
+
+        # A verification compares less than a plan, so it does not prove that a section is settled.
+        if key and not self.verifying and plan == settled and self._count_remarks() == remarks:
+            _SETTLED.keep(key, self.owned_entries - entries)
+            return settled
+        return plan
+
+    def _count_remarks(self) -> int:
+        return self.removed_entries + len(self.retained) + len(self.partly_read)
 
     def _plan_node(
         self,
@@ -361,7 +395,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     undeclared nodes are left alone, except inside a node that is declared as a whole.
     """
     mask = desired.mask
-    planner = TreePlanner(desired.mask)
+    planner = TreePlanner(desired.mask, digests=desired.digests)
     observed = get_planning_rules(observed).assume_written(observed, ownership, desired)
     declared, waiting, released = restore_originals(desired, observed, ownership)
     declared, missing_secrets = fill_kept_secrets(declared, observed)
@@ -397,7 +431,7 @@ def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
 
     Secrets are not compared. An edit without children means that nothing is missing.
     """
-    planner = TreePlanner(plan.desired.mask, verifying=True)
+    planner = TreePlanner(plan.desired.mask, verifying=True, digests=plan.desired.digests)
     observed = get_planning_rules(observed).assume_written(observed, plan.ownership, plan.desired)
     edits = planner.plan_children(plan.desired, observed, plan.pending_ownership, ()).edits
     return EditNode("merge", plan.desired, observed, [edit for edit in edits if is_change(edit)])

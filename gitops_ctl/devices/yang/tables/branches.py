@@ -8,9 +8,10 @@ packed, because the trees of a fleet would take more memory than the rest of a w
 its own to change that way.
 """
 
+import hashlib
 import marshal
 import zlib
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from functools import cache, lru_cache
 from operator import attrgetter
@@ -26,7 +27,7 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.tables.syntax import TableTemplate
 from gitops_ctl.devices.yang.tables.table import MappingTable, TableGroup, TableRow
-from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 _ENTRY_BYTES: Final = 600
 """About what an entry takes besides its nodes."""
@@ -47,16 +48,18 @@ def select_overlapping(keys: Iterable[str], changed: Collection[str], profile: D
 
 @cache
 def _list_branches(table: MappingTable, root: YangNode) -> frozenset[str]:
-    """Return the names of the YANG root's children that a mapping table can write to.
-
-    The cases of a choice exclude each other, so they share the name of the choice.
-    """
+    """Return the names of the YANG root's children that a mapping table can write to."""
     templates = set(_list_first_steps(table.variants, 0))
     return frozenset(
-        child.cases[0][0] if child.cases else child.rules.resolve_id((name,))[0]
+        _name_branch(name, child)
         for name, child in (*root.children.items(), *root.missing.items())
         if any(template.match(name) is not None for template in templates)
     )
+
+
+def _name_branch(name: str, schema: YangNode) -> str:
+    # The cases of a choice exclude each other, so they share the name of the choice.
+    return schema.cases[0][0] if schema.cases else schema.rules.resolve_id((name,))[0]
 
 
 def _list_first_steps(variants: Iterable[TableRow | TableGroup], depth: int) -> Iterator[TableTemplate]:
@@ -122,6 +125,24 @@ def digest_independent_keys(
         for key in _list_independent(frozenset(configuration), profile)
         if key not in with_secrets
     }
+
+
+def digest_branches(
+    desired: DesiredConfig, configuration: JsonObject, profile: DeviceProfile, secrets: Mapping[str, str | None]
+) -> Iterator[tuple[ConfigNode, bytes]]:
+    """Yield each branch of a rendered tree with a digest of its data, the secrets, the mask's key and the profile."""
+    shared = (profile.dialect.data_key, profile.release, profile.platform, sorted(secrets.items()))
+    start = desired.mask.fingerprint(msgspec.json.encode(shared).decode()).encode()
+
+    digests: dict[str, bytes] = {}
+    for key in sorted(configuration):
+        data = msgspec.json.encode((key, configuration[key]))
+        for name in _list_branches(profile.dialect.tables.load(key), desired.schema):
+            digests[name] = hashlib.sha256(digests.get(name, start) + data).digest()
+
+    for node_id, node in desired.children.items():
+        if digest := digests.get(_name_branch(node_id[0], node.schema)):
+            yield node, digest
 
 
 @lru_cache(maxsize=256)

@@ -14,7 +14,8 @@ from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.secret_types import SecretSetting, strip_stated_type
-from gitops_ctl.devices.yang.tables.branches import BranchCache, digest_independent_keys
+from gitops_ctl.devices.yang.sections import SectionDigests
+from gitops_ctl.devices.yang.tables.branches import BranchCache, digest_branches, digest_independent_keys
 from gitops_ctl.devices.yang.tables.data import DataReader, find_unused
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic, describe_pointer, report_unknown_key
 from gitops_ctl.devices.yang.tables.render import TableRenderer
@@ -60,7 +61,7 @@ def validate_configuration(
     return diagnostics
 
 
-def render_configuration(
+def render_configuration(  # noqa: PLR0913 - all but two are optional
     configuration: JsonObject,
     profile: DeviceProfile,
     *,
@@ -68,6 +69,7 @@ def render_configuration(
     secret_pointers: Iterable[str] = (),
     mask: SecretMask | None = None,
     branches: BranchCache | None = None,
+    digests: SectionDigests | None = None,
 ) -> DesiredConfig:
     """Return the YANG tree that the configuration declares.
 
@@ -76,6 +78,7 @@ def render_configuration(
         secret_pointers: places whose Secrets were not read. Such a tree is for display, not for a device.
         mask: needed if fingerprints are stored; the default is valid in this process only.
         branches: saves time with keys that were rendered before. The tree is the same without it.
+        digests: gets those of the tree's sections, which saves time in plans. The tree must then stay as it is.
         profile: of the device. Where it is empty, what any release or platform takes is accepted, in its newest form.
 
     Raises:
@@ -87,6 +90,11 @@ def render_configuration(
     )
     if errors := [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]:
         raise InvalidConfiguration(errors)
+
+    if digests is not None:
+        root.digests = digests
+        for section, digest in digest_branches(root, configuration, profile, values):
+            digests.add(section, digest)
     return root
 
 

@@ -18,7 +18,12 @@ from gitops_ctl.devices.drivers.iosxe.config.management import (
     find_management_path,
     is_login_change,
 )
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build_filter, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import (
+    build_edit,
+    build_filter,
+    digest_separate_sections,
+    parse_native,
+)
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import list_older_edits
 from gitops_ctl.devices.drivers.iosxe.config.partial_trunks import list_unknown_edits
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import list_suspensions
@@ -70,6 +75,8 @@ class IosXeDriver(NetconfDriver):
         # An address that the switch learns during a write must not look like a change by somebody else.
         return NetconfDriver.compute_digest(None if payload is None else drop_learned_addresses(payload), key)
 
+    digest_sections = staticmethod(digest_separate_sections)
+    parse_without = staticmethod(parse_native)
     build_listing = staticmethod(build_listing)
     digest_listing_rules = staticmethod(digest_listing_rules)
     list_implied = staticmethod(list_implied)

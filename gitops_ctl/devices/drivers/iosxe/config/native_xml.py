@@ -4,6 +4,7 @@ A device keeps some settings in another node than the one that the tables write.
 ownership records and plans know each setting under one name. docs/reference/supported-systems.md has the sources.
 """
 
+from collections.abc import Collection
 from copy import deepcopy
 from typing import Final
 
@@ -20,10 +21,12 @@ from gitops_ctl.devices.drivers.iosxe.config.second_nodes import (
 )
 from gitops_ctl.devices.drivers.iosxe.config.stored_forms import convert_to_stored_forms
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
+from gitops_ctl.devices.yang.encoding.sections import digest_sections
 from gitops_ctl.devices.yang.encoding.tree import parse_tree
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode
 
@@ -39,25 +42,37 @@ _MOVED: Final = {
 
 
 def parse_native(
-    native: etree._Element | None, mask: SecretMask | None = None, profile: DeviceProfile | None = None
+    native: etree._Element | None,
+    mask: SecretMask | None = None,
+    profile: DeviceProfile | None = None,
+    skipped: Collection[NodeId] = (),
 ) -> ConfigNode:
-    """Read the `native` element of a device. The mask, if any, learns the secrets in it."""
+    """Read the `native` element of a device. The mask, if any, learns the secrets in it. See `parse_tree`."""
     if native is None:
         return parse_tree(None, load_facts(profile), mask)
     known, second_nodes = read_known_nodes(native, profile)
-    tree = parse_tree(known, load_facts(profile), mask)
+    tree = parse_tree(known, load_facts(profile), mask, skipped)
     remember_second_nodes(tree, second_nodes)
     return tree
 
 
+def digest_separate_sections(running: etree._Element, schema: YangNode) -> dict[NodeId, bytes]:
+    """Return the digests of the large sections, except those between which a setting moves."""
+    linked = {path[0] for paths in _MOVED.items() for path in paths}
+    digests = digest_sections(running, schema)
+    return {node_id: digest for node_id, digest in digests.items() if schema.children[node_id[0]].tag not in linked}
+
+
 def read_known_nodes(
-    native: etree._Element, profile: DeviceProfile | None
+    native: etree._Element, profile: DeviceProfile | None, *, keep_learned: bool = False
 ) -> tuple[etree._Element, list[SecondElement]]:
     """Return a configuration in the nodes of the mapping tables, and the second nodes that were taken out of it.
 
-    `native` is not changed.
+    `native` is not changed. Sticky MAC addresses are left out, unless `keep_learned` is set.
     """
-    native = read_older_nodes(read_moved_nodes(drop_learned_addresses(native)), profile)
+    if not keep_learned:
+        native = drop_learned_addresses(native)
+    native = read_older_nodes(read_moved_nodes(native), profile)
     is_older = profile is not None and profile.is_older
     if is_older:
         rename_older_port_security(native)  # which is a copy by now

@@ -1,6 +1,6 @@
 """The `ConfigDriver` of IOS-XR."""
 
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Collection, Iterable
 from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING, Final
 
@@ -20,9 +20,13 @@ from gitops_ctl.devices.drivers.iosxr.config.management import (
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
 from gitops_ctl.devices.drivers.iosxr.session import IosXrSession
 from gitops_ctl.devices.drivers.netconf import NetconfDriver
+from gitops_ctl.devices.yang.encoding.sections import digest_sections
+from gitops_ctl.devices.yang.encoding.tree import parse_tree
 from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import NodeId
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 if TYPE_CHECKING:
@@ -39,6 +43,7 @@ class IosXrDriver(NetconfDriver):
 
     profile_type = XrProfile
     session_type = IosXrSession
+    digest_sections = staticmethod(digest_sections)
 
     def __init__(self, clock: Clock | None = None) -> None:
         self._clock = clock
@@ -62,6 +67,11 @@ class IosXrDriver(NetconfDriver):
         # The hostname tells two chassis with the same configuration apart.
         _add_root(subtree, f"{{{find_namespace('hostname')}}}hostname")
         return subtree
+
+    def parse_without(
+        self, running: etree._Element, mask: SecretMask, profile: DeviceProfile, skipped: Collection[NodeId]
+    ) -> ConfigNode:
+        return parse_tree(running, profile.schema, mask, skipped)
 
     def select_all(self) -> etree._Element:
         """Return a NETCONF filter that selects all of each unified (`um`) model that the mapping tables use."""

@@ -23,10 +23,8 @@ from gitops_ctl.devices.drivers.iosxe.config.listing.ports import PortTemplates
 from gitops_ctl.devices.drivers.iosxe.config.listing.sources import DataTracer, Element, TracedData, trace_nodes
 from gitops_ctl.devices.drivers.iosxe.config.listing.spelling import list_typed_lines, respell
 from gitops_ctl.devices.drivers.iosxe.config.listing.twins import TwinFinder
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import read_moved_nodes
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import REPLACED_LEAVES, read_older_nodes
-from gitops_ctl.devices.drivers.iosxe.config.port_security import rename_older_port_security
-from gitops_ctl.devices.drivers.iosxe.config.second_nodes import fold_second_nodes
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import read_known_nodes
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import REPLACED_LEAVES
 from gitops_ctl.devices.yang.encoding.compare import list_values
 from gitops_ctl.devices.yang.encoding.coverage import get_name
 from gitops_ctl.devices.yang.encoding.masking import find_child_schema
@@ -61,10 +59,7 @@ def build_listing(
     native = deepcopy(native)
     if unlike is not None:
         _remove_shared(native, unlike)
-    native = read_older_nodes(read_moved_nodes(native), profile)
-    if profile.is_older:
-        rename_older_port_security(native)
-    native, _ = fold_second_nodes(native, profile.schema, is_older=profile.is_older)
+    native, _ = read_known_nodes(native, profile, keep_learned=True)
     _join_priorities(native)
     if defaults is not None:
         return _ListingBuilder(native, profile).build(defaults)
