@@ -5,7 +5,7 @@ once more under the device's lock, and gives up if that plan differs: a consent 
 """
 
 import asyncio
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from concurrent.futures import Executor
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -55,6 +55,7 @@ from gitops_ctl.devices.config.worker.state import ConfigSchedule, PendingCheck,
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, decode_attempt
 from gitops_ctl.devices.config.worker.undo import UndoRecord, is_undo_due
+from gitops_ctl.devices.config.worker.write_history import WriteHistory
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -62,6 +63,9 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 JITTER: Final = 0.1
 """A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
 _MAX_RELEASE_LENGTH: Final = 32
+
+_ReadsByFilter = Mapping[bytes, RunningConfig]
+"""Reads that are known to be current, by their encoded filter. They are not repeated."""
 
 
 class _ObservedDevice(NamedTuple):
@@ -81,6 +85,7 @@ class _CheckResult:
     decision: ConfigDecision
     record: WriteRecord
     profile: DeviceProfile
+    filter: Payload
 
 
 class ConfigPipeline:
@@ -174,7 +179,10 @@ class ConfigPipeline:
         undone = await self._read_undo_record(record.generation, key) if is_undo else None
         secrets = planner.mask.values if planner else await self._deps.remember_secrets(self._device_key.name, ())
         self._store.on_attempt()  # a device that does not answer must not hold up the recovery of others
-        async with self._access_device() as device, self._record_result(device, record):
+        async with (
+            self._access_device() as device,
+            WriteHistory(self._recorder, device).record_result(self._store, record),
+        ):
             writer = DeviceWriter(self._store, device, record, mask_key=key, secrets=secrets)
             delay_s = await writer.recover(planner.has_desired_state if planner and not is_undo else None, undone)
             await self._store.update(self._store.status)
@@ -197,7 +205,10 @@ class ConfigPipeline:
         await planner.render(store.get_profile())
         steps = await planner.prepare_undo(undone)
         record = undone.build_write()
-        async with self._access_device() as device, self._record_result(device, record):
+        async with (
+            self._access_device() as device,
+            WriteHistory(self._recorder, device).record_result(self._store, record),
+        ):
             writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
             delay_s = await writer.undo(undone, steps)
             await store.update(store.status)
@@ -223,13 +234,12 @@ class ConfigPipeline:
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Compare the device with the spec, record the result, and write if that is the decision."""
         store = self._store
-        check = await self._compare(device, planner)
+        check = await self._compare(device, planner, {})
         await self._finish_pending_check(device)
         await self._save_after_undo(device)
-        is_new_drift = (
-            check.decision.trigger == "Drift" and check.comparison.changes and check.plan != store.status.plan
-        )
-        if self._recorder is not None and (is_new_drift or check.decision.action is ConfigAction.WRITE):
+        is_new_plan = check.comparison.changes and check.plan != store.status.plan
+        is_write = check.decision.action is ConfigAction.WRITE
+        if self._recorder is not None and check.decision.trigger == "Drift" and (is_new_plan or is_write):
             await self._recorder.record(device)
         await self._record_check(planner, check)
         if check.decision.action is not ConfigAction.WRITE:
@@ -238,33 +248,12 @@ class ConfigPipeline:
             await self._deps.events.flush()  # drift is announced before it is gone
         writer = DeviceWriter(store, device, check.record, mask_key=planner.mask_key, secrets=planner.mask.values)
         self._schedule.chassis.note_write()
-        async with self._record_result(device, check.record):
-            delay_s = await writer.write(planner, check.plan, check.comparison)
+        history = WriteHistory(self._recorder, device)
+        async with history.record_result(store, check.record):
+            delay_s = await writer.write(planner, check.plan, check.comparison, history)
             if (postponed := writer.postponed_check) is not None:
                 self._schedule.pending_check = PendingCheck(postponed, self._worker.clock.boot_s() + postponed.settle_s)
-            return delay_s or await self._verify(device, planner)
-
-    @asynccontextmanager
-    async def _record_result(self, device: DeviceAccess, record: WriteRecord) -> AsyncIterator[None]:
-        """After the block, add the device's configuration to the history, unless that is off or a write is unfinished.
-
-        The next entry is credited to the write `record` if that was applied or is still unfinished.
-        """
-        store = self._store
-        recorder = self._recorder
-        earlier = self._store.status.history
-        try:
-            yield
-        finally:
-            is_applied = any(
-                item.result == "Applied" or item.reason == ConfigReason.UNDONE
-                for item in store.status.history
-                if item not in earlier
-            )
-            if recorder is not None and (is_applied or store.status.attempt):
-                recorder.note_write(self._device_key.name, record)
-        if recorder is not None and not store.status.attempt:
-            await recorder.record(device)
+            return delay_s or await self._verify(device, planner, history, check.filter, writer.last_read)
 
     async def _finish_pending_check(self, device: DeviceAccess) -> None:
         """Run the network check that an earlier write left for later, once it is due, and put a failure in the status.
@@ -296,7 +285,14 @@ class ConfigPipeline:
                 await device.read_state(lambda session: session.save_config())
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
-    async def _verify(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
+    async def _verify(
+        self,
+        device: DeviceAccess,
+        planner: ConfigPlanner,
+        history: WriteHistory,
+        subtree: Payload,
+        last_read: Payload | None,
+    ) -> float:
         """Compare the device again after a write, and store the outcome. Return the seconds until the next reconcile.
 
         If the device is in sync, one status write records both the outcome and the comparison.
@@ -305,17 +301,19 @@ class ConfigPipeline:
         if store.stored_attempt:
             # The next reconcile meets whatever goes wrong here again, and reports it.
             with store.suppress(ConfigBlocked, InvalidSpec, GitopsError, action="compare after the write"):
-                check = await self._compare(device, planner)
+                running = await history.read_after(subtree, last_read)
+                current = {device.driver.encode(subtree): running} if running else {}
+                check = await self._compare(device, planner, current)
                 if check.decision.action is ConfigAction.ADOPT and check.decision.readiness.phase == "InSync":
                     await self._record_check(planner, check)
                     return self._plan_next_check(planner, check.decision)
             await store.update(store.status)
         return 0.0
 
-    async def _compare(self, device: DeviceAccess, planner: ConfigPlanner) -> _CheckResult:
+    async def _compare(self, device: DeviceAccess, planner: ConfigPlanner, current: _ReadsByFilter) -> _CheckResult:
         """Read the device, plan, and decide what to do."""
         store = self._store
-        observed = await _observe_device(store, device, planner, self._schedule.chassis)
+        observed = await _observe_device(store, device, planner, self._schedule.chassis, current)
         self._worker.count_result("config", True)
         store.catch_up()
         comparison = await planner.compare(observed.running)
@@ -347,7 +345,7 @@ class ConfigPipeline:
         record = await self._build_record(
             planner, plan, decision.trigger, encode_filter(device.driver, observed.filter), declared_digest
         )
-        return _CheckResult(comparison, plan, decision, record, observed.profile)
+        return _CheckResult(comparison, plan, decision, record, observed.profile, observed.filter)
 
     def _plan_next_check(self, planner: ConfigPlanner, decision: ConfigDecision) -> float:
         """Note in the schedule what the decision waits for, and return the seconds until the next check."""
@@ -478,7 +476,7 @@ class ConfigPipeline:
 
 
 async def _observe_device(
-    store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck
+    store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck, current: _ReadsByFilter
 ) -> _ObservedDevice:
     """Read the device's configuration with the filter for its release and platform, and verify its serial number.
 
@@ -493,7 +491,7 @@ async def _observe_device(
         # The device may have been upgraded to a release that takes the key.
         rendered = build_profile(store.driver)
         subtree = await planner.render(rendered)
-    observation = await device.read(subtree)
+    observation = current.get(device.driver.encode(subtree)) or await device.read(subtree)
     await device.identify(observation, chassis)
     release = (observation.release or known.release).strip()[:_MAX_RELEASE_LENGTH]
     profile = build_profile(store.driver, release, observation.platform)

@@ -1,10 +1,11 @@
 """Decides when a device is read for the history, and listens for its changes.
 
 Each device has a task that reads it once in `POLL_S`. A subscription only makes that task due at once and tells it the
-user, so a lost notification or a device without any costs time, not correctness. The reconciler adds a read before a
-write, which would otherwise erase a change by hand, and one after it. A failure here never stops a write.
+user, so a lost notification or a device without any costs time, not correctness. The reconciler adds the
+configuration before a write, which would otherwise erase a change by hand, and the one after it. It needs both reads
+itself, and shares them. A failure here never stops a write.
 
-The read after a write also answers the notification of that write, so the task does not read a third time.
+The read after a write also answers the notification of that write, so the task does not read again.
 """
 
 import asyncio
@@ -36,6 +37,7 @@ from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependenci
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.history_indexer import HistoryIndexer
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
+from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
 from gitops_ctl.devices.drivers.base import ChangeSession, digest_payload
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 
@@ -63,6 +65,7 @@ class _FollowedDevice:
 
     Attributes:
         users: named in the notifications that no read has followed yet.
+        started_at, late_users: the start of the last read, and those of `users` that were named after it.
         changes: the number of changes that the worker did not make.
         changed_by: the users of the last such change; None before the first, and after the device was in sync again.
         write: the worker's own, which no read has followed yet.
@@ -79,6 +82,8 @@ class _FollowedDevice:
     listening: asyncio.Task[None] | None = None
     subscribe_at_s: float = 0.0
     users: set[str] = field(default_factory=set)
+    started_at: datetime | None = None
+    late_users: set[str] = field(default_factory=set)
     changes: int = 0
     changed_by: tuple[str, ...] | None = None
     write: WriteRecord | None = None
@@ -96,6 +101,15 @@ class _FollowedDevice:
     def is_behind(self) -> bool:
         """True if a read is due or under way, and the last one did not fail."""
         return self.problem is None and bool(self.open_reads or self.users or self.write or not self.poll_at_s)
+
+    def note_user(self, user: str) -> None:
+        for users in (self.users, self.late_users):
+            if len(users) < _MAX_USERS:
+                users.add(user)
+
+    def start_read(self, now: datetime) -> None:
+        self.started_at = now
+        self.late_users = set()
 
     def request_read(self) -> None:
         self.poll_at_s = 0.0
@@ -186,8 +200,13 @@ class HistoryRecorder:
         if (followed := self._devices.get(name)) is not None:
             followed.write = write
 
-    async def record(self, device: DeviceAccess) -> None:
-        """Read a followed device now, and add its configuration to the history if it changed.
+    def note_read_start(self, name: str) -> None:
+        """Note that the caller is about to read all of a device, and will pass the result to `record`."""
+        if (followed := self._devices.get(name)) is not None:
+            followed.start_read(self._worker.clock.wall())
+
+    async def record(self, device: DeviceAccess, running: RunningConfig | None = None) -> None:
+        """Add a followed device's configuration to the history if it changed. Without `running`, read it now.
 
         A failure of the device or the storage is logged and retried later, not raised.
         """
@@ -195,7 +214,7 @@ class HistoryRecorder:
             return
         try:
             with followed.count_read():
-                await self._record(device, followed)
+                await self._record(device, followed, running)
         except (ConfigBlocked, GitopsError, OSError) as error:
             self._report_failure(name, followed, error)
             followed.request_read()
@@ -256,9 +275,11 @@ class HistoryRecorder:
             context = self._deps.devices.find_context(key)
             if not self._deps.devices.is_ready or (context is not None and context.lock.locked()):
                 return _SETTLE_S
-            interval_s = POLL_S * (1 - self._worker.client.draw() / 10)
-            followed.poll_at_s = clock.boot_s() + interval_s
-            followed.digest = ""
+            interval_s = followed.poll_at_s - clock.boot_s()
+            if interval_s <= 0:
+                interval_s = POLL_S * (1 - self._worker.client.draw() / 10)
+                followed.poll_at_s = clock.boot_s() + interval_s
+                followed.digest = ""  # a poll stores the same bytes too: the Secrets or the files may have changed
             try:
                 with followed.count_read():
                     async with access_device(self._deps, key) as device:
@@ -290,29 +311,34 @@ class HistoryRecorder:
         followed.failures += 1
         return _back_off(followed.failures)
 
-    async def _record(self, device: DeviceAccess, followed: _FollowedDevice) -> None:
+    async def _record(
+        self, device: DeviceAccess, followed: _FollowedDevice, running: RunningConfig | None = None
+    ) -> None:
         name = device.context.key.name
         write = followed.write
         own = {"", device.endpoint.login.username} if write else {""}
-        earlier = followed.users
-        followed.users = set()
-        began = self._worker.clock.wall()
+
         try:
             if followed.read_at is None:
                 await self._continue_former_name(device)
-            entry = await self._store(device, followed, lambda: (earlier | followed.users) - own, write)
+            if running is None:
+                followed.start_read(self._worker.clock.wall())
+                running = await device.read(device.driver.select_all())
+            entry = await self._store(device, followed, running, own)
         except (ConfigBlocked, GitopsError, OSError):
-            followed.users |= earlier
             # Drift is compared at once also while nothing can be stored.
-            if not write and earlier - own:
-                users = await self._mask_unrecorded(name, earlier - own)
+            if not write and followed.users - own:
+                users = await self._mask_unrecorded(name, followed.users - own)
                 if users != followed.changed_by:
                     self._note_change(name, followed, users)
             raise
+
+        followed.users = set(followed.late_users)
         followed.write = None
         followed.problem = None
-        followed.read_at = began
+        followed.read_at = followed.started_at
         self._worker.count_result("history", True)
+
         if self._history.push is not None and (entry is not None or not followed.is_pushed):
             if not self._unpushed:  # otherwise the pusher is at work, or waits after a failure
                 self._pusher.trigger()
@@ -350,27 +376,24 @@ class HistoryRecorder:
             await asyncio.to_thread(self._history.rename, former, key, self._worker.clock.wall())
 
     async def _store(
-        self,
-        device: DeviceAccess,
-        followed: _FollowedDevice,
-        get_users: Callable[[], set[str]],
-        write: WriteRecord | None,
+        self, device: DeviceAccess, followed: _FollowedDevice, running: RunningConfig, own_users: set[str]
     ) -> HistoryEntry | None:
-        """Read the device, and add its configuration to the history with secrets masked. Return the new entry.
+        """Add a whole read to the history with secrets masked. Return the new entry; None if it is unchanged or empty.
 
-        Returns None if the configuration is unchanged or empty. `get_users` returns the users to name for the change. A
-        notification that arrives during the read may be for this state or the next, so both name its user.
+        The entry names the users of the notifications, except `own_users`. One that arrives after the start of the read
+        may be for this state or the next, so both name its user.
         """
-        key = await self._deps.fetch_mask_key()
-        running = await device.read(device.driver.select_all())
         if running.payload is None:
             return None
         digest = digest_payload(device.driver, running.payload)
         if digest == followed.digest:  # as is usual before a write, so that the write does not wait for the masking
             return None
+
+        write = followed.write
+        key = await self._deps.fetch_mask_key()
         secrets = await self._fetch_origins(device.context.key.name)
         origin = StateOrigin(
-            users=tuple(sorted(get_users())),
+            users=tuple(sorted((followed.users | followed.late_users) - own_users)),
             trigger=write.trigger if write else "",
             commit=(write.commit or "") if write else "",
             signer=write.signer if write else "",
@@ -434,8 +457,7 @@ class HistoryRecorder:
         async def receive() -> None:
             while True:
                 user = clean_text(await session.wait_for_change())
-                if len(followed.users) < _MAX_USERS:
-                    followed.users.add(user)
+                followed.note_user(user)
                 followed.reader.trigger()
 
         try:

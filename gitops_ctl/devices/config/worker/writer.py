@@ -52,6 +52,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
     PreparedChange,
+    ReadObserver,
     RunningConfig,
     TransactionOptions,
     TransactionOutcome,
@@ -96,6 +97,7 @@ class DeviceWriter:
 
     Attributes:
         postponed_check: after a success in the check mode `report`, the check that the caller is to finish later.
+        last_read: after a success of `write`, the filtered running configuration as the transaction read it last.
     """
 
     def __init__(
@@ -115,6 +117,7 @@ class DeviceWriter:
         self._secrets = secrets
         self._transcripts = TranscriptKeeper(store, device, record)
         self.postponed_check: NetworkCheck | None = None
+        self.last_read: Payload | None = None
 
     def _build_context(self) -> TransactionContext:
         """Build the transaction's context. It is not kept, because that cycle would keep the YANG trees in memory."""
@@ -144,11 +147,13 @@ class DeviceWriter:
             else None,
         )
 
-    async def write(self, planner: ConfigPlanner, published: PublishedPlan, planned: DeviceComparison) -> float:
+    async def write(
+        self, planner: ConfigPlanner, published: PublishedPlan, planned: DeviceComparison, history: ReadObserver | None
+    ) -> float:
         """Write a plan to the device, record the outcome, and return the seconds until the next reconcile.
 
         `planned` is the comparison that `published`, the plan in the status, came from. It is made again under the
-        device's lock.
+        device's lock. `history` gets the configuration from before the write.
 
         Raises:
             PlanOutdated: that gives another plan, or the grant no longer covers it. Nothing was written.
@@ -173,7 +178,9 @@ class DeviceWriter:
         read_s = self._worker.clock.boot_s() - started_s if enforced else 0.0
         self._require_window(compute_extension_s(enforced, read_s))
         await self._hold_lease()
-        outcome = await self._run(run_transaction(self._build_context(), prepare))
+        context = replace(self._build_context(), planned_from=planned.observation, history=history)
+        outcome = await self._run(run_transaction(context, prepare))
+        self.last_read = outcome.running
         ownership = None
         pointer = ""
         if self._locked is not None and outcome.result is TransactionResult.APPLIED:

@@ -6,7 +6,7 @@ from lxml import etree
 def matches_filtered_read(
     whole: etree._Element | None, filtered: etree._Element | None, subtree: etree._Element
 ) -> bool:
-    """Return True if `whole` has the same bytes as `filtered` in all that the filter `subtree` selects.
+    """Return True if `whole` equals `filtered` in all that the filter `subtree` selects.
 
     Devices differ in how they apply a filter, for example to a container without a selected child. Each such doubt
     gives False, so that the caller asks the device.
@@ -14,7 +14,7 @@ def matches_filtered_read(
     if whole is None or filtered is None:
         return False
     if not len(subtree):
-        return _serialize([whole]) == _serialize([filtered])
+        return _list_nodes([whole]) == _list_nodes([filtered])
 
     for tag in {child.tag for child in (*subtree, *filtered)}:
         selectors = subtree.findall(tag)
@@ -24,11 +24,12 @@ def matches_filtered_read(
         if len(selectors) == len(now) == len(earlier) == 1:
             is_same = matches_filtered_read(now[0], earlier[0], selectors[0])
         else:
-            is_same = _serialize(now) == _serialize(earlier)
+            is_same = _list_nodes(now) == _list_nodes(earlier)
         if not is_same:
             return False
     return True
 
 
-def _serialize(elements: list[etree._Element]) -> list[bytes]:
-    return [etree.tostring(element, with_tail=False) for element in elements]
+def _list_nodes(elements: list[etree._Element]) -> list[tuple[object, str | None, int]]:
+    """Describe elements for a comparison. Their bytes would differ by the prefixes that each reply declares."""
+    return [(node.tag, node.text, len(node)) for element in elements for node in element.iter()]

@@ -190,6 +190,15 @@ class ChangeCheck(Protocol):
         """
 
 
+class ReadObserver(Protocol):
+    """Takes a read of the whole running configuration that was made for another purpose."""
+
+    def note_start(self) -> None:
+        """Note that the request is about to be sent."""
+
+    async def keep(self, running: RunningConfig) -> None: ...
+
+
 @dataclass(frozen=True, slots=True)
 class PreparedChange:
     """The change to write. With neither an edit nor CLI blocks, the transaction only saves."""

@@ -22,8 +22,9 @@ device as a killed process would.
 """
 
 from contextlib import AsyncExitStack
+from dataclasses import replace
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
@@ -63,7 +64,7 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     require_clean_candidate,
     save_and_report,
 )
-from gitops_ctl.devices.drivers.base import CliSession, ConfigDriver, ConfigSession
+from gitops_ctl.devices.drivers.base import CliSession, ConfigDriver, ConfigSession, is_read_current
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 _SLOW_READ_S: Final = 10.0
@@ -74,6 +75,14 @@ _MISSING_TIMER: Final = {
     ),
     TransactionMode.WRITABLE_RUNNING: (TransactionReason.NO_CANDIDATE, "no candidate datastore"),
 }
+
+
+class _LockedRead(NamedTuple):
+    """Running before the change: the transaction's part, all of it if that was read too, and the time of one read."""
+
+    filtered: DatastoreSnapshot
+    whole: Payload | None
+    took_s: float
 
 
 def compute_extension_s(check: ChangeCheck | None, read_s: float) -> int:
@@ -184,9 +193,7 @@ class _Transaction:
     async def _prepare_and_write(self, prepare: Prepare) -> TransactionOutcome | None:
         """Read under the lock, let the caller plan from that read, and write the result."""
         state = self._state
-        started_s = state.context.clock.boot_s()
-        before = await state.read(self._session)
-        read_s = state.context.clock.boot_s() - started_s
+        before, whole, read_s = await self._read_under_lock()
         change = await await_callback(prepare(RunningConfig(self._mode, before.payload)))
         if change is None:
             return state.build_outcome(
@@ -215,12 +222,48 @@ class _Transaction:
             state.update(after_digest=before.digest)
             await self._unlock(change)
             return await self._finish(change, before)
-        return self._check_mode() or await self._write_or_undo(change, change.edit)
+        return self._check_mode() or await self._write_or_undo(change, change.edit, whole)
 
-    async def _write_or_undo(self, change: PreparedChange, edit: Payload) -> TransactionOutcome | None:
+    async def _read_under_lock(self) -> _LockedRead:
+        """Read running. If the caller has read its part before, one whole read serves the plan and the history."""
+        state = self._state
+        context = state.context
+        earlier = context.planned_from
+        whole = None
+
+        if earlier is not None:
+            whole, took_s = await self._read_all_for_history(earlier)
+            if is_read_current(state.driver, earlier.payload, context.filter, whole=whole):
+                return _LockedRead(await state.take_snapshot(earlier.payload), whole, took_s)
+
+        started_s = context.clock.boot_s()
+        filtered = await state.read(self._session)
+        return _LockedRead(filtered, whole, context.clock.boot_s() - started_s)
+
+    async def _read_all_for_history(self, earlier: RunningConfig) -> tuple[Payload | None, float]:
+        """Return all of running and the seconds that it took. The history gets it, with the release of `earlier`."""
+        clock = self._state.context.clock
+        history = self._state.context.history
+        if history is not None:
+            history.note_start()
+
+        started_s = clock.boot_s()
+        whole = await self._state.read_all(self._session)
+        took_s = clock.boot_s() - started_s
+
+        # The edit may erase a change by hand, and the worker may die right after it.
+        if history is not None:
+            await await_callback(history.keep(replace(earlier, payload=whole)))
+        return whole, took_s
+
+    async def _write_or_undo(
+        self, change: PreparedChange, edit: Payload, whole: Payload | None
+    ) -> TransactionOutcome | None:
         """Write the edit once the candidate is clean and the group is ready, and roll it back if it fails."""
         state = self._state
-        sender = EditSender(state, self._session, change, await state.read_all(self._session))
+        if whole is None:
+            whole = await state.read_all(self._session)
+        sender = EditSender(state, self._session, change, whole)
         if self._mode.has_candidate:
             await require_clean_candidate(state, self._session, sender.before)
         if state.context.read_group is not None:

@@ -23,6 +23,8 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
     GroupMember,
+    ReadObserver,
+    RunningConfig,
     TransactionOptions,
     TransactionOutcome,
     TransactionResult,
@@ -70,6 +72,10 @@ class TransactionContext:
     """Returns the other members, if the change is one of a group."""
     on_note: Callable[[str], None] = lambda _line: None
     """Gets each line that the transaction logs."""
+    planned_from: RunningConfig | None = None
+    """An earlier read with `filter`. It is not repeated if the whole read under the lock shows that it is current."""
+    history: ReadObserver | None = None
+    """With `planned_from`: gets that whole read before anything is written."""
 
 
 class CallbackError(Exception):

@@ -133,7 +133,7 @@ def test_a_renamed_device_continues_its_history_and_a_retired_one_is_listed_but_
     run(tmp_path, scenario)
 
 
-def test_the_history_adds_two_reads_to_a_write_and_no_login(tmp_path):
+def test_the_history_adds_no_read_to_a_write_and_no_login(tmp_path):
     async def scenario(rig):
         await start(rig)
         rig.points.clear()
@@ -142,7 +142,7 @@ def test_the_history_adds_two_reads_to_a_write_and_no_login(tmp_path):
         return [rig.points.count(f"before {name}") for name in ("get-config", "connect", "iosxeconfigs")]
 
     off, on = run_with_worker(tmp_path / "off", scenario), run(tmp_path / "on", scenario)
-    assert [added - base for base, added in zip(off, on, strict=True)] == [2, 0, 0]
+    assert [added - base for base, added in zip(off, on, strict=True)] == [0, 0, 0]
 
 
 async def test_each_of_several_workers_is_asked_once(monkeypatch):
