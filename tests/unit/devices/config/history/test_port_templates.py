@@ -1,4 +1,4 @@
-"""Ports that are listed from templates get the same lines as without."""
+"""Ports and VLANs that are listed from templates get the same lines as without."""
 
 import pytest
 from lxml import etree
@@ -6,6 +6,8 @@ from lxml import etree
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.drivers.iosxe.config.listing.builder import _ListingBuilder
 from gitops_ctl.devices.drivers.iosxe.config.listing.ports import PortTemplates
+from gitops_ctl.devices.drivers.iosxe.config.listing.vlans import list_with_vlan_templates
+from tests.support.devices.config.device import CISCO, vlan, vlans
 
 PROFILE = build_profile("XE", "17.15")
 TEXTS = ("desk  1", 'a "b" \\ é', "who?", "false", "true", "007", "12", " x", "a\nb", "", "$string x", "&lt;redacted>")
@@ -46,6 +48,22 @@ def test_new_and_kept_templates_give_the_same_lines_in_the_same_order(case):
     templates = PortTemplates()
     for _ in range(2):
         assert templates.build_listing(parse(ports), PROFILE, list_lines) == expected
+
+
+VLAN_CASES = {
+    "names": "".join(vlan(number, text) for number, text in enumerate(TEXTS, start=100)),
+    "default VLANs": vlan(1, "default") + vlan(1002, "fddi-default"),
+    "further settings": vlan(5, "lab").replace("</name>", "</name><shutdown/><unknown/>"),
+    "repeated number": vlan(10, "again"),
+    "VNI": f'<configuration-entry xmlns="{CISCO}vlan"><vlan-id>10</vlan-id><member><vni>5000</vni></member></configuration-entry>',
+    "placeholder in a value": vlan(5, "vlan-placeholder-0"),
+}
+
+
+@pytest.mark.parametrize("case", VLAN_CASES)
+def test_vlans_from_a_template_have_the_same_lines_in_the_same_order(case):
+    entries = (vlan(10, "users"), vlan(9, "voice"), VLAN_CASES[case], vlan(30, "guests"), vlan(31, "printers"))
+    assert list_with_vlan_templates(vlans(*entries), list_lines) == list_lines(vlans(*entries))
 
 
 @pytest.mark.parametrize(("limit", "expected"), [(1, 1), (0, 2)])

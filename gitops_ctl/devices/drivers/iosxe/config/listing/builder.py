@@ -23,6 +23,7 @@ from gitops_ctl.devices.drivers.iosxe.config.listing.ports import PortTemplates
 from gitops_ctl.devices.drivers.iosxe.config.listing.sources import DataTracer, Element, TracedData, trace_nodes
 from gitops_ctl.devices.drivers.iosxe.config.listing.spelling import list_typed_lines, respell
 from gitops_ctl.devices.drivers.iosxe.config.listing.twins import TwinFinder
+from gitops_ctl.devices.drivers.iosxe.config.listing.vlans import list_with_vlan_templates
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import read_known_nodes
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import REPLACED_LEAVES
 from gitops_ctl.devices.yang.encoding.compare import list_values
@@ -63,7 +64,11 @@ def build_listing(
     _join_priorities(native)
     if defaults is not None:
         return _ListingBuilder(native, profile).build(defaults)
-    return _PORT_TEMPLATES.build_listing(native, profile, lambda part: _ListingBuilder(part, profile).build(None))
+
+    def list_lines(part: Element) -> list[ListedLine]:
+        return _ListingBuilder(part, profile).build(None)
+
+    return _PORT_TEMPLATES.build_listing(native, profile, lambda part: list_with_vlan_templates(part, list_lines))
 
 
 @cache

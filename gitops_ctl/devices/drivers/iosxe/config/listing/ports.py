@@ -30,6 +30,7 @@ _DESCRIPTION: Final = f"{_PLACEHOLDER}-description"
 _PORT_NUMBER: Final = re.compile("[0-9/]+")
 _SPECIAL_TEXT: Final = re.compile(r"^(?:true|false)$|^[$<]|\?")
 """A text that the data reads as a flag or a marker, or that cannot be pasted."""
+_DECODER: Final = msgspec.json.Decoder(list[ListedLine])
 _MIN_PORTS: Final = 4
 """A shorter series is quicker to list with the rest of the configuration."""
 
@@ -73,7 +74,8 @@ class PortTemplates:
             self._templates.update(templates)
             if len(self._templates) > self._limit:
                 self._templates.clear()
-        return [line for key, own in zip(keys, texts, strict=True) for line in _fill_template(templates[key], own)]
+        unpacked = {key: zlib.decompress(template) for key, template in templates.items()}
+        return [line for key, own in zip(keys, texts, strict=True) for line in fill_template(unpacked[key], own)]
 
 
 def _build_templates(ports: list[Element], list_lines: ListLines) -> Iterator[bytes]:
@@ -91,11 +93,12 @@ def _build_templates(ports: list[Element], list_lines: ListLines) -> Iterator[by
         yield zlib.compress(own.replace(name.encode(), _NAME.encode()))
 
 
-def _fill_template(template: bytes, texts: dict[str, str]) -> list[ListedLine]:
-    filled = zlib.decompress(template)
+def fill_template(template: bytes, texts: dict[str, str]) -> list[ListedLine]:
+    """Return the lines in the JSON `template`, with a text in place of each placeholder."""
+    filled = template
     for placeholder, text in texts.items():
         filled = filled.replace(placeholder.encode(), msgspec.json.encode(text)[1:-1])
-    return msgspec.json.decode(filled, type=list[ListedLine])
+    return _DECODER.decode(filled)
 
 
 def _list_series(interfaces: Element, profile: DeviceProfile) -> Iterator[list[Element]]:
@@ -124,13 +127,14 @@ def _insert_placeholders(port: Element) -> dict[str, str]:
     texts: dict[str, str] = {}
     for tag, placeholder in (("{*}name", _NAME), ("{*}description", _DESCRIPTION)):
         leaf = next(port.iterchildren(tag), None)
-        if leaf is not None and leaf.text and _is_listed_verbatim(leaf.text):
+        if leaf is not None and leaf.text and is_listed_verbatim(leaf.text):
             texts[placeholder] = leaf.text
             leaf.text = placeholder
     return texts
 
 
-def _is_listed_verbatim(text: str) -> bool:
+def is_listed_verbatim(text: str) -> bool:
+    """Return True if a listing has this text exactly where it would have a placeholder."""
     return text.isprintable() and text == text.strip() and not _SPECIAL_TEXT.search(text)
 
 
