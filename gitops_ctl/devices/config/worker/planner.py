@@ -117,6 +117,7 @@ class ConfigPlanner:
         self._desired: DesiredConfig | None = None
         self._last_plan: LastResult[ConfigPlan] = LastResult()
         self._last_tree: LastResult[ConfigNode] = LastResult()
+        self._last_ownership: LastResult[Ownership] = LastResult()
         self._last_digest: LastResult[str] = LastResult()
         self._driver = load_driver(store.driver)
         self._profile = build_profile(store.driver)
@@ -167,7 +168,8 @@ class ConfigPlanner:
         if blocker := next(iter(self.unread_secrets.values()), None):
             # An entry that a Secret names is found in the record only by that name.
             raise ConfigBlocked(blocker.reason, blocker.message)
-        stored = self._read_ownership()
+        # The conversion changes records in place, so it gets its own.
+        stored = self._profile.dialect.read_ownership(self._store.status.ownership or "")
         return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._render())))
 
     async def compare(self, observation: RunningConfig, *, is_locked: bool = False) -> DeviceComparison:
@@ -384,7 +386,12 @@ class ConfigPlanner:
         )
 
     def _read_ownership(self) -> Ownership:
-        return self._profile.dialect.read_ownership(self._store.status.ownership or "")
+        """Return the stored ownership record. Plans share it, so it must not be changed."""
+        text = self._store.status.ownership or ""
+        if (ownership := self._last_ownership.find(text)) is None:
+            ownership = self._profile.dialect.read_ownership(text)
+            self._last_ownership.keep(text, ownership)
+        return ownership
 
     def _plan(self, payload: Payload | None, ownership: Ownership) -> ConfigPlan:
         return compute_plan(self._render(), self._parse(payload), ownership)
