@@ -16,8 +16,13 @@ from typing import Final
 
 from gitops_ctl.server.processes import ONE_CORE_ENVIRONMENT
 
+_WATCH_PROGRESS: Final = {"ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL": "40s"}
+"""The API server sends a watch its bookmark once a minute, but only if etcd has reported a newer version for that kind.
+By default etcd does so every ten minutes. An informer would take that silence for a fault, and list the whole fleet
+again every 150 s. This is no flag, because etcd 3.7 has another name for it and would not start."""
+
 _ENVIRONMENTS: Final = {
-    "etcd": {"GOGC": "100"},
+    "etcd": {"GOGC": "100", **_WATCH_PROGRESS},
     "kube-apiserver": {"GOGC": "100"},
     "kube-controller-manager": {"GOGC": "20", **ONE_CORE_ENVIRONMENT},
 }
@@ -50,7 +55,7 @@ which the controller-manager writes. By default it waits a minute, and then gets
 
 
 def get_lasting_environment(component: str) -> Mapping[str, str]:
-    """Return the Go runtime settings, such as `GOGC`, for a component of a long-running control plane."""
+    """Return the environment variables, such as `GOGC`, for a component of a long-running control plane."""
     if component == "kube-apiserver" and "GOGC" in os.environ:
         return {}
     return _ENVIRONMENTS.get(component, {"GOGC": "30"})
