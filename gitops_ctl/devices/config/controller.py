@@ -14,7 +14,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.cached import CachedConfig, trim_config
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
-from gitops_ctl.devices.config.model import LARGE_CHANGE
+from gitops_ctl.devices.config.model import LARGE_CHANGE, ConfigState
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.devices.config.plan.cabling import build_cabling
 from gitops_ctl.devices.config.plan.state import holds_disruptive_slot, holds_slot, is_held_by_writes
@@ -30,6 +30,8 @@ from gitops_ctl.kube.runtime.workqueue import Lane
 _FLEET: Final = NamespacedName("", "fleet")
 _DEBOUNCE_S_PER_OBJECT: Final = 0.0005
 """A reconcile costs time in proportion to the fleet; a delay in the same proportion bounds its share of the CPU."""
+_WIDE_WAVE_FACTOR: Final = 4
+"""The progress of a wide wave is collected for so much longer. The workers have enough other slots meanwhile."""
 MAX_QUIET_WAIT_S: Final = 900
 """How long other work waits for a large change. That is enough for 2,000 switches."""
 _RETRY_INTERVALS: Final = RetryIntervals(blocked_s=30.0, terminal_s=60.0)
@@ -144,16 +146,31 @@ class ConfigController(ManagedController):
         old, new = change.values
         if old is not None and (new is None or new.marked.uid != old.marked.uid):
             self._reconciler.note_deletion(old.state)
-        if old != new:
+        if old == new:
+            return
+
+        is_wide_wave = len(self._reconciler.reserved) > LARGE_CHANGE
+        if is_wide_wave and new is not None and _is_routine_progress(new.state):
+            self._enqueue(delay_factor=_WIDE_WAVE_FACTOR)
+        else:
             self._enqueue()
 
     def _on_revision_change(self, _source: NamespacedName) -> None:
         self._reconciler.invalidate()
         self._enqueue()
 
-    def _enqueue(self) -> None:
+    def _enqueue(self, *, delay_factor: int = 1) -> None:
         if self.informer.cache:
-            self.queue.add_after(_FLEET, len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT, lane=Lane.FRESH)
+            delay_s = len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT * delay_factor
+            self.queue.add_after(_FLEET, delay_s, lane=Lane.FRESH)
+
+
+def _is_routine_progress(config: ConfigState) -> bool:
+    """Return True if a device of a large commit has got its slot, is using it, or has succeeded. A failure is urgent."""
+    grant = config.current_grant
+    if grant is None or not grant.single_use:
+        return False
+    return config.outcome is None or config.has_spent_slot
 
 
 def _get_secrets(config: CachedConfig | None) -> tuple[str, ...]:

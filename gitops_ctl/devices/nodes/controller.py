@@ -37,8 +37,11 @@ from gitops_ctl.kube.runtime.informer import InformerTiming
 
 log = structlog.get_logger(__name__)
 
-SHORT_WRITE_S = 20.0
-"""A configuration write shows in the Node and the device only if it lasts this long, or if a Pod could be placed there."""
+SHORT_WRITE_S = 60.0
+"""A configuration write shows in the Node and the device only if it lasts this long, or if a Pod could be placed there.
+
+Showing it costs four writes. A usual write, with its two commits and its network check, must end before that.
+"""
 _LEASES_PATH: Final = "/apis/coordination.k8s.io/v1/leases"
 _FOREIGN_LEADER_KEY: Final = NamespacedName("", names.FOREIGN_LEADER_LEASE)
 """In the queue of the policy, it stands for the periodic check for another manager."""

@@ -8,18 +8,20 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.controller import MAX_QUIET_WAIT_S, ConfigController
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
 from gitops_ctl.devices.config.model import LARGE_CHANGE, DeviceState
 from gitops_ctl.devices.config.plan.notices import PERIOD_S
 from gitops_ctl.devices.model.neighbors import Announcement
 from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
 from gitops_ctl.kube.runtime.events import discard_event
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install
-from tests.support.devices.config.configs import a_config
+from tests.support.devices.config.configs import a_config, an_outcome
 from tests.support.simulation.loop import LoopClock, run_virtually
 
 
@@ -93,3 +95,29 @@ def test_a_device_is_reloaded_only_beside_one_that_is_known_to_be_apart(busy, is
             return controller.may_join(NamespacedName("a", "access-1"), {NamespacedName("a", busy)})
 
     assert run_virtually(ask()) is may_join
+
+
+@pytest.mark.parametrize(
+    ("slots", "result", "is_delayed"),
+    [(LARGE_CHANGE + 1, "Applied", True), (LARGE_CHANGE + 1, "RolledBack", False), (LARGE_CHANGE, "Applied", False)],
+)
+def test_only_the_successes_of_a_wide_wave_are_collected_for_longer(slots, result, is_delayed, monkeypatch):
+    grant = {"generation": 1, "state": "Granted", "reason": "Admitted", "singleUse": True}
+    status = {"grant": grant, "outcome": {**an_outcome(result), "spentGeneration": 1}}
+    config = trim_config({**a_config("sw0", metadata={"generation": 1}), "status": status})
+    change = CacheChange("added", config.state.key, None, CacheEntry("uid", "1", config))
+    delays_s = []
+
+    async def report():
+        clock = LoopClock()
+        async with direct_client(ApiServer(now=clock.wall), component="manager", clock=clock) as client:
+            controller = build_controller(client, SimpleNamespace(subscribe=id))
+            monkeypatch.setattr(controller.queue, "add_after", lambda _key, delay_s, lane: delays_s.append(delay_s))
+            controller._reconciler.reserved = frozenset(range(slots))
+            controller.informer.cache.apply_change(change)
+            controller._on_revision_change(None)
+            controller._on_config_change(change)
+
+    run_virtually(report())
+    usual_s, delay_s = delays_s
+    assert (delay_s > usual_s) is is_delayed

@@ -67,14 +67,14 @@ def test_a_configuration_write_blocks_maintenance_without_an_event() -> None:
         lease, told = f"{LEASES}/{mutation_lease_name(NAMESPACE, 'access-1')}", len(harness.told)
         for holder, reason in (("device-write/config-uid", "MaintenanceBlocked"), (None, "Idle")):
             await harness.admin.patch_merge(lease, {"spec": {"holderIdentity": holder}})
-            await harness.clock.sleep(30.0)
+            await harness.clock.sleep(70.0)
             conditions = (await harness.get(f"{DEVICES}/access-1"))["status"]["conditions"]
             assert [item["reason"] for item in conditions if item["type"] == "MaintenanceReady"] == [reason]
         assert harness.told[told:] == []
         before = await harness.get(f"{DEVICES}/access-1")
         for holder in ("device-write/short", None):
             await harness.admin.patch_merge(lease, {"spec": {"holderIdentity": holder}})
-            await harness.clock.sleep(5.0)
+            await harness.clock.sleep(30.0)
             assert (await harness.get(f"{DEVICES}/access-1"))["status"]["conditions"] == before["status"]["conditions"]
 
     with_device_harness(scenario)
