@@ -98,6 +98,7 @@ class ConfigAuthorizer:
             for identity, config in stale.items():
                 declaration = await self._compare(config, declared[identity])
                 known[config.state.key] = _CheckedSpec(config.marked, config.spec_digest, declaration)
+
         for key in self._spec_digests.keys() - configs.keys():
             del self._spec_digests[key]
         return {
@@ -118,6 +119,7 @@ class ConfigAuthorizer:
             for key, marked in devices.items()
             if (key, marked) not in known
         }
+
         for identity, declared in (await self._reader.read_all(stale)).items():
             document = declared.document
             is_declared = document is not None and bool(
@@ -137,14 +139,17 @@ class ConfigAuthorizer:
             if not declared.message:
                 return None
             return DeclaredConfig(problem=f"{declared.message}; only a signed commit can change a device")
+
         declared_digest = await self._digest_declared_spec(config, document)
-        # An invalid spec names no device and no Secret.
-        declaration = (
-            _describe_document(document, revision.provenance) if declared_digest else DeclaredConfig(file=document.file)
-        )
+        if declared_digest:
+            declaration = _describe_document(document, revision.provenance)
+        else:  # an invalid spec names no device and no Secret
+            declaration = DeclaredConfig(file=document.file)
+
         if refusal := check_spec(declared, live_digest=config.spec_digest, declared_digest=declared_digest):
             secrets = declaration.secrets if refusal.is_outdated else ()
             return replace(declaration, problem=refusal.message, is_outdated=refusal.is_outdated, secrets=secrets)
+
         is_signed = revision.provenance.get(document.place, format_pointer(_WINDOW_CONSENT)) is not None
         return replace(
             declaration,
@@ -170,6 +175,7 @@ def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> Decl
     plan = config.state.plan
     if not declaration.consents or plan is None or config.state.applied_commit:
         return declaration
+
     wanted = ("ManagementChange", config.spec_digest)
     consents = (
         consent.model_copy(update={"digest": plan.digest}) if (consent.type, consent.digest) == wanted else consent
@@ -195,6 +201,32 @@ def _describe_document(document: Document, provenance: Provenance) -> DeclaredCo
     """Return the `DeclaredConfig` of a valid configuration in Git: its commit and signer, settings and consents."""
     config = view_config(document.tree)
     introduced = provenance.get(document.place, SPEC)
+    consents, void = _read_consents(document, provenance)
+
+    allowed_halt = ""
+    if provenance.get(document.place, format_pointer(_HALT_CONSENT)) is not None:
+        allowed_halt = get_str(document.tree, *_HALT_CONSENT)
+    if detail := provenance.get_void_reason(document.place, format_pointer(_HALT_CONSENT)):
+        void[HALTED_CHANGE] = detail
+
+    return DeclaredConfig(
+        file=document.file,
+        # The operator vouched for the pinned root, so its content needs no signer.
+        commit=introduced.commit if introduced is not None else provenance.root or None,
+        signer=introduced.person if introduced is not None else "",
+        device=config.spec.device_ref.name,
+        device_access=_list_device_access(document, provenance),
+        drift_policy=config.spec.drift_policy,
+        keys=frozenset(config.spec.source.inline),
+        secrets=tuple(sorted({ref.name for ref in config.spec.secret_refs})),
+        consents=tuple(consents),
+        allowed_halt=allowed_halt,
+        void_consents=void,
+    )
+
+
+def _read_consents(document: Document, provenance: Provenance) -> tuple[list[GrantedConsent], dict[str, str]]:
+    """Return the signed consents to a plan, and for each consent that does not count, the reason."""
     consents: list[GrantedConsent] = []
     void: dict[str, str] = {}
     for consent, annotation in CONSENT_ANNOTATION_BY_TYPE.items():
@@ -207,20 +239,4 @@ def _describe_document(document: Document, provenance: Provenance) -> DeclaredCo
                 void[consent] = f"{annotation} is not a plan digest"
         elif detail := provenance.get_void_reason(document.place, pointer):
             void[consent] = detail
-    is_halt_signed = provenance.get(document.place, format_pointer(_HALT_CONSENT)) is not None
-    if detail := provenance.get_void_reason(document.place, format_pointer(_HALT_CONSENT)):
-        void[HALTED_CHANGE] = detail
-    return DeclaredConfig(
-        file=document.file,
-        # The operator vouched for the pinned root, so its content needs no signer.
-        commit=introduced.commit if introduced is not None else provenance.root or None,
-        signer=introduced.person if introduced is not None else "",
-        device=config.spec.device_ref.name,
-        device_access=_list_device_access(document, provenance),
-        drift_policy=config.spec.drift_policy,
-        keys=frozenset(config.spec.source.inline),
-        secrets=tuple(sorted({ref.name for ref in config.spec.secret_refs})),
-        consents=tuple(consents),
-        allowed_halt=get_str(document.tree, *_HALT_CONSENT) if is_halt_signed else "",
-        void_consents=void,
-    )
+    return consents, void

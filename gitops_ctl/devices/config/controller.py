@@ -47,12 +47,14 @@ class ConfigController(ManagedController):
             for kind in DEVICE_CONFIGS.values()
         ]
         self.informer: InformerUnion[CachedConfig] = InformerUnion(members, get_created=attrgetter("state.created"))
+
         builder = ControllerBuilder("iosxeconfig", client, workers=1, intervals=_RETRY_INTERVALS)
         self.queue = builder.queue
         self._reconciler = GrantReconciler(deps, self.informer)
         self._clock = client.clock
         self._inventory = deps.inventory
         self._is_started = False
+
         self.informer.add_handler(self._on_config_change)
         for member in members:
             builder.watches(member, lambda _change: None)
@@ -70,7 +72,10 @@ class ConfigController(ManagedController):
 
         Returns at once if there are at most LARGE_CHANGE configurations.
         """
-        for _ in range(MAX_QUIET_WAIT_S if len(self.informer.cache) > LARGE_CHANGE else 0):
+        if len(self.informer.cache) <= LARGE_CHANGE:
+            return
+
+        for _ in range(MAX_QUIET_WAIT_S):
             # Sleep first: the caller may know of a revision that is about to be published.
             await self._clock.sleep(1.0)
             if not self._reconciler.is_busy:

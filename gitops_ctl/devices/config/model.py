@@ -119,6 +119,11 @@ class GrantDecision(NamedTuple):
     reason: str
     message: str = ""
 
+    @property
+    def has_slot(self) -> bool:
+        """True if it lets the worker change the device now, for a write or an undo."""
+        return self.reason in BUSY_REASONS
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ConfigState:
@@ -195,6 +200,11 @@ class ConfigState:
         if grant is None or not grant.single_use or outcome is None or self.is_writing or self.wants_slot:
             return False
         return self.is_settled and outcome.spent_generation == self.generation
+
+    @property
+    def unspent_grant(self) -> Grant | None:
+        """The current grant, unless the worker has used it up."""
+        return None if self.has_spent_slot else self.current_grant
 
     @property
     def fits_slot(self) -> bool:

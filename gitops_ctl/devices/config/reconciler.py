@@ -1,9 +1,7 @@
 """Reconciles `status.grant`, the permission to write a device, of all device configurations together.
 
-They are planned together because canaries and limits on concurrent writes span objects and namespaces. One reconcile
-reads the fleet from the caches and from Git, plans the grants with `plan.fleet`, and writes those that changed. It
-waits until the cache shows the writes of the last reconcile. A plan from an older cache would not see the permissions
-that were just given, and would exceed the limits.
+They are planned together because canaries and limits on concurrent writes span objects and namespaces.
+`GrantReconciler._update_grants` shows the steps, and `plan.fleet.plan_grants` those of the decision.
 """
 
 import asyncio
@@ -49,10 +47,12 @@ OVERDUE_AFTER_S: Final = 600.0
 
 _RESYNC_S: Final = 300.0
 _BUSY_RESYNC_S: Final = 30.0
+_UNSYNCED_RETRY_S: Final = 1.0
 _RETRY_S: Final = 0.2
 _CONCURRENT_WRITES: Final = 4
 """Grants that are written at the same time. See `kube.request.FLEET_CONCURRENCY`."""
 
+_Grants = Mapping[NamespacedName, Grant]
 _Entries = Mapping[NamespacedName, CacheEntry[CachedConfig]]
 
 
@@ -68,12 +68,14 @@ class GrantReconciler:
         self._seen_plans = SeenPlans()
         self._windows = WindowReader(deps.client)
         self._reverts = RevertProposer(deps)
+
         self._checked_kinds: set[str] = set()
         self._authorized_at_s = 0.0
         self._has_denials = False
         self._has_new_revision = False
         self._writing_since_s: dict[NamespacedName, float] = {}
         self._deleted: set[Halt] = set()
+
         self.reserved: frozenset[NamespacedName] = frozenset()
         """The devices whose slots the last plan relies on. It is set before the grants are written."""
         self.last_plan: tuple[FleetState, Mapping[NamespacedName, Grant]] | None = None
@@ -100,58 +102,92 @@ class GrantReconciler:
         if not self._informer.cache:
             return None
         try:
-            return await self._reconcile(key)
+            return await self._update_grants(key)
         except Exception:
             self.reserved = frozenset()
             self.last_plan = None  # a failure that lasts must not hold up rollouts
             raise
 
-    async def _reconcile(self, key: NamespacedName) -> float:
-        """Read, plan and write the grants once. Return the seconds until the next reconcile."""
+    async def _update_grants(self, key: NamespacedName) -> float:
+        """Give each device configuration its grant: the worker's permission to write the device, or why it has none.
+
+        Returns the seconds until the next reconcile.
+        """
+        # Wait for complete caches that show our last writes. An older one would hide the permissions just given.
         if not self._informer.usable or not self._deps.inventory.is_synced:
-            return 1.0
-        for member in self._informer.members:
-            if member.cache and (kind := member.resource.gvk.kind) not in self._checked_kinds:
-                await self._deps.require_crd(kind)
-                self._checked_kinds.add(kind)
+            return _UNSYNCED_RETRY_S
+        await self._require_crds()
         now_s = self._deps.client.clock.boot_s()
-        if self._expectations.is_pending(
-            key, now_s=now_s, get_cached=self._get_entry, listed_s=self._informer.listed_s
-        ):
+        if self._has_unseen_writes(key, now_s):
             return _RETRY_S
-        # Syncs and inventories are not watched, so what was concluded from them expires.
-        if now_s - self._authorized_at_s >= (_BUSY_RESYNC_S if self._has_denials else _RESYNC_S):
-            self.authorizer.invalidate()
-            self._authorized_at_s = now_s
-        epoch = self.authorizer.epoch
+
+        # Read the objects, what signed commits declare for them, their devices, and the limits of their Syncs.
+        self._expire_declarations(now_s)
+        git_epoch = self.authorizer.epoch
         entries = dict(self._informer.cache.entries())
         fleet = await self._read_fleet(entries, now_s)
         self._has_denials = any(declaration.problem for declaration in fleet.declarations.values())
+
+        # Decide which devices may be written now.
         grants = plan_grants(fleet)
+        if git_epoch == self.authorizer.epoch:  # Git has not moved during the reads
+            self._has_new_revision = False
+
+        # Software rollouts keep away from those devices, even before the grants are stored.
         self.reserved = list_reserved_devices(fleet, grants)
         self.last_plan = (fleet, grants)
+
+        # During a large change, leave out the grants that only say "wait" or "done".
         due = self._notices.select(grants, fleet, now_s)
-        if epoch == self.authorizer.epoch:  # Git has not moved during the reads
-            self._has_new_revision = False
-        if not await self._write_grants(key, due, entries, epoch):
-            return _RETRY_S
-        await self._reverts.reconcile({key: entry.value for key, entry in entries.items()})
-        # The halt of a deleted object is now in the grants of its commit, unless one of them could not be planned.
+
+        # Store withdrawals before new permissions, so that the limits hold. Plan again if Git or an object has changed.
+        withdrawals, permissions, others = _split_by_effect(due, entries)
+        for part in (withdrawals, permissions, others):
+            if not await self._write_grants(key, part, entries, git_epoch):
+                return _RETRY_S
+
+        # Propose to revert each commit that has broken the network.
+        await self._reverts.reconcile({name: entry.value for name, entry in entries.items()})
+
+        self._forget_deleted_failures(fleet)
+        return self._compute_delay_s(fleet, now_s)
+
+    async def _require_crds(self) -> None:
+        """Raise unless the CRD of each kind in use can store every field of a grant. Each is checked once."""
+        for member in self._informer.members:
+            kind = member.resource.gvk.kind
+            if member.cache and kind not in self._checked_kinds:
+                await self._deps.require_crd(kind)
+                self._checked_kinds.add(kind)
+
+    def _has_unseen_writes(self, key: NamespacedName, now_s: float) -> bool:
+        listed_s = self._informer.listed_s
+        return self._expectations.is_pending(key, now_s=now_s, get_cached=self._get_entry, listed_s=listed_s)
+
+    def _expire_declarations(self, now_s: float) -> None:
+        """Drop old results of the comparison with Git. They depend on Syncs and inventories, which are not watched."""
+        max_age_s = _BUSY_RESYNC_S if self._has_denials else _RESYNC_S
+        if now_s - self._authorized_at_s >= max_age_s:
+            self.authorizer.invalidate()
+            self._authorized_at_s = now_s
+
+    def _forget_deleted_failures(self, fleet: FleetState) -> None:
+        """Forget the halt of a deleted object once all grants of its commit were planned, and so have stored it."""
         unread = {
             config.grant.commit for config in fleet.configs if config.grant and config.key not in fleet.declarations
         }
         self._deleted -= {halt for halt in fleet.deleted if halt.commit not in unread}
-        return self._compute_delay_s(fleet, now_s)
 
     def _compute_delay_s(self, fleet: FleetState, now_s: float) -> float:
         """Return the time until the next reconcile. It is short while a grant can change without an event."""
         if self._notices.until_s is not None:
             return max(self._notices.until_s - now_s, _RETRY_S)
-        is_waiting = self._has_denials or any(window.closed for window in fleet.windows.values())
-        is_waiting |= any(
-            config.grant and config.grant.reason == GrantReason.CANARY_PENDING for config in fleet.configs
-        )
-        return _BUSY_RESYNC_S if is_waiting or any(map(holds_slot, fleet.configs)) else _RESYNC_S
+
+        has_closed_window = any(window.closed for window in fleet.windows.values())
+        awaits_canary = GrantReason.CANARY_PENDING in (config.grant.reason for config in fleet.configs if config.grant)
+        if self._has_denials or has_closed_window or awaits_canary or any(map(holds_slot, fleet.configs)):
+            return _BUSY_RESYNC_S
+        return _RESYNC_S
 
     def _get_entry(self, key: Hashable) -> CacheEntry[object] | None:
         """Return the UID and version of a cached object, to tell whether the cache shows our last write to it.
@@ -160,8 +196,10 @@ class GrantReconciler:
         """
         assert isinstance(key, NamespacedName)
         entry = self._informer.cache.get_entry(key)
-        # A deleted object will never show our write; an entry with another UID ends the wait for it.
-        return CacheEntry("", "", None) if entry is None else CacheEntry(entry.uid, entry.version, None)
+        if entry is None:
+            # A deleted object will never show our write; an entry with another UID ends the wait for it.
+            return CacheEntry("", "", None)
+        return CacheEntry(entry.uid, entry.version, None)
 
     async def _read_fleet(self, entries: _Entries, now_s: float) -> FleetState:
         """Collect the planner's inputs: the objects, their declarations in Git, the devices and the Syncs."""
@@ -171,10 +209,12 @@ class GrantReconciler:
             key: since.get(key, now_s) for key, config in configs.items() if config.state.is_writing
         }
         deleted = tuple(self._deleted)  # before any await, so that it matches `entries`
+
         declarations = await self.authorizer.read_declarations(configs)
         devices = await self._read_devices()
         windows, paces = await self._windows.read(configs.values(), self._deps.inventory)
         self._seen_plans.update(config.state for config in configs.values())
+
         return FleetState(
             disruptive_commits=self._seen_plans.disruptive_commits,
             deleted=deleted,
@@ -200,41 +240,20 @@ class GrantReconciler:
             devices[key] = replace(devices[key], allows_unconfirmed_writes=False)
         return devices
 
-    async def _write_grants(
-        self, fleet_key: NamespacedName, grants: Mapping[NamespacedName, Grant], entries: _Entries, epoch: int
-    ) -> bool:
-        """Write `status.grant` of these configurations. Return False if Git or an object changed since the plan.
-
-        The order keeps the number of concurrent device writes within its limits. First the grants that withdraw a
-        permission are written. A worker may have started its write meanwhile, which makes ours fail with a conflict. So
-        new permissions are given only if all of those writes succeeded. The remaining grants only inform, and come
-        last.
-        """
-        withdrawn: list[NamespacedName] = []
-        admitted: list[NamespacedName] = []
-        others: list[NamespacedName] = []
-        for key, grant in grants.items():
-            state = entries[key].value.state
-            stored = None if state.has_spent_slot else state.current_grant
-            if grant.reason in BUSY_REASONS:
-                admitted.append(key)
-            elif stored is not None and (stored.state == "Granted" or stored.reason == GrantReason.UNDO):
-                withdrawn.append(key)
-            else:
-                others.append(key)
+    async def _write_grants(self, fleet_key: NamespacedName, grants: _Grants, entries: _Entries, epoch: int) -> bool:
+        """Write these grants, a few at a time. Return False if Git or an object has changed since the plan."""
+        keys = list(grants)
         is_complete = True
-        for keys in (withdrawn, admitted, others):
-            for start in range(0, len(keys), _CONCURRENT_WRITES):
-                if epoch != self.authorizer.epoch:
-                    return False
-                batch = keys[start : start + _CONCURRENT_WRITES]
-                writes = (self._write_grant(fleet_key, entries[key], grants[key]) for key in batch)
-                for result in await asyncio.gather(*writes, return_exceptions=True):
-                    if isinstance(result, BaseException):
-                        raise result
-                    is_complete &= result
-            if not is_complete:
-                break
+        for start in range(0, len(keys), _CONCURRENT_WRITES):
+            if epoch != self.authorizer.epoch:
+                return False
+
+            batch = keys[start : start + _CONCURRENT_WRITES]
+            writes = (self._write_grant(fleet_key, entries[key], grants[key]) for key in batch)
+            for result in await asyncio.gather(*writes, return_exceptions=True):
+                if isinstance(result, BaseException):
+                    raise result
+                is_complete &= result
         return is_complete
 
     async def _write_grant(self, fleet_key: NamespacedName, entry: CacheEntry[CachedConfig], grant: Grant) -> bool:
@@ -243,18 +262,40 @@ class GrantReconciler:
         state = entry.value.state
         path = DEVICE_CONFIGS[state.kind].path(*state.key)
         read = Precondition(entry.uid, entry.version)
+
         # Absent fields are sent as null, because a merge patch would keep their old values.
         patch: JsonObject = {"grant": grant.model_dump(mode="json", by_alias=True)}
         try:
             written = await patch_status(client, path, read, patch, manager=FIELD_MANAGER_CONFIG)
         except (Conflict, NotFound):
             return False
+
         version = ExpectedWrite(entry.uid, view_config(written).metadata.resource_version, client.clock.boot_s())
         self._expectations.record_write(fleet_key, target=state.key, written=version)
+
         # The worker announces each write too, which is enough for a large change.
         if self._notices.until_s is None or grant.reason != GrantReason.ADMITTED:
             _emit_grant_event(self._deps.emit, written, before=state.grant, after=grant)
         return True
+
+
+def _split_by_effect(grants: _Grants, entries: _Entries) -> tuple[_Grants, _Grants, _Grants]:
+    """Return the grants that withdraw a permission, those that give one, and those that only inform.
+
+    A withdrawal fails with a conflict if the worker has started its write meanwhile. Its slot is then not free.
+    """
+    withdrawals = {}
+    permissions = {}
+    others = {}
+    for key, grant in grants.items():
+        stored = entries[key].value.state.unspent_grant
+        if grant.reason in BUSY_REASONS:
+            permissions[key] = grant
+        elif stored is not None and (stored.state == "Granted" or stored.reason == GrantReason.UNDO):
+            withdrawals[key] = grant
+        else:
+            others[key] = grant
+    return withdrawals, permissions, others
 
 
 def _emit_grant_event(emit: Emit, config: JsonObject, *, before: Grant | None, after: Grant) -> None:

@@ -57,6 +57,7 @@ class RevertProposer:
             with _log_failure():
                 await self._apply(build_withdrawn(proposals[commit]))
                 del proposals[commit]
+
         for commit in harmful.keys() - proposals.keys():
             with _log_failure():
                 if (proposal := await self._build(*harmful[commit])) is not None:
@@ -87,10 +88,12 @@ class RevertProposer:
         revision = self._deps.revisions.get(NamespacedName(owner.namespace, owner.source))
         if not proposer or revision is None:
             return None
+
         commit = halt.commit
         key = config.state.key
         gvk = DEVICE_CONFIGS[config.state.kind].gvk
         subject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "name": key.name, "uid": config.marked.uid}
+
         # The merge of such a pull request would be rejected, and would hold up the branch in the middle of an incident.
         if files := await asyncio.to_thread(self._deps.list_unproposable, revision, commit, proposer):
             if commit not in self._refused:
@@ -102,6 +105,7 @@ class RevertProposer:
                 self._deps.emit({**subject, "metadata": metadata}, "Warning", "RevertNotProposed", note)
             self._refused.add(commit)
             return None
+
         desired = DesiredProposal(
             namespace=owner.namespace,
             name=f"revert-{commit[:12]}",
@@ -133,9 +137,12 @@ def _find_harmful(configs: Collection[CachedConfig]) -> dict[str, tuple[Halt, Ca
     """
     # Unlike the planner, this passes no new failures: a revert is proposed once the grants have the halt.
     halts = CommitHalts([config.state for config in configs], ()).find_harmful()
+
     found: dict[str, tuple[Halt, CachedConfig]] = {}
-    for config in configs if halts else ():
-        halt = halts.get(config.state.grant.commit or "") if config.state.grant and config.state.is_checked else None
+    for config in configs:
+        if config.state.grant is None or not config.state.is_checked:
+            continue
+        halt = halts.get(config.state.grant.commit or "")
         if halt is not None and (halt.commit not in found or halt.config == str(config.state.key)):
             found[halt.commit] = halt, config
     return found

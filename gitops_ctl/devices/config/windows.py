@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import DeviceInventory
-from gitops_ctl.devices.config.model import Pace, WriteWindow
+from gitops_ctl.devices.config.model import ConfigState, Pace, WriteWindow
 from gitops_ctl.devices.config.plan.pace import compute_limit, read_devices_at_once
 from gitops_ctl.devices.config.plan.state import holds_slot
 from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing
@@ -56,34 +56,36 @@ class WindowReader:
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
         """
-        may_undo = any(config.state.has_failed or config.state.is_halted for config in configs)
-        syncs = [
-            (config.state, NamespacedName(owner.namespace, owner.sync))
-            for config in configs
-            if (config.state.may_need_slot or (may_undo and config.state.changed_at))
-            and (owner := config.marked.owner) is not None
-        ]
-        devices = inventory.list_devices() if syncs else {}
-        device_syncs = {
-            config.device: NamespacedName(owner.namespace, owner.sync)
-            for config, _ in syncs
-            if config.device in devices and (owner := inventory.get_ownership(config.device).owner) is not None
-        }
-        now_s = self._client.clock.boot_s()
-        # An invalidation during the awaits below drops what is added here.
-        known = self._known = {key: known for key, known in self._known.items() if now_s - known.read_s < _MAX_AGE_S}
+        # Find the Syncs of the configurations that may be written, and those of their devices.
+        syncs = _list_writable(configs)
+        device_syncs = _find_device_syncs({config.device for config, _ in syncs}, inventory)
+
         # A repair or an undo that is under way needs no window any more, but upgrades still keep away from it.
         owners = (config.marked.owner for config in configs if holds_slot(config.state))
         busy = {NamespacedName(owner.namespace, owner.sync) for owner in owners if owner is not None}
-        for key in {sync for _, sync in syncs}.union(device_syncs.values(), busy) - known.keys():
-            known[key] = await self._fetch_settings(key, now_s)
+        known = await self._refresh_settings({sync for _, sync in syncs}.union(device_syncs.values(), busy))
+
+        # A pause or a suspension comes before the window.
         now = self._client.clock.wall()
-        result = {}
+        windows = {}
         for config, sync in syncs:
             device_holds = known[device_syncs.get(config.device, sync)].holds
-            hold = known[sync].holds.find(config.device, now) or device_holds.find(config.device, now)
-            result[config.key] = WriteWindow(hold.message, hold_reason=hold.reason) if hold else known[sync].window
-        return result, _list_paces(configs, known)
+            if hold := known[sync].holds.find(config.device, now) or device_holds.find(config.device, now):
+                windows[config.key] = WriteWindow(hold.message, hold_reason=hold.reason)
+            else:
+                windows[config.key] = known[sync].window
+        return windows, _list_paces(configs, known)
+
+    async def _refresh_settings(self, syncs: set[NamespacedName]) -> Mapping[NamespacedName, _SyncSettings]:
+        """Read those of `syncs` that were not read recently, and return all recent settings."""
+        now_s = self._client.clock.boot_s()
+        known = {key: settings for key, settings in self._known.items() if now_s - settings.read_s < _MAX_AGE_S}
+
+        # An invalidation during the awaits below drops what is added here.
+        self._known = known
+        for key in syncs - known.keys():
+            known[key] = await self._fetch_settings(key, now_s)
+        return known
 
     async def _fetch_settings(self, sync: NamespacedName, now_s: float) -> _SyncSettings:
         obj = await self._client.find(SYNC.path(*sync)) or EMPTY
@@ -92,6 +94,31 @@ class WindowReader:
         closed = evaluate_windows(windows, now=now).closed
         window = WriteWindow(closed, None if closed else find_closing(windows, now, now + _HORIZON))
         return _SyncSettings(now_s, window, SyncHolds.from_sync(obj), read_devices_at_once(obj))
+
+
+def _list_writable(configs: Collection[CachedConfig]) -> list[tuple[ConfigState, NamespacedName]]:
+    """Return the configurations that may need a write or an undo, each with its Sync."""
+    may_undo = any(config.state.has_failed or config.state.is_halted for config in configs)
+    writable = []
+    for config in configs:
+        owner = config.marked.owner
+        if owner is not None and (config.state.may_need_slot or (may_undo and config.state.changed_at)):
+            writable.append((config.state, NamespacedName(owner.namespace, owner.sync)))
+    return writable
+
+
+def _find_device_syncs(
+    devices: set[NamespacedName], inventory: DeviceInventory
+) -> dict[NamespacedName, NamespacedName]:
+    """Return the Sync of each of these CiscoDevices that has one."""
+    if not devices:
+        return {}
+
+    syncs = {}
+    for device in devices.intersection(inventory.list_devices()):
+        if (owner := inventory.get_ownership(device).owner) is not None:
+            syncs[device] = NamespacedName(owner.namespace, owner.sync)
+    return syncs
 
 
 def _list_paces(

@@ -40,6 +40,7 @@ class KeyClaims:
         self.conflicts: dict[NamespacedName, str] = {}
         self._claims = {claim.config.key: claim for claim in claims}
         self._by_device: dict[NamespacedName, list[_Claim]] = {}
+
         by_key: dict[NamespacedName, dict[str, _Claim]] = {}
         for claim in sorted(self._claims.values(), key=lambda claim: claim.rank):
             self._by_device.setdefault(claim.device, []).append(claim)
@@ -73,11 +74,14 @@ def _find_claim(config: ConfigState, declaration: DeclaredConfig | None) -> _Cla
     """
     is_enforced = config.drift_policy == "revert"
     if declaration is None:  # its source has not been read yet, so the last grant tells whether it came from Git
-        commit = config.grant.commit if config.grant is not None else None
-        return _Claim(config, config.device, config.keys, is_enforced, commit) if commit else None
+        if config.grant is None or not config.grant.commit:
+            return None
+        return _Claim(config, config.device, config.keys, is_enforced, config.grant.commit)
+
     if not declaration.file:
         return None
     if not declaration.problem:
         return _Claim(config, config.device, config.keys, is_enforced, declaration.commit)
+
     device = NamespacedName(config.key.namespace, declaration.device or config.device.name)
     return _Claim(config, device, declaration.keys, declaration.drift_policy == "revert", declaration.commit)

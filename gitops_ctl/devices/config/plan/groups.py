@@ -3,12 +3,16 @@
 The planner starts them at once, and the workers keep their writes in step.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
+from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState
-from gitops_ctl.devices.config.plan.state import holds_slot
+from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, GrantDecision, GrantReason
+from gitops_ctl.devices.config.plan.messages import format_retry
+from gitops_ctl.devices.config.plan.state import Decisions, holds_slot
+
+_MEMBER_READY: Final = SLOT_REASONS | {GrantReason.NO_CHANGES, GrantReason.COMPLETED}
 
 
 def is_under_way(member: ConfigState) -> bool:
@@ -39,13 +43,24 @@ class ChangeGroups:
         others = (other for other in self.list_others(config) if str(other.key) == failed and other.has_failed)
         return any(other.wants_slot or is_under_way(other) for other in others)
 
-    def describe_wait(self, config: ConfigState, find_obstacle: Callable[[ConfigState], str]) -> str:
-        """Say which member of its group keeps a configuration from being written, and why; "" if none does.
+    def decide(self, config: ConfigState, decided: Decisions) -> GrantDecision | None:
+        """Return a configuration's own decision, or one to wait if another member of its group is not ready."""
+        decision = decided[config.key]
+        if decision is not None and not decision.has_slot:
+            return decision
 
-        `find_obstacle` says what keeps one member from being written, or returns "".
-        """
+        message = self._describe_wait(config, decided)
+        if not message:
+            return decision
+        if config.has_failed:
+            return GrantDecision("Granted", GrantReason.RETRY_ALLOWED, message)
+        return GrantDecision("Waiting", GrantReason.GROUP_PENDING, message)
+
+    def _describe_wait(self, config: ConfigState, decided: Decisions) -> str:
+        """Say which member of its group keeps a configuration from being written, and why; "" if none does."""
         if config.group is None or config.is_settled:
             return ""
+
         others = {other.key.name: other for other in self.list_others(config)}
         for name in sorted(set(config.group.members) - {config.key.name}):
             if name not in others:
@@ -53,15 +68,17 @@ class ChangeGroups:
             elif others[name].device == config.device:
                 obstacle = "it is for the same device; remove it from checks.group"
             else:
-                obstacle = find_obstacle(others[name])
+                obstacle = _describe_obstacle(others[name], decided)
             if obstacle:
-                return f"waiting for {others.get(name, config).kind} {name}, which is written together with this one: {obstacle}"
+                kind = others.get(name, config).kind
+                return f"waiting for {kind} {name}, which is written together with this one: {obstacle}"
         return ""
 
     def describe_split(self, config: ConfigState) -> str:
         """Name the members if some have the change and others have failed; "" otherwise."""
         if config.group is None:
             return ""
+
         members = sorted((config, *self.list_others(config)), key=lambda member: member.key)
         applied = [member.key.name for member in members if member.outcome and member.outcome.result == "Applied"]
         failed = [member.key.name for member in members if member.has_failed]
@@ -70,3 +87,18 @@ class ChangeGroups:
         return (
             f"the group differs: the change is confirmed on {format_list(applied)}, and failed on {format_list(failed)}"
         )
+
+
+def _describe_obstacle(member: ConfigState, decided: Decisions) -> str:
+    """Say what keeps a member of a group from being written now; "" if nothing does."""
+    if member.key not in decided:
+        if is_under_way(member):
+            return ""
+        return "it is finishing another write, or its source is not read yet"
+
+    decision = decided[member.key]
+    if decision is None or decision.reason in _MEMBER_READY:
+        return ""
+    if member.has_failed:
+        return f"it failed; run {format_retry(member)}"
+    return decision.reason

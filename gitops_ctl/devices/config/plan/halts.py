@@ -22,10 +22,13 @@ _MAX_HARM_LENGTH: Final = 256
 def build_halt(config: ConfigState, failure: Outcome | ApplyRecord, commit: str) -> Halt:
     """Return the halt that stops the other devices of `commit` after this object's write has failed."""
     # A repair that fails on a device that has had the commit says nothing against that commit.
-    is_harmful = failure.reason in HARM_REASONS and config.applied_commit != commit
-    loss = failure.message.partition("; ")[0] if isinstance(failure, Outcome) else ""
+    harm = None
+    if failure.reason in HARM_REASONS and config.applied_commit != commit:
+        loss = failure.message.partition("; ")[0] if isinstance(failure, Outcome) else ""
+        harm = truncate(loss or failure.reason, limit=_MAX_HARM_LENGTH)
+
     return Halt(
-        harm=truncate(loss or failure.reason, limit=_MAX_HARM_LENGTH) if is_harmful else None,
+        harm=harm,
         digest=digest([commit, str(config.key), failure.at]),
         commit=commit,
         config=str(config.key),
@@ -49,6 +52,7 @@ def build_deletion_halt(config: ConfigState, at: str) -> Halt | None:
         return build_halt(config, config.outcome, grant.commit)
     if not config.is_writing:
         return _find_unrecorded(config)
+
     unknown = Outcome(generation=grant.generation, result="Failed", reason="DeletedDuringWrite", at=at)
     return build_halt(config, unknown, grant.commit)
 
@@ -65,14 +69,17 @@ class CommitHalts:
         ended = [halt for config in configs if (halt := _get_ended(config)) is not None]
         unrecorded = [halt for config in configs if (halt := _find_unrecorded(config)) is not None]
         last_ended = {halt.commit: halt for halt in sorted(ended, key=_order_by_time)}
+
         # A stored halt comes last: it still knows the content of a spec that has changed since.
         known = {halt.digest: halt for halt in (*unrecorded, *failures, *held)}
         self._held_commits = {halt.commit for halt in held}
-        self._active = {
-            halt.commit: halt
-            for halt in sorted(known.values(), key=lambda halt: (halt.harm is not None, *_order_by_time(halt)))
-            if (end := last_ended.get(halt.commit)) is None or (halt.digest != end.digest and halt.at >= end.at)
-        }
+
+        # The last in this order wins for its commit.
+        self._active: dict[str, Halt] = {}
+        for halt in sorted(known.values(), key=lambda halt: (halt.harm is not None, *_order_by_time(halt))):
+            end = last_ended.get(halt.commit)
+            if end is None or (halt.digest != end.digest and halt.at >= end.at):
+                self._active[halt.commit] = halt
 
     def get(self, commit: str | None) -> Halt | None:
         """Return the failed write that halts a commit's rollout, or None if it is not halted."""
@@ -92,15 +99,21 @@ class CommitHalts:
         succeeded keeps its stored halt, as proof that it ended, while any other object still has it.
         """
         if config.is_settled:
-            # The success is evidence for as long as another object still has the halt.
-            halt = config.grant.halt if config.grant is not None and config.grant.reason not in UNDO_REASONS else None
-            return halt if halt is not None and halt.commit in self._held_commits else None
-        own = self.get(commit) if config.drift_policy == "revert" else None
-        held = _find_unrecorded(config) or _get_held(config)
-        if own is not None or held is None:
+            grant = config.grant
+            if grant is None or grant.halt is None or grant.reason in UNDO_REASONS:
+                return None
+            return grant.halt if grant.halt.commit in self._held_commits else None
+
+        if config.drift_policy == "revert" and (own := self.get(commit)):
             return own
+
+        held = _find_unrecorded(config) or _get_held(config)
+        if held is None:
+            return None
         # A failed object keeps a halt that has ended, because it goes on reporting that failure.
-        return held if config.has_failed and held.commit == commit else self.get(held.commit)
+        if config.has_failed and held.commit == commit:
+            return held
+        return self.get(held.commit)
 
     def was_halted(self, config: ConfigState, commit: str | None) -> bool:
         """Return True if a configuration's spec, from `commit`, replaces one that another device's failure halted.
@@ -122,7 +135,9 @@ def _get_held(config: ConfigState) -> Halt | None:
     grant = config.grant
     if grant is None or grant.reason in SETTLED_REASONS:
         return None
-    return None if config.is_settled and grant.reason not in UNDO_REASONS else grant.halt
+    if config.is_settled and grant.reason not in UNDO_REASONS:
+        return None
+    return grant.halt
 
 
 def _get_ended(config: ConfigState) -> Halt | None:
@@ -131,13 +146,17 @@ def _get_ended(config: ConfigState) -> Halt | None:
     outcome = config.outcome
     if grant is None or grant.halt is None or outcome is None or not config.is_settled:
         return None
+
     halt = grant.halt
     is_other_retry = halt.config != str(config.key) and halt.commit in config.failed_commits
     if grant.reason in UNDO_REASONS or (halt.harm is not None and is_other_retry):
         return None
+
     is_same_change = grant.commit == halt.commit or (halt.content is not None and config.content == halt.content)
     # Another device may need no write because its part of the commit is a different one.
-    return halt if is_same_change and (outcome.result == "Applied" or halt.config == str(config.key)) else None
+    if is_same_change and (outcome.result == "Applied" or halt.config == str(config.key)):
+        return halt
+    return None
 
 
 def _find_unrecorded(config: ConfigState) -> Halt | None:
@@ -146,5 +165,6 @@ def _find_unrecorded(config: ConfigState) -> Halt | None:
     grant = config.grant
     if write is None or write.commit is None or grant is None or grant.reason in SETTLED_REASONS:
         return None
-    is_unrecorded = grant.generation == write.generation != config.generation
-    return build_halt(config, write, write.commit) if is_unrecorded else None
+    if grant.generation == write.generation != config.generation:
+        return build_halt(config, write, write.commit)
+    return None

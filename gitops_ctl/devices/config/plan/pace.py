@@ -27,7 +27,9 @@ def read_devices_at_once(sync: JsonObject) -> int | str:
 
 def compute_limit(setting: int | str, devices: int) -> int:
     """Return the number of devices that a value of `devicesAtOnce` means. A share is rounded down, but is at least one."""
-    return setting if isinstance(setting, int) else max(1, devices * int(setting.removesuffix("%")) // 100)
+    if isinstance(setting, int):
+        return setting
+    return max(1, devices * int(setting.removesuffix("%")) // 100)
 
 
 class Pacer:
@@ -57,8 +59,10 @@ class Pacer:
         group may go when nothing else does. A disruptive change also needs the cabling to allow it beside the others.
         """
         busy = self._busy[pace.sync]
-        if (others := len(busy) - len(busy.intersection(members))) and others + len(members) > pace.limit:
+        others = len(busy) - len(busy.intersection(members))
+        if others and others + len(members) > pace.limit:
             return False
+
         disruptive = {device for device, is_harmless in members.items() if not is_harmless}
         return not disruptive or self.cabling.may_join(disruptive, self._disrupted.difference(members))
 
@@ -78,13 +82,16 @@ def forecast_waves(
     waiting = deque(sorted(changes, key=lambda members: rank_by_cabling(cabling, min(members))))
     waves: list[list[NamespacedName]] = []
     has_one_site = len({cabling.get_site(device) for members in changes for device in members}) == 1
+
     while waiting:
         pacer = Pacer(lambda: cabling)
         later = []
         widened = pace.narrow(successes) if doubles or not successes else pace
+
         wave: list[NamespacedName] = []
         while waiting and len(wave) < widened.limit:
-            if pacer.has_room(members := waiting.popleft(), widened):
+            members = waiting.popleft()
+            if pacer.has_room(members, widened):
                 wave += members
                 for device, is_harmless in members.items():
                     pacer.occupy(device, pace, is_harmless=is_harmless)
@@ -92,6 +99,7 @@ def forecast_waves(
                 later.append(members)
                 if has_one_site and not cabling.is_known(min(members)):
                     break  # the rest are unknown too
+
         waiting.extendleft(reversed(later))
         waves.append(wave)
         successes += len(wave)

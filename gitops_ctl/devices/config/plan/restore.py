@@ -21,14 +21,18 @@ def decide_restore_state(config: ConfigState, declaration: DeclaredConfig) -> Re
     stored = grant.restore if grant is not None else None
     if declaration.problem or (stored == "Released" and grant is not None and grant.commit == declaration.commit):
         return stored
+
     # A release covers one spec: the source may accept the commits from before the restore in several steps.
     if stored != "Held" and not declaration.predates_restore:
         return None
+
     is_in_sync = plan is not None and not (plan.counts.total or plan.blockers or plan.saves_startup)
     # Under `report` a person reviews the plan before enforcing it, but cannot see that a CLI block was sent.
     is_only_compared = plan is not None and config.drift_policy == "report" and not plan.counts.cli
     has_consent = plan is not None and plan.digest == declaration.allowed_halt
-    return "Released" if config.is_settled or is_in_sync or is_only_compared or has_consent else "Held"
+    if config.is_settled or is_in_sync or is_only_compared or has_consent:
+        return "Released"
+    return "Held"
 
 
 def describe_restore_hold(config: ConfigState, declaration: DeclaredConfig) -> str:

@@ -8,7 +8,7 @@ replaces that limit, but never one that an administrator wrote.
 from collections.abc import Mapping, Sequence
 
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import ConfigState, DeviceState, Pace
+from gitops_ctl.devices.config.model import ConfigState, Pace
 from gitops_ctl.devices.config.plan.pace import Pacer, rank_by_cabling
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.model.budgets import FLEET, BudgetScope, Occupant, list_scopes
@@ -30,6 +30,7 @@ class SlotTable:
         self._pacer = Pacer(fleet.build_cabling)
         self._taken: dict[NamespacedName, bool] = {}
         """The objects that got a slot in this plan, and whether that was without regard to their neighbors."""
+
         for key, device in fleet.devices.items():
             if device.is_upgrading and (fleet.policy is None or matches_fleet(fleet.policy, device.labels)):
                 self._budgets.occupy(key, device.labels)
@@ -45,7 +46,7 @@ class SlotTable:
 
     def occupy(self, config: ConfigState) -> None:
         """Count a configuration that has a write slot against the fleet policy's and its Sync's limits."""
-        self._budgets.occupy(config.device, self._get_device(config).labels)
+        self._budgets.occupy(config.device, self._fleet.get_device(config).labels)
         self._pacer.occupy(config.device, self._fleet.paces.get(config.key), is_harmless=self.is_harmless_only(config))
 
     def take_for_undo(self, config: ConfigState) -> bool:
@@ -56,10 +57,12 @@ class SlotTable:
         pace = self._fleet.paces.get(config.key)
         if pace is not None and not self._pacer.has_room({config.device: False}, pace):
             return False
-        if is_admitted := self._budgets.admit([(config.device, self._get_device(config).labels)]):
-            self._taken[config.key] = False
-            self.occupy(config)
-        return is_admitted
+        if not self._budgets.admit([(config.device, self._fleet.get_device(config).labels)]):
+            return False
+
+        self._taken[config.key] = False
+        self.occupy(config)
+        return True
 
     def take(self, members: Sequence[ConfigState], *, started: Sequence[ConfigState], successes: int | None) -> str:
         """Give a write slot to all of `members` and return "", or give none and return why they have to wait.
@@ -71,18 +74,22 @@ class SlotTable:
         """
         pace = self._fleet.paces.get(members[0].key)
         harmless = {item.device: item.is_harmless for item in (*members, *started)}
+
+        # The Sync's limit and the cabling must have room.
         if pace is not None:
-            wave = pace if successes is None else pace.narrow(successes)
-            if len(harmless) == 1 and self._may_be_harmless(members[0]) and not self._pacer.has_room(harmless, wave):
+            current = pace if successes is None else pace.narrow(successes)
+            if len(harmless) == 1 and self._may_be_harmless(members[0]) and not self._pacer.has_room(harmless, current):
                 # Without this, devices that are not planned yet would be spaced even for a new description.
                 harmless = {members[0].device: True}
-            if not self._pacer.has_room(harmless, wave):
+            if not self._pacer.has_room(harmless, current):
                 return self._describe_pace(members[0], pace)
+
+        # So must the fleet policy, unless the Sync's limit replaces it.
         has_limits = pace is None or not self._fleet.has_default_policy
-        if not self._budgets.admit(
-            [(item.device, self._get_device(item).labels) for item in members], has_limits=has_limits
-        ):
+        devices = [(member.device, self._fleet.get_device(member).labels) for member in members]
+        if not self._budgets.admit(devices, has_limits=has_limits):
             return self._describe_budgets(members)
+
         for member in members:
             self._taken[member.key] = pace is not None and harmless[member.device]
             self.occupy(member)
@@ -95,7 +102,7 @@ class SlotTable:
         Among equals, more `missed_specs` come first.
         """
         policy = self._fleet.policy
-        labels = self._get_device(config).labels
+        labels = self._fleet.get_device(config).labels
         is_protected = policy is not None and bool(get_protection(policy, labels))
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
         if config.key not in self._fleet.paces:
@@ -109,9 +116,6 @@ class SlotTable:
         commit = self._fleet.declarations[config.key].commit
         return config.may_be_harmless and commit not in self._fleet.disruptive_commits
 
-    def _get_device(self, config: ConfigState) -> DeviceState:
-        return self._fleet.devices.get(config.device) or DeviceState()
-
     def _describe_pace(self, config: ConfigState, pace: Pace) -> str:
         """Say why a configuration waits under its Sync's `devicesAtOnce`.
 
@@ -119,6 +123,7 @@ class SlotTable:
         """
         if pace.limit > 1 and not config.is_harmless and not self._pacer.cabling.is_known(config.device):
             return "waiting for the other devices to finish: its neighbors or gateways are unknown, so it goes alone"
+
         rule = "one device is changed at a time"
         if pace.limit > 1:
             rule = f"up to {pace.limit} devices are changed at a time, with neighbors and redundant pairs kept apart"
@@ -128,7 +133,8 @@ class SlotTable:
         if self._fleet.has_default_policy:
             what = f"{len(members)} slots at once for the group" if len(members) > 1 else "its turn"
             return f"waiting for {what}: one device is changed at a time; to raise that, set `devicesAtOnce` in the repository"
-        limits = self._budgets.describe_limits(self._get_device(members[0]).labels)
+
+        limits = self._budgets.describe_limits(self._fleet.get_device(members[0]).labels)
         if len(members) == 1:
             return f"waiting for its turn: {limits}; `maxUnavailable` in the fleet policy raises that"
         advice = "if a limit is lower, raise `maxUnavailable` in the fleet policy"
@@ -142,9 +148,14 @@ class _WriteBudgets:
     """
 
     def __init__(self, policy: FleetPolicy | None) -> None:
-        self._fleet_limit = policy.max_unavailable if policy is not None else 1
-        self._domain_limits = policy.domain_unavailable if policy is not None else {}
-        self._groups = {group.name: group for group in (policy.risk_groups if policy is not None else ())}
+        self._fleet_limit = 1
+        self._domain_limits: Mapping[str, int] = {}
+        self._groups = {}
+        if policy is not None:
+            self._fleet_limit = policy.max_unavailable
+            self._domain_limits = policy.domain_unavailable
+            self._groups = {group.name: group for group in policy.risk_groups}
+
         self._busy: dict[NamespacedName, Occupant] = {}
         self._used: dict[BudgetScope, int] = {}
         """The counts of the scopes that were asked for."""
@@ -152,7 +163,8 @@ class _WriteBudgets:
     def occupy(self, device: NamespacedName, labels: Labels) -> None:
         """Count a device as unavailable against every limit that applies to it, unless it is counted already."""
         if device not in self._busy:
-            self._busy[device] = occupant = Occupant(device, device.name, labels, self._list_groups(labels))
+            occupant = Occupant(device, device.name, labels, self._list_groups(labels))
+            self._busy[device] = occupant
             for scope in self._used:
                 self._used[scope] += len(scope.list_holders([occupant]))
 
@@ -161,10 +173,16 @@ class _WriteBudgets:
 
         A device that is counted already makes it fail. Without `has_limits`, nothing else does.
         """
-        before = (dict(self._busy), dict(self._used)) if len(devices) > 1 else (self._busy, self._used)
+        busy_before = self._busy
+        used_before = self._used
+        if len(devices) > 1:  # a later one may not fit, so count in copies
+            self._busy = dict(busy_before)
+            self._used = dict(used_before)
+
         for device, labels in devices:
             if device in self._busy or (has_limits and not self._has_capacity(labels)):
-                self._busy, self._used = before
+                self._busy = busy_before
+                self._used = used_before
                 return False
             self.occupy(device, labels)
         return True

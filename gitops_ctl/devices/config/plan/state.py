@@ -13,6 +13,7 @@ from gitops_ctl.devices.config.model import (
     ConfigState,
     DeclaredConfig,
     DeviceState,
+    GrantDecision,
     GrantReason,
     Pace,
     WriteWindow,
@@ -25,6 +26,10 @@ START_TIMEOUT: Final = timedelta(minutes=10)
 _WAITS_FOR_UPGRADES: Final = frozenset(
     {GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS, GrantReason.UNDO_PENDING}
 )
+_UNKNOWN_DEVICE: Final = DeviceState()
+
+Decisions = Mapping[NamespacedName, GrantDecision | None]
+"""The decisions before any slot is given. None if an object only needs a slot; absent if its grant stays as it is."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -57,6 +62,10 @@ class FleetState:
         """Return the links between the devices."""
         return build_cabling(self.devices, {item.device: item.hostname for item in self.configs if item.hostname})
 
+    def get_device(self, config: ConfigState) -> DeviceState:
+        """Return the device of a configuration, or an empty state if the inventory lacks it."""
+        return self.devices.get(config.device, _UNKNOWN_DEVICE)
+
     def get_window(self, config: ConfigState, *, is_undo: bool = False) -> WriteWindow:
         """Return the `WriteWindow` that says whether a configuration may be written now, and if not, why.
 
@@ -65,7 +74,9 @@ class FleetState:
         """
         window = self.windows.get(config.key, WriteWindow())
         is_allowed = self.declarations[config.key].ignores_window and (is_undo or not config.is_settled)
-        return WriteWindow() if is_allowed and not window.hold_reason else window
+        if is_allowed and not window.hold_reason:
+            return WriteWindow()
+        return window
 
 
 def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:
@@ -77,14 +88,17 @@ def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Gra
     reserved = set()
     is_waiting = False
     for config in fleet.configs:
-        if config.key in fleet.declarations:
-            stored = None if config.has_spent_slot else config.current_grant
-            reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
-            if not BUSY_REASONS.isdisjoint(reasons):
-                reserved.add(config.device)
-            elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
-                is_waiting = True
-    return frozenset(reserved | {key for key, device in fleet.devices.items() if is_waiting and device.is_upgrading})
+        if config.key not in fleet.declarations:
+            continue
+        reasons = [grant.reason for grant in (config.unspent_grant, grants.get(config.key)) if grant is not None]
+        if not BUSY_REASONS.isdisjoint(reasons):
+            reserved.add(config.device)
+        elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
+            is_waiting = True
+
+    if is_waiting:
+        reserved |= {key for key, device in fleet.devices.items() if device.is_upgrading}
+    return frozenset(reserved)
 
 
 def is_held_by_writes(device: NamespacedName, fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> bool:
@@ -125,4 +139,6 @@ def holds_slot(config: ConfigState) -> bool:
 
 def has_expired(since: str | None, now: datetime, timeout: timedelta) -> bool:
     """Return True if at least `timeout` has passed from the RFC 3339 time `since` to `now`; False without `since`."""
-    return now - from_rfc3339(since) >= timeout if since else False
+    if not since:
+        return False
+    return now - from_rfc3339(since) >= timeout

@@ -18,7 +18,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import Halt
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision, GrantReason
-from gitops_ctl.devices.config.plan.state import START_TIMEOUT, FleetState, has_expired
+from gitops_ctl.devices.config.plan.state import START_TIMEOUT, Decisions, FleetState, has_expired
 
 _MAX_AGE: Final = timedelta(hours=24)
 """A change that is older than this at the failure has proved itself, and others may rely on it."""
@@ -39,31 +39,31 @@ class FleetUndo:
     def __init__(self, fleet: FleetState, configs: Iterable[ConfigState], harmful: Mapping[str, Halt]) -> None:
         self._fleet = fleet
         self._harmful = harmful
-        self._waves: dict[str, list[ConfigState]] = defaultdict(list)
-        for config in configs if harmful else ():
-            if config.current_grant is not None and (commit := config.current_grant.commit) and commit in harmful:
-                self._waves[commit].append(config)
         self.ready: list[tuple[ConfigState, GrantDecision]] = []
 
-    def decide(self, decided: Mapping[NamespacedName, GrantDecision | None]) -> dict[NamespacedName, GrantDecision]:
+        self._configs_by_commit: dict[str, list[ConfigState]] = defaultdict(list)
+        for config in configs:
+            grant = config.current_grant
+            if grant is not None and grant.commit and grant.commit in harmful:
+                self._configs_by_commit[grant.commit].append(config)
+
+    def decide(self, decided: Decisions) -> dict[NamespacedName, GrantDecision]:
         """Return the decisions for the devices that are to undo a harmful commit. They replace those in `decided`."""
         decisions: dict[NamespacedName, GrantDecision] = {}
-        for commit, wave in self._waves.items():
-            if any(config.undo is not None and config.undo.result == "Failed" for config in wave):
+        for commit, configs in self._configs_by_commit.items():
+            if any(config.undo is not None and config.undo.result == "Failed" for config in configs):
                 continue
             halt = self._harmful[commit]
             cause = f"the commit broke the network at {halt.config} ({halt.harm})"
+
             # A write that is under way may still succeed, and is then the last one.
-            is_waiting = any(config.is_writing and not config.has_failed for config in wave)
-            since = to_rfc3339(from_rfc3339(halt.at) - _MAX_AGE)
-            pending = (
-                config for config in wave if config.changed_at >= since and config.is_settled and config.undo is None
-            )
-            for config in sorted(pending, key=lambda config: (config.changed_at, config.key), reverse=True):
+            is_waiting = any(config.is_writing and not config.has_failed for config in configs)
+            for config in _list_changed(configs, halt):
                 if config.key not in decided:
                     is_waiting = True
                 elif (usual := decided[config.key]) is None or usual.state == "Granted":
-                    decisions[config.key] = decision = self._decide(config, cause, is_waiting=is_waiting)
+                    decision = self._decide(config, cause, is_waiting=is_waiting)
+                    decisions[config.key] = decision
                     is_waiting |= decision is not _NOT_STARTED
         return decisions
 
@@ -76,15 +76,24 @@ class FleetUndo:
         assert grant is not None
         has_slot = grant.reason == GrantReason.UNDO
         window = self._fleet.get_window(config, is_undo=True)
+
         # A worker that obeys a pause has not failed to start.
         is_late = has_slot and not window.hold_reason and has_expired(grant.since, self._fleet.now, START_TIMEOUT)
         if grant.reason == GrantReason.UNDO_NOT_STARTED or is_late:
             return _NOT_STARTED
         if closed := window.closed:
             return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; it is not taken back yet: {closed}")
+
         granted = GrantDecision("Halted", GrantReason.UNDO, f"{cause}, so this device goes back")
         if has_slot and not is_waiting:
             return granted
         if not is_waiting:
             self.ready.append((config, granted))
         return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device goes back when it is its turn")
+
+
+def _list_changed(configs: Iterable[ConfigState], halt: Halt) -> list[ConfigState]:
+    """Return the configurations that got the commit recently and have not tried to undo it, the latest first."""
+    since = to_rfc3339(from_rfc3339(halt.at) - _MAX_AGE)
+    changed = (config for config in configs if config.changed_at >= since and config.is_settled and config.undo is None)
+    return sorted(changed, key=lambda config: (config.changed_at, config.key), reverse=True)

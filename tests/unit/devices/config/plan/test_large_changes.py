@@ -9,8 +9,8 @@ import pytest
 
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.devices.config.model import LARGE_CHANGE
-from gitops_ctl.devices.config.plan.fleet import UNPLANNED_TIMEOUT
 from gitops_ctl.devices.config.plan.notices import BATCH, PERIOD_S, NoticeDelay
+from gitops_ctl.devices.config.plan.rules import UNPLANNED_TIMEOUT
 from gitops_ctl.devices.config.plan.state import holds_slot
 from tests.support.devices.config.fleet import SECOND, Fleet, a_plan, a_policy, key
 
@@ -132,7 +132,7 @@ def start_wave():
     return fleet, delay
 
 
-def test_a_spent_slot_goes_to_the_next_device_and_completed_follows_after_the_wave():
+def test_a_spent_slot_goes_to_the_next_device_and_completed_follows_later():
     fleet, delay = start_wave()
     fleet.finish("sw001", "Applied", spends_slot=True)
     assert fleet.reconcile(delay=delay)[1:6] == ["Admitted"] * 4 + [""]

@@ -9,9 +9,9 @@ import pytest
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
 from gitops_ctl.devices.config.model import SLOT_REASONS, DeviceState, Pace, read_hostname
 from gitops_ctl.devices.config.plan.cabling import REDUNDANCY_DOMAIN, build_cabling
+from gitops_ctl.devices.config.plan.canary import CANARY_WAIT
 from gitops_ctl.devices.config.plan.pace import compute_limit, forecast_waves
 from gitops_ctl.devices.config.plan.state import is_held_by_writes
-from gitops_ctl.devices.config.plan.waves import CANARY_WAIT
 from gitops_ctl.devices.config.worker.decision import permits_plan
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.model.neighbors import Announcement

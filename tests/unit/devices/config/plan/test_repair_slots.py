@@ -65,7 +65,7 @@ def test_repairs_and_retries_wait_for_each_other_and_for_a_change():
     assert (fleet.reconcile(), list_writable(fleet)) == (["Completed", "RetryAllowed", "Completed"], [])
 
 
-def test_devices_that_keep_drifting_and_a_wave_take_turns():
+def test_devices_that_keep_drifting_and_a_commit_take_turns():
     fleet = complete("abxyz", fleet=1)
     for name in "xyz":
         fleet.apply_commit(name, SECOND)

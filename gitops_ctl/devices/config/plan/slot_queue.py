@@ -1,0 +1,146 @@
+"""Gives the free slots to the configurations that need nothing else, in order. No I/O.
+
+A change waits for the canary of its commit. Repairs and retries need no canary, but take the same slots. The members of
+a group go, and pass the canary, together.
+
+The message of a waiting object does not name the device that is being written. Otherwise every step would rewrite the
+status of all the others.
+"""
+
+from collections.abc import Sequence
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.model import (
+    ConfigState,
+    GrantDecision,
+    GrantReason,
+)
+from gitops_ctl.devices.config.plan.canary import CanaryChoice
+from gitops_ctl.devices.config.plan.commits import FleetCommits
+from gitops_ctl.devices.config.plan.groups import ChangeGroups, is_under_way
+from gitops_ctl.devices.config.plan.messages import (
+    describe_overdue,
+)
+from gitops_ctl.devices.config.plan.rules import decide_plan_wait
+from gitops_ctl.devices.config.plan.slots import SlotTable
+from gitops_ctl.devices.config.plan.state import Decisions, FleetState
+
+
+class SlotQueue:
+    """Orders the configurations that wait for a slot, and admits as many as `slots` has room for."""
+
+    def __init__(
+        self, fleet: FleetState, commits: FleetCommits, groups: ChangeGroups, slots: SlotTable, decided: Decisions
+    ) -> None:
+        self._fleet = fleet
+        self._commits = commits
+        self._groups = groups
+        self._slots = slots
+        self._decided = decided
+        self._canaries = CanaryChoice(fleet, decided, slots)
+        self._overdue_note = describe_overdue(fleet.overdue)
+
+    def admit(self, queued: Sequence[ConfigState]) -> dict[NamespacedName, GrantDecision]:
+        """Give the free write slots to the queued configurations, and return a decision for each.
+
+        Those whose worker has published no plan get only what the others leave. But with `devicesAtOnce` they keep
+        their place, or a core switch that happens to have a plan would go before the access switches.
+        """
+        last = {config.key: config for config in queued if config.is_unplanned and config.key not in self._fleet.paces}
+        first = self._sort_queue([config for config in queued if config.key not in last])
+
+        decisions: dict[NamespacedName, GrantDecision] = {}
+        for config in (*first, *sorted(last.values(), key=self._rank)):
+            if config.outcome is not None:
+                decisions[config.key] = self._admit_again(config)
+                continue
+
+            decision = self._admit_change(config)
+            if config.is_unplanned and not decision.has_slot:
+                decision = decide_plan_wait(self._fleet)
+            decisions[config.key] = decision
+        return decisions
+
+    def _sort_queue(self, queued: Sequence[ConfigState]) -> list[ConfigState]:
+        """Return the objects in the order in which they get free slots.
+
+        Canaries come first, so that a large commit does not starve them. Repairs and retries follow, the one whose grant
+        is oldest first. One that has had a slot since the waiting changes were queued comes after those changes, so
+        neither kind of write can starve the other.
+        """
+        changes = sorted((config for config in queued if config.outcome is None), key=self._rank)
+        canaries = sum(not self._commits.is_proven(config) for config in changes)
+        queued_at = min(map(self._get_since, changes[canaries:]), default="")
+
+        repairs = sorted((config for config in queued if config.outcome is not None), key=self._get_since)
+        early = sum(self._get_since(config) < queued_at for config in repairs)
+        return [*changes[:canaries], *repairs[:early], *changes[canaries:], *repairs[early:]]
+
+    def _get_since(self, config: ConfigState) -> str:
+        grant = config.current_grant
+        if grant is not None and grant.since:
+            return grant.since
+        return to_rfc3339(self._fleet.now)
+
+    def _rank(self, config: ConfigState) -> tuple[object, ...]:
+        """Return the sort key of a queued change: those whose commit still needs a canary, then the least critical."""
+        if not self._commits.is_proven(config):
+            return False, *self._slots.rank(config)
+        # If commits come faster than they are rolled out, each would otherwise reach only the same first devices.
+        return True, *self._slots.rank(config, missed_specs=config.missed_specs)
+
+    def _admit_change(self, config: ConfigState) -> GrantDecision:
+        """Give a write slot to a new change and return that decision, or one to wait for the canary or a free slot."""
+        devices = self._commits.get(config)
+        is_proven = self._commits.is_proven(config)
+        is_joining = self._slots.is_taken(config) or self._groups.has_started(config)
+        if not is_proven and not is_joining and (devices.has_active_write or self._canaries.awaits_better(config)):
+            message = "waiting for the first device of this commit to succeed"
+            return GrantDecision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
+
+        successes = devices.successes if is_proven else None
+        if shortage := self._take_slot(config, successes):
+            return GrantDecision("Waiting", GrantReason.BUDGET_EXHAUSTED, shortage)
+
+        devices.has_active_write = True
+        if is_proven:
+            return GrantDecision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
+        return GrantDecision(
+            "Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it"
+        )
+
+    def _admit_again(self, config: ConfigState) -> GrantDecision:
+        """Give a write slot to a repair or a retry, and return the decision.
+
+        Without a free slot, the state is Granted too, but with a reason that allows no write. So the worker keeps
+        asking.
+        """
+        if shortage := self._take_slot(config):
+            reason = GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED
+            return GrantDecision("Granted", reason, shortage)
+
+        reason = GrantReason.REPAIR if config.is_settled else GrantReason.RETRY
+        return GrantDecision("Granted", reason, "the budgets have capacity")
+
+    def _take_slot(self, config: ConfigState, successes: int | None = None) -> str:
+        """Take write slots for a configuration and the due members of its group. Return why it must wait, or "".
+
+        `successes` is the number of devices on which its commit has succeeded, for the limit that grows with them.
+        """
+        if self._slots.is_taken(config):
+            return ""
+
+        due = []
+        started = []
+        if not config.is_settled:  # a repair goes without its group
+            for member in self._groups.list_others(config):
+                needs_only_slot = member.key in self._decided and self._decided[member.key] is None
+                if needs_only_slot and not member.is_settled:
+                    due.append(member)
+                elif is_under_way(member):
+                    started.append(member)
+
+        if shortage := self._slots.take([config, *due], started=started, successes=successes):
+            return shortage + self._overdue_note
+        return ""

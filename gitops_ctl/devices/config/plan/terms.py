@@ -1,0 +1,95 @@
+"""Builds `status.grant` from a decision. It carries all that the worker needs from Git and from the Sync. No I/O."""
+
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    Grant,
+    Halt,
+)
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.model import (
+    SETTLED_REASONS,
+    SLOT_REASONS,
+    UNDO_REASONS,
+    ConfigState,
+    GrantDecision,
+    GrantReason,
+)
+from gitops_ctl.devices.config.plan.claims import KeyClaims
+from gitops_ctl.devices.config.plan.commits import FleetCommits
+from gitops_ctl.devices.config.plan.restore import decide_restore_state
+from gitops_ctl.devices.config.plan.slots import SlotTable
+from gitops_ctl.devices.config.plan.state import FleetState
+
+_MESSAGE_LIMIT: Final = 1000
+
+
+class GrantBuilder:
+    """Adds the terms to a decision: the commit, consents, Secrets, the limits of a slot, and the halt."""
+
+    def __init__(self, fleet: FleetState, commits: FleetCommits, claims: KeyClaims, slots: SlotTable) -> None:
+        self._fleet = fleet
+        self._commits = commits
+        self._claims = claims
+        self._slots = slots
+        self._now = to_rfc3339(fleet.now)
+
+    def build(self, config: ConfigState, decision: GrantDecision) -> Grant:
+        """Return the grant for the current generation. A mark that does not apply is left out, and not False."""
+        declaration = self._fleet.declarations[config.key]
+        commit = self._commits.find_commit(config)
+
+        needs_slot = decision.state == "Granted" and not decision.has_slot
+        is_harmless_only = decision.reason in SLOT_REASONS and self._slots.is_harmless_only(config)
+        # A success ends such a slot, so the next device need not wait for the grant `Completed`.
+        is_single_use = decision.reason == GrantReason.ADMITTED and self._commits.is_large(commit)
+
+        return Grant(
+            generation=config.generation,
+            state=decision.state,
+            reason=str(decision.reason),
+            message=truncate(decision.message, limit=_MESSAGE_LIMIT),
+            since=self._choose_since(config, decision),
+            commit=commit,
+            signer=self._commits.find_signer(config),
+            consents=declaration.consents,
+            secrets=declaration.secrets,
+            allow_unconfirmed_writes=self._fleet.get_device(config).allows_unconfirmed_writes,
+            sibling_keys=self._claims.list_sibling_keys(config) or None,
+            needs_slot=needs_slot or None,
+            harmless_only=is_harmless_only or None,
+            single_use=is_single_use or None,
+            not_after=self._find_window_end(config, decision),
+            halt=self._choose_halt(config, decision, commit),
+            restore=decide_restore_state(config, declaration),
+        )
+
+    def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:
+        """Return when the state and the reason began. That times a slot, and a worker's silence."""
+        stored = config.current_grant
+        if stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason):
+            return stored.since
+        return self._now
+
+    def _find_window_end(self, config: ConfigState, decision: GrantDecision) -> str | None:
+        if not decision.has_slot:
+            return None
+        window = self._fleet.get_window(config, is_undo=decision.reason == GrantReason.UNDO)
+        return to_rfc3339(window.closes_at) if window.closes_at else None
+
+    def _choose_halt(self, config: ConfigState, decision: GrantDecision, commit: str | None) -> Halt | None:
+        """Return the failure to store in the grant, from where later plans read it."""
+        halts = self._commits.halts
+        if decision.reason in UNDO_REASONS:
+            return halts.get(commit)
+
+        # A success keeps its halt only under a grant that says so; the next generation must not inherit it.
+        keeps_halt = not config.is_settled or decision.reason in SETTLED_REASONS
+        if keeps_halt and (halt := halts.select(config, commit)):
+            return halt
+
+        # Git moved on before a grant recorded the commit of this spec, which may be one that has failed.
+        if commit is None and self._fleet.declarations[config.key].is_outdated:
+            return halts.get_newest()
+        return None
