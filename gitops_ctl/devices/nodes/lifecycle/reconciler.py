@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Hashable, Mapping
 from datetime import datetime
 from functools import partial
-from typing import Any
+from typing import Any, Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
@@ -74,6 +74,9 @@ from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations
 from gitops_ctl.kube.runtime.expectations import ExpectedWrite as WrittenVersion
 from gitops_ctl.kube.runtime.status import patch_status
+
+_DORMANT_RESYNC_S: Final = 1200.0
+"""The resync of a device without a node worker whose evidence is due. Whatever can renew that enqueues the device."""
 
 
 class DeviceReconciler:
@@ -396,10 +399,11 @@ class _DeviceContext:
         awaits_node_worker = reason == DeviceReason.MANAGED_WRITER_HANDOFF_PENDING and missing == {names.TOPOLOGY_READY}
         if self._is_handoff_waiting or (missing and not awaits_node_worker):
             return self._deps.options.resync_s
-        if awaits_node_worker:
-            return self._freshness_s / 3
+
         health = get_object(status, "healthObservation")
         left_s = seconds_until_due(health, now=self._now, freshness_s=self._freshness_s)
+        if awaits_node_worker and not (health and left_s):
+            return _DORMANT_RESYNC_S
         return left_s or None  # due, but nothing new: the next heartbeat enqueues it
 
 

@@ -76,7 +76,7 @@ def test_guarantee_08_an_idle_fleet_writes_its_due_evidence_and_nothing_else() -
 def test_a_device_without_a_node_worker_is_not_polled_and_is_ready_at_its_first_heartbeat() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         harness.workers.beats = False
-        await harness.policy(healthFreshnessSeconds=3600)
+        await harness.policy(healthFreshnessSeconds=300)
         await harness.device()
         controller = await harness.start()
         await harness.clock.sleep(60.0)

@@ -60,10 +60,11 @@ def test_a_manager_with_the_switch_makes_nodes_by_the_policy_and_binds_its_ledge
 
 def test_a_configuration_write_blocks_maintenance_without_an_event() -> None:
     async def scenario(harness: DeviceHarness) -> None:
+        harness.workers.beats = False  # a renewal of the evidence would show a short write too
         await harness.policy()
         await harness.device()
         await harness.start()
-        await harness.ready()
+        await harness.clock.sleep(60.0)
         lease, told = f"{LEASES}/{mutation_lease_name(NAMESPACE, 'access-1')}", len(harness.told)
         for holder, reason in (("device-write/config-uid", "MaintenanceBlocked"), (None, "Idle")):
             await harness.admin.patch_merge(lease, {"spec": {"holderIdentity": holder}})
