@@ -236,7 +236,7 @@ def reads_of_the_snapshot(harness: SchedulingHarness) -> int:
     )
 
 
-def test_a_wave_of_nodes_gives_one_plan() -> None:
+def test_a_burst_of_nodes_gives_one_plan() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
         before = len(harness.writes)
