@@ -84,7 +84,8 @@ def _find_device_problem(case: RowCase, server: ConfigServer) -> str | None:
             return "the device does not show the plan"
         # The plan compares no secrets and no write-only values, which netconfd does return.
         desired = _drop_unconfigured_ports(case.render())
-        _drop_lists_of_all_vlans(desired)
+        if case.profile.model_release in ("17.9", "17.12"):
+            _drop_lists_of_all_vlans(desired)
         expected = _list_nodes(desired)
         if missing := expected - _list_nodes(parse_running(server.read(), None, case.profile)):
             return f"not read back: {min(missing)}"
