@@ -11,6 +11,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.journal.store import ReportedJournal
+from gitops_ctl.devices.access.operational.install import resolve_running
 from gitops_ctl.devices.access.preflight import find_quiescence_problem
 from gitops_ctl.devices.drivers.operations import (
     INSTALL,
@@ -151,22 +152,30 @@ class WorkerReporter:
         name = str(self._context.key)
         endpoint = require_endpoint(credentials, subject=name)
         device = self._context.device
-        if credentials is None or credentials.target is None or device is None or device.retired is not None:
+        if credentials is None or device is None or device.retired is not None:
             return False
+
         declared = canonical_identity(device.physical_identity)
         state = require_capability(credentials.driver, INSTALL)
         async with self._context.lock:
             async with self._deps.netconf.session(endpoint) as session:
                 require_chassis(await state.read_chassis_serial(session, declared), expected=declared, subject=name)
                 install = await state.read_install_state(session)
-            async with self._deps.gnoi.session(credentials.target) as software:
-                verified = await software.verify()
-        if find_quiescence_problem(install, verified=verified.version):
+            running = await self._verify_over_gnoi(credentials) if credentials.uses_gnoi else resolve_running(install)
+        if find_quiescence_problem(install, verified=running):
             return False
+
         # The approval for a prepared device may be in Git but missing from a restored cluster.
         prepared = (item.target_version for item in find_retained(self._cached.list_upgrades(self._uid)))
         pending = {*prepared, *(item.version for item in self._cached.list_requests(self._uid))}
         return not any(may_be_activating(install.value, version=version) for version in pending)
+
+    async def _verify_over_gnoi(self, credentials: DeviceCredentials) -> str:
+        """Return the running version, or an empty string if the gNOI credentials are unusable."""
+        if credentials.target is None:
+            return ""
+        async with self._deps.gnoi.session(credentials.target) as software:
+            return (await software.verify()).version
 
 
 def _is_open(upgrade: Upgrade) -> bool:

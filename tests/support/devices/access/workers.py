@@ -120,6 +120,7 @@ class WorkerHarness:
             "gnoi": {"transportSecurity": "plaintext"},
             **spec,
         }
+        desired = {field: value for field, value in desired.items() if value is not None}
         await self.harness.device(name, address=address, **desired)
         return switch
 

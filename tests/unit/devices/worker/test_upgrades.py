@@ -267,9 +267,10 @@ def test_a_journal_of_the_same_id_that_does_not_know_a_claim_is_reported_as_lost
     in_planes(tmp_path, scenario)
 
 
-def test_a_new_journal_begins_only_once_the_device_was_seen_quiet(tmp_path: Path) -> None:
+@pytest.mark.parametrize("spec", [{}, {"gnoi": None}], ids=["gnoi", "netconf"])
+def test_a_new_journal_begins_only_once_the_device_was_seen_quiet(tmp_path: Path, spec) -> None:
     async def scenario(planes: WorkerHarness) -> None:
-        switch = await planes.switch()
+        switch = await planes.switch(**spec)
         await planes.network()
         await planes.harness.until(lambda: _journal_is(planes, JOURNAL_ID, "Ready"), what="a journal is reported")
         await planes.stop()
