@@ -104,7 +104,7 @@ class VerdictCache:
         self._done: set[str] = set()
         self._reviews: dict[str, ReviewEvidence] = {}
 
-    def done_below(
+    def get_merge_progress(
         self, cache_key: str, merge: str, *, reviews: Mapping[str, ReviewEvidence] | None = None
     ) -> set[str]:
         """Return the merged commits that are accepted so far, for a merge that takes several calls to verify.
@@ -129,11 +129,35 @@ def judge_range(store: ObjectStore, *, request: RangeRequest, cache: VerdictCach
     Raises:
         Refused: REPOSITORY_DAMAGED if the local clone is unreadable.
     """
-    return _RangeVerification(store, request=request, cache=cache).run()
+    verification = _RangeVerification(store, request=request, cache=cache)
+    try:
+        # Trust begins at the pinned root, whose policy must have the pinned digest.
+        root_policy = verification.require_pinned_root()
+
+        # Continue from the last accepted commit, or else from the root. The tip must descend from that commit.
+        verification.select_start(root_policy)
+        verification.require_descent()
+
+        # What was accepted under other trust settings or keys has no effect until it is verified again.
+        verification.reverify_if_needed()
+
+        # Accept the new commits, oldest first. `CommitVerifier.verify` judges each by the policy of its parent.
+        verification.accept_new_commits()
+    except BudgetExhausted:
+        return verification.build_progress_verdict()  # the next call continues from here
+    except CommitRefused as error:
+        return verification.build_rejection(error)
+    except (NotFound, Refused) as error:
+        if error.code is ErrorCode.REPOSITORY_DAMAGED:
+            raise  # a fault of the clone says nothing about a commit
+        commit = get_object_id(error, default=request.tip)
+        return verification.build_rejection(to_commit_error(error, commit=commit))
+
+    return verification.build_verdict(ACCEPTED)
 
 
 class _RangeVerification:
-    """Verifies one range of commits, for one call of `judge_range`."""
+    """The steps of one call of `judge_range`, and the state that they share."""
 
     def __init__(self, store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> None:
         self._store = store
@@ -153,29 +177,14 @@ class _RangeVerification:
         self._records: list[RecoveryRecord] = []
         self._stalled: StalledRange | None = None
 
-    def run(self) -> RangeVerdict:
-        try:
-            self._start()
-            self._reverify_if_needed()
-            self._advance()
-        except BudgetExhausted:
-            message = f"verified {self._budget.used} commits in this reconcile, {self._remaining} remain"
-            return self._build_verdict(ErrorCode.VERIFICATION_IN_PROGRESS.reason, pending=True, message=message)
-        except CommitRefused as error:
-            return self._reject(error)
-        except (NotFound, Refused) as error:
-            if error.code is ErrorCode.REPOSITORY_DAMAGED:
-                raise
-            return self._reject(to_commit_error(error, commit=get_object_id(error, default=self._request.tip)))
-        return self._build_verdict(ACCEPTED)
-
-    def _start(self) -> None:
-        """Check the pinned root and that the tip descends from the accepted commit, which a new root may replace."""
+    def require_pinned_root(self) -> TrustPolicy:
+        """Return the trust policy at the pinned root, or raise CommitRefused if it does not have the pinned digest."""
         root = self._request.root
-        request = self._request
         self._follow_recoveries()
+
         # Disallow effects until the range is re-verified, even if this call fails earlier.
         self._effects_allowed = not self._has_new_trust_settings
+
         policy = self._require_policy(root.commit)
         if policy.digest != root.policy_digest:
             self._effects_allowed = False  # the root of trust is not established
@@ -185,19 +194,25 @@ class _RangeVerification:
                 commit=root.commit,
                 hint="pin the digest that you have reviewed, or another root",
             )
+        return policy
+
+    def select_start(self, root_policy: TrustPolicy) -> None:
+        """Start at the last accepted commit, or at the root if there is none or a newly pinned root replaces it."""
+        request = self._request
         if self._accepted is not None and self._is_pin_new and self._is_disconnected():
             self._accepted = None
             self._use_history(get_stored(self._store))
         self._is_pin_used = request.is_polled or self._accepted is None
+
         if self._accepted is None:
-            self._accepted = root.commit
+            self._accepted = request.root.commit
             self._effects_allowed = True
-            self._key_set_digest = policy.key_set_digest
+            self._key_set_digest = root_policy.key_set_digest
         elif self._store.contains(self._accepted):  # after a force push the server may no longer have it
             current_digest = self._require_policy(self._accepted).key_set_digest
             self._key_set_digest = request.accepted_key_set_digest or current_digest
-            self._effects_allowed = self._effects_allowed and self._key_set_digest == current_digest
-        self._require_descent()
+            if self._key_set_digest != current_digest:
+                self._effects_allowed = False
 
     def _follow_recoveries(self) -> None:
         if self._accepted is not None:
@@ -248,10 +263,12 @@ class _RangeVerification:
         above = list_commits_between(self._store, root, self._request.tip)
         return self._accepted not in above or not is_ancestor(self._store, root, self._accepted)
 
-    def _require_descent(self) -> None:
+    def require_descent(self) -> None:
+        """List the first-parent commits from the start to the tip. Raise CommitRefused if history was rewritten."""
         accepted = self._accepted
         tip = self._request.tip
         assert accepted is not None
+
         try:
             self._ahead = self._list_mainline(accepted)
         except Refused as error:
@@ -296,13 +313,14 @@ class _RangeVerification:
         restore = f"push a branch that contains {self._accepted} again"
         if tip == self._request.root.commit:
             return f"{restore}, or push a commit on top of {tip} and pin that; the current pin has no further effect"
+
         try:
             pin = f"spec.trust.root {{commit: {tip}, policyDigest: {self._policies.get(tip).digest}}}"
         except (NotFound, Refused):
             pin = f"spec.trust.root with the commit {tip} and the digest of its policy, which must be fixed first"
         return f"{restore}, or pin {pin}"
 
-    def _reverify_if_needed(self) -> None:
+    def reverify_if_needed(self) -> None:
         """Verify the accepted history again if the root, verifier version, policy path or revocations have changed."""
         assert self._accepted is not None
         policy = self._policies.get(self._accepted)
@@ -310,20 +328,25 @@ class _RangeVerification:
             self._reverify(policy)
 
     def _reverify(self, policy: TrustPolicy) -> None:
+        """Verify the history up to the accepted commit with the revocations of `policy`. Only success allows effects."""
         assert self._accepted is not None
         root = self._request.root.commit
         scope = self._build_scope(revoked=policy.revoked)
         scope = replace(scope, is_accepted=True, keeps_forge_approvals=not self._has_new_trust_settings)
         cache_key = _compute_cache_key(scope)
+
+        # Continue where an earlier call ran out of its budget, if that commit is still in the accepted history.
         start = self._cache.passed.get((cache_key, root)) or root
         if start not in self._graph.mainline or self._graph.mainline[start] > self._graph.mainline[self._accepted]:
             start = root
+
         self._effects_allowed = False
         try:
             commits = list_first_parents(self._store, self._accepted, stop=start)
             for step in self._iter_steps(start, commits):
                 self._verify_step(step, scope=scope, cache_key=cache_key)
-                if recovery := next((item for item in get_recoveries(self._store) if item.commit == step.tip), None):
+                recovery = next((item for item in get_recoveries(self._store) if item.commit == step.tip), None)
+                if recovery is not None:
                     self._reverify_recovery(recovery, step=step, scope=scope)
                 self._cache.passed.put((cache_key, root), step.tip)
         except CommitRefused as error:
@@ -333,6 +356,7 @@ class _RangeVerification:
                     f"{{commit: {self._accepted}, policyDigest: {policy.digest}}}"
                 )
             raise
+
         self._effects_allowed = True
         self._key_set_digest = policy.key_set_digest
 
@@ -346,11 +370,13 @@ class _RangeVerification:
         cache = self._cache
         return lambda store, graph: new_verifier(store, request=request, cache=cache, scope=scope, graph=graph)
 
-    def _advance(self) -> None:
+    def accept_new_commits(self) -> None:
+        """Verify a followed tag, then advance the accepted commit toward the tip, one first-parent commit at a time."""
         request = self._request
         scope = self._build_scope()
         cache_key = _compute_cache_key(scope)
         assert self._accepted is not None
+
         if request.follows_tag and not self._is_tag_accepted():
             verify_tag(
                 self._store,
@@ -360,6 +386,7 @@ class _RangeVerification:
                 policy=self._policies.get(self._accepted),
                 scope=scope,
             )
+
         index = 0
         while index < len(self._ahead):
             before = self._policies.get(self._accepted)
@@ -369,28 +396,39 @@ class _RangeVerification:
                 reject_misplaced_recovery(self._store, step.tip, root=request.root.commit)
                 self._verify_step(step, scope=scope, cache_key=cache_key)
             except CommitRefused as error:
-                index += self._recover(error, base=self._accepted, ahead=self._ahead[index:], scope=scope)
+                # A rejected commit ends the range, unless a later recovery commit takes its place.
+                index += self._skip_to_recovery(error, base=self._accepted, ahead=self._ahead[index:], scope=scope)
+
             self._accepted = self._ahead[index]
             index += 1
+
+            # A new revocation may apply to commits that are already accepted.
             policy = self._policies.get(self._accepted)
             if set(policy.revoked) - set(before.revoked):
                 self._reverify(policy)
             self._key_set_digest = policy.key_set_digest
 
-    def _recover(self, error: CommitRefused, *, base: str, ahead: Sequence[str], scope: VerificationScope) -> int:
+    def _skip_to_recovery(
+        self, error: CommitRefused, *, base: str, ahead: Sequence[str], scope: VerificationScope
+    ) -> int:
         """Find a recovery commit for a rejected one and return how many commits it skips. Raise `error` if none."""
         if error.is_pending:
             raise error
-        if self._cache.search.key != (key := (_compute_cache_key(scope), base, ahead[0])):
+
+        # The search may take several calls, so its progress is kept.
+        key = (_compute_cache_key(scope), base, ahead[0])
+        if self._cache.search.key != key:
             self._cache.search = SearchProgress(key)
         factory = self._bind_verifier(scope)
         progress = self._cache.search
         result = RecoverySearch(self._store, self._graph, base, ahead, factory, self._budget, progress).run()
+
         if not isinstance(result, VerifiedRecovery):
             if result is not None and result.error.is_pending:
                 raise result.error
             self._stalled = StalledRange(len(ahead), result.error if result else None)
             raise error
+
         self._use_history(result.store)
         self._remaining -= len(result.skipped) + 1
         self._signer = result.commits[-1].signer_text
@@ -420,20 +458,26 @@ class _RangeVerification:
     def _verify_step(self, step: MainlineStep, *, scope: VerificationScope, cache_key: str) -> None:
         """Verify one first-parent commit and everything that it merges."""
         verifier = self._get_verifier(scope)
-        done = self._cache.done_below(cache_key, step.tip, reviews=scope.reviews) if step.merged else set()
+        done: set[str] = set()
+        if step.merged:
+            done = self._cache.get_merge_progress(cache_key, step.tip, reviews=scope.reviews)
+
         for index, commit in enumerate((*step.merged, step.tip)):
             if commit in done:
                 continue
             if self._budget.is_exhausted:
                 self._remaining += len(step.merged) - index
                 raise BudgetExhausted
+
             try:
                 verified = verifier.verify(commit, step=step)
             except CommitRefused as error:
                 raise expand_unsigned_error(self._store, error, step=step) from error
+
             self._budget.charge()
             done.add(commit)
             self._signer = verified.signer_text
+
         self._remaining -= 1
 
     def _get_verifier(self, scope: VerificationScope) -> CommitVerifier:
@@ -453,11 +497,19 @@ class _RangeVerification:
         since = None if revoked else self._accepted
         return build_scope(self._store, request=self._request, graph=self._graph, revoked=revoked, since=since)
 
-    def _reject(self, error: CommitRefused) -> RangeVerdict:
+    def build_progress_verdict(self) -> RangeVerdict:
+        message = f"verified {self._budget.used} commits in this reconcile, {self._remaining} remain"
+        return self.build_verdict(ErrorCode.VERIFICATION_IN_PROGRESS.reason, pending=True, message=message)
+
+    def build_rejection(self, error: CommitRefused) -> RangeVerdict:
         details = error.details
         accepted = self._accepted if self._effects_allowed else None
         stalled = self._stalled
         message = format_rejection(self._request, error, accepted=accepted, stalled=stalled)
+        recover_command = ""
+        if accepted and stalled and stalled.is_recoverable:
+            recover_command = format_recover_command(accepted)
+
         refused = RefusedCommit(
             commit=error.commit,
             reason=error.reason,
@@ -471,11 +523,11 @@ class _RangeVerification:
             person=details.person,
             key=details.key_seen,
             cause=details.cause,
-            recover_command=format_recover_command(accepted) if accepted and stalled and stalled.is_recoverable else "",
+            recover_command=recover_command,
         )
-        return self._build_verdict(error.reason, refused=refused, pending=error.is_pending, message=message)
+        return self.build_verdict(error.reason, refused=refused, pending=error.is_pending, message=message)
 
-    def _build_verdict(
+    def build_verdict(
         self, verdict: str, *, refused: RefusedCommit | None = None, pending: bool = False, message: str = ""
     ) -> RangeVerdict:
         digest = ""
@@ -484,6 +536,7 @@ class _RangeVerification:
                 digest = self._policies.get(self._accepted).digest
             except (NotFound, Refused):
                 digest = ""
+
         return RangeVerdict(
             accepted=self._accepted,
             verdict=verdict,

@@ -27,8 +27,10 @@ def observe_tip(snapshot: GitSourceSnapshot, *, commit: str, now: datetime) -> G
         commit: the commit that the server's ref resolves to.
         now: the wall time, which is stored in whole seconds.
     """
-    previous = snapshot.observed if snapshot.observed is not None and snapshot.observed.revision == commit else None
-    observed = previous or ObservedTip(commit, now.replace(microsecond=0))
+    observed = snapshot.observed
+    if observed is None or observed.revision != commit:
+        observed = ObservedTip(commit, now.replace(microsecond=0))
+
     if snapshot.restored is not None and snapshot.restored.tip is None:
         snapshot = replace(snapshot, restored=snapshot.restored.model_copy(update={"tip": commit}))
     return replace(snapshot, observed=observed, first_seen=snapshot.first_seen.observed(commit, at=observed.at))
@@ -47,40 +49,48 @@ def build_range_request(
         now: the wall time.
     """
     trust = source.spec.trust
-    accepted = snapshot.accepted
     assert trust is not None
     assert tip.commit is not None
+
     ref = source.spec.ref
-    stored = parse_evidence(accepted.reviews) if accepted else {}
-    return RangeRequest(
+    from_root = RangeRequest(
         url=url,
         ref=f"refs/heads/{ref.branch}" if ref.branch else f"refs/tags/{ref.tag}",
         root=Root(trust.root.commit, trust.root.policy_digest),
-        accepted=accepted.revision if accepted else None,
+        accepted=None,
         tip=tip.commit,
         first_seen=snapshot.first_seen,
         now=now,
         tag=None if ref.branch else tip.tag,
         policy_path=trust.policy_path,
         limit=source.spec.limits.commits_per_pass,
-        accepted_root=accepted.root if accepted else None,
-        accepted_key_set_digest=accepted.key_set_digest if accepted else None,
-        accepted_verifier_version=accepted.verifier_version if accepted else None,
+    )
+    accepted = snapshot.accepted
+    if accepted is None:
+        return from_root
+
+    stored = parse_evidence(accepted.reviews)
+    return replace(
+        from_root,
+        accepted=accepted.revision,
+        accepted_root=accepted.root,
+        accepted_key_set_digest=accepted.key_set_digest,
+        accepted_verifier_version=accepted.verifier_version,
         accepted_policy_path=_get_policy_path(accepted),
-        used_pin=accepted.used_pin or None if accepted else None,
-        accepted_tag=accepted.tag or None if accepted else None,
+        used_pin=accepted.used_pin or None,
+        accepted_tag=accepted.tag or None,
         reviews=stored,
         stored_reviews=frozenset(stored),
-        authority_since=accepted.authority_since or accepted.revision if accepted else None,
+        authority_since=accepted.authority_since or accepted.revision,
     )
 
 
-def _get_policy_path(accepted: Acceptance | None) -> str | None:
-    """Return the trust policy path under which a revision was accepted, or None if there is no such record.
+def _get_policy_path(accepted: Acceptance) -> str | None:
+    """Return the trust policy path under which a revision was accepted.
 
-    Old verifier versions stored no path. They also give None, so that an upgrade does not look like a change.
+    Old verifier versions stored no path. They give None, so that an upgrade does not look like a change.
     """
-    if accepted is None or accepted.verifier_version in _VERSIONS_WITHOUT_POLICY_PATH:
+    if accepted.verifier_version in _VERSIONS_WITHOUT_POLICY_PATH:
         return None
     return accepted.policy_path
 
@@ -100,6 +110,7 @@ def apply_verdict(
     message = verdict.message
     if verdict.verdict == GitSourceReason.ACCEPTED:
         message = f"accepted {verdict.accepted} after verifying the {verdict.objects_judged}"
+
     evidence = _merge_evidence(snapshot.accepted, verified=verified, readings=readings)
     return replace(
         snapshot,
@@ -127,12 +138,12 @@ def apply_offline_verdict(before: GitSourceSnapshot, *, verified: GitSourceSnaps
         return verified
     if before.rejection and not before.pending and before.effects_allowed and before.accepted == verified.accepted:
         return replace(before, signer=verified.signer)
+
     tip = verified.observed
     accepted = verified.accepted
-    is_about_tip = (
-        verified.verdict == GitSourceReason.ACCEPTED and tip and accepted and tip.revision == accepted.revision
-    )
-    return verified if is_about_tip else clear_verdict(verified)
+    if verified.verdict == GitSourceReason.ACCEPTED and tip and accepted and tip.revision == accepted.revision:
+        return verified
+    return clear_verdict(verified)
 
 
 def clear_verdict(snapshot: GitSourceSnapshot) -> GitSourceSnapshot:
@@ -191,9 +202,15 @@ def _build_acceptance(
     push through.
     """
     verdict = verified.verdict
-    pin = request.root.commit if before is None or verdict.is_pin_used else before.used_pin or before.root
+    pin = request.root.commit
+    if before is not None and not verdict.is_pin_used:
+        pin = before.used_pin or before.root
+
     if verdict.accepted is None or not verified.tree or not verdict.key_set_digest or not verdict.policy_digest:
-        return _set_used_pin(before, pin) if before is not None else None
+        if before is None:
+            return None
+        return _set_used_pin(before, pin)
+
     root = request.root.commit
     version = VERIFIER_VERSION
     policy_path = request.policy_path
@@ -201,6 +218,9 @@ def _build_acceptance(
         root = before.root
         version = before.verifier_version
         policy_path = before.policy_path
+
+    earlier = before.recoveries if before else ()
+    recoveries = tuple(dict.fromkeys((*earlier, *verdict.recoveries)))
     record = Acceptance(
         revision=verdict.accepted,
         tag=_get_accepted_tag(before, verified=verified, request=request),
@@ -212,12 +232,13 @@ def _build_acceptance(
         reviews=reviews,
         policy_path=policy_path,
         authority_since=request.authority_since or request.root.commit,
-        recoveries=tuple(dict.fromkeys((*(before.recoveries if before else ()), *verdict.recoveries)))[
-            -_MAX_RECOVERIES:
-        ],
+        recoveries=recoveries[-_MAX_RECOVERIES:],
     )
     record = _set_used_pin(record, pin)
-    return before if before is not None and replace(record, at=before.at) == before else record
+
+    if before is not None and replace(record, at=before.at) == before:
+        return before
+    return record
 
 
 def _set_used_pin(record: Acceptance, pin: str) -> Acceptance:

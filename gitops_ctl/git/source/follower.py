@@ -178,6 +178,7 @@ class SourceFollower(ManagedController):
         published = self._deps.revisions.get(key)
         # The cache directory may be deleted at any time.
         is_intact = published is None or await asyncio.to_thread(has_commits, published.store_path, published.commit)
+
         followed = self._followed.get(key)
         record = self._get_record(key)
         if followed is None:
@@ -185,10 +186,11 @@ class SourceFollower(ManagedController):
         if self.is_read(key) and key not in self._pinned and not self._hooks.is_needed(key):
             self.drop(key)
             return None
+
         delay_s = REVIEW_S
         if followed.published != record or not is_intact:
             try:
-                await self._read(key, followed, record)
+                await self._publish_accepted(key, followed, record)
                 followed.failures = 0
             except SourceOutdated:
                 return None
@@ -196,6 +198,7 @@ class SourceFollower(ManagedController):
                 if self._followed.get(key) is not followed:
                     return None
                 delay_s = self._record_failure(key, followed, record, error)
+
         if self.is_read(key):
             self._hooks.on_read(key)
         return delay_s
@@ -210,15 +213,17 @@ class SourceFollower(ManagedController):
         """
         followed.failures += 1
         log.warning("source not followed", source=str(key), code=error.code.label, error=format_error(error))
+
         is_final = not isinstance(error, TransientError) or followed.failures >= PATIENT_ATTEMPTS
         if is_final and (followed.abandoned != record or followed.published is not None):
             followed.abandoned = record
             self._withdraw(key, followed)
             if obj := self._get_object(key):
                 _emit_failure(self._deps.events, obj, error)
+
         return compute_retry_s(error, failures=followed.failures, interval_s=RETRY_S, rand=self._deps.random())
 
-    async def _read(self, key: NamespacedName, followed: _Followed, record: RevisionInputs) -> None:
+    async def _publish_accepted(self, key: NamespacedName, followed: _Followed, record: RevisionInputs) -> None:
         """Fetch, verify and publish the revision that a GitSource's status accepts, or publish why there is none.
 
         Raises:
@@ -229,14 +234,17 @@ class SourceFollower(ManagedController):
         if not obj:
             self._withdraw(key, followed, reason=ErrorCode.SOURCE_NOT_FOUND.reason, record=record)
             return
+
         source = parse_git_source(obj)
         snapshot = parse_snapshot(source.status, trusted=source.spec.trust is not None)
         state = self._get_state(key, followed, obj, source=source, snapshot=snapshot)
         context = GitSourceContext(key, obj, source, state)
+
         with context.leases:
-            result = await self._load(context, snapshot)
+            result = await self._fetch_and_verify(context, snapshot)
             if self._followed.get(key) is not followed:
                 raise SourceOutdated
+
             if result is not None:
                 followed.published = record  # first, so that the subscribers find it current
                 publish_revision(self._deps, obj, result, state=state)
@@ -262,7 +270,7 @@ class SourceFollower(ManagedController):
         followed.state.follow_spec(source.spec)
         return followed.state
 
-    async def _load(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult | None:
+    async def _fetch_and_verify(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult | None:
         """Fetch and verify the source's accepted revision, and return the result.
 
         Returns None if the source has no trust root or no accepted revision, or if verification here does not confirm
@@ -270,21 +278,26 @@ class SourceFollower(ManagedController):
         """
         accepted = snapshot.accepted
         if not snapshot.trusted and snapshot.observed is not None and context.key in self._pinned:
-            await self._fetch(context, snapshot.observed.revision)  # a Proposal can edit a repository without trust
+            await self._fetch_if_missing(
+                context, snapshot.observed.revision
+            )  # a Proposal can edit a repository without trust
         if not snapshot.trusted or accepted is None:
             return None
-        request = await self._fetch(context, accepted.revision)
+
+        request = await self._fetch_if_missing(context, accepted.revision)
         tip = RemoteTip(accepted.revision, accepted.tag or None)
         result = await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=False)
+
         verified = result.snapshot
         if verified.pending:
             raise TransientError(f"{accepted.revision} is not verified yet: {verified.message}", code=_NOT_FOLLOWED)
         if verified.accepted is None or verified.accepted.revision != accepted.revision:
             return None
+
         is_allowed = verified.effects_allowed and snapshot.effects_allowed
         return replace(result, snapshot=replace(verified, effects_allowed=is_allowed))
 
-    async def _fetch(self, context: GitSourceContext, commit: str) -> FetchRequest:
+    async def _fetch_if_missing(self, context: GitSourceContext, commit: str) -> FetchRequest:
         """Fetch the source unless its clone already has `commit`, and return the fetch request that names the clone.
 
         Raises BlockedError if the commit is missing and the source is suspended, or if the ref no longer contains it.
@@ -295,6 +308,7 @@ class SourceFollower(ManagedController):
             return request
         if context.source.spec.suspend:
             raise BlockedError(f"the source is suspended, and {commit} is not in the local clone", code=_NOT_FOLLOWED)
+
         request = await add_remote_settings(deps, context.source, request)
         try:
             with discard_if_rejected(deps.apps, request.credentials.password if request.credentials else ""):
@@ -303,6 +317,7 @@ class SourceFollower(ManagedController):
             if error.code is ErrorCode.REPOSITORY_DAMAGED:
                 deps.clones.discard(request.repository)
             raise
+
         sources = [obj for _, obj in self._informer.cache.items()]
         request = await collect_garbage(deps, context, request, sources=sources)
         if not await asyncio.to_thread(has_commits, request.repository, commit):

@@ -96,6 +96,7 @@ async def connect_forge(
             code=ErrorCode.BLOCKED,
             hint="set spec.forge of the GitSource, or merge on a workstation with a signed commit",
         )
+
     token = await read_forge_token(client, source=source, apps=apps)
     ca = await read_ca_bundle(client, source=source)
     with discard_if_rejected(apps, token):
@@ -116,6 +117,7 @@ async def read_reviews(adapter: ForgeAdapter, *, merge: str, now: datetime) -> R
     pull = await adapter.find_by_merge_commit(merge)
     if pull is None or require_in_project(pull, project).merge_sha != merge:
         raise NotFound(f"the forge has no pull request that was merged as {merge}", subject=merge)
+
     reviews = convert_reviews(await adapter.list_reviews(pull))
     evidence = ReviewEvidence(merge, pull.head.sha, reviews, number=pull.number)
     return ReviewReading(evidence, adapter.name, now)
@@ -159,10 +161,12 @@ class PullEvidenceReader:
         pull = await adapter.find_by_merge_commit(merge)
         if pull is None or require_in_project(pull, project).merge_sha != merge:
             return ReviewReading(ReviewEvidence(merge, "", (), inspection=PullInspection()), adapter.name, request.now)
+
         reviews = await self._read_reviews(pull, project=project)
         links = await asyncio.to_thread(_read_links, self.remote.repository, merge)
         merged = MergedPull(links.parents[0], pull.head.sha, links.tree, pull.author.label)
         evidence = ReviewEvidence(merge, pull.head.sha, reviews, pull.number)
+
         try:
             async with self._open_repository(pull, links=links, root=request.root.commit) as repository:
                 inspection = await asyncio.to_thread(_inspect, repository, merged, merge=merge, request=request)
@@ -173,6 +177,7 @@ class PullEvidenceReader:
             evidence = replace(evidence, head_error=redact_text(error.message), failing_since=request.now)
         else:
             evidence = replace(evidence, inspection=inspection)
+
         return ReviewReading(evidence, adapter.name, request.now)
 
     async def _read_reviews(self, pull: PullRequest, *, project: ForgeRepository) -> tuple[Review, ...]:
@@ -199,6 +204,7 @@ class PullEvidenceReader:
         if head in links.parents:
             yield clone
             return
+
         request = HeadRequest(
             self.remote, clone, links.parents[0], root, self.adapter.name, pull.number, head, is_merged=True
         )
@@ -210,13 +216,14 @@ async def mark_earlier_reviews(
     adapter: ForgeAdapter, pull: PullRequest, reviews: tuple[Review, ...]
 ) -> tuple[Review, ...]:
     """Return the reviews, with an `objection` on each that was given before the pull request got its base branch."""
-    changed_at = await adapter.find_base_change(pull) if reviews else None
-    return tuple(
-        replace(review, objection="approved before the base was changed")
-        if changed_at is not None and review.at <= changed_at
-        else review
-        for review in reviews
-    )
+    if not reviews:
+        return ()
+    changed_at = await adapter.find_base_change(pull)
+    if changed_at is None:
+        return reviews
+
+    objection = "approved before the base was changed"
+    return tuple(replace(review, objection=objection) if review.at <= changed_at else review for review in reviews)
 
 
 def select_as_of_merge(reviews: Iterable[PullReview], *, at: datetime | None) -> tuple[PullReview, ...]:
@@ -228,6 +235,7 @@ def select_as_of_merge(reviews: Iterable[PullReview], *, at: datetime | None) ->
     ordered = sorted((item for item in reviews if item.state not in ("commented", "pending")), key=lambda item: item.at)
     if at is None:
         return tuple(ordered)
+
     at_merge = {review.user: review for review in ordered if review.at <= at}
     approvers = {user for user, review in at_merge.items() if review.state == "approved" and not review.stale}
     return tuple(review for review in ordered if review.at <= at or review.user not in approvers)

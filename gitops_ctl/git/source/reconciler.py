@@ -5,8 +5,8 @@ from a revision that a restarted manager would not know.
 
 The object can change while a reconcile waits. `handle_change` runs in the informer's handler: it cancels a wait for the
 server, and drops the state if the UID or `spec.trust` is new. Verification and the status write are not interrupted, so
-`_run` checks after them that its state is still the current one. Either way `SourceOutdated` ends the reconcile before
-it publishes, and another starts at once.
+`_accept_commits` checks after them that its state is still the current one. Either way `SourceOutdated` ends the
+reconcile before it publishes, and another starts at once.
 
 Most polls find the same tip. `verdict_key` holds the inputs of the last final verdict, and an equal key skips the fetch
 and the verification. It is set only after publishing, and cleared if the clone is damaged or another manager has
@@ -34,7 +34,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import BlockedError, GitopsError, InternalError, NotFound
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_object
-from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
+from gitops_ctl.core.repository.remote.transport import RemoteTip
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge import credentials
 from gitops_ctl.git.forge.github_app import discard_if_rejected
@@ -117,6 +117,7 @@ class GitSourceReconciler:
         revisions = self._deps.revisions
         if state is None:
             return
+
         source = view_as(GitSource, obj)
         trust = get_json(source.spec.trust)
         is_same = obj is not None and source.metadata.uid == state.uid
@@ -124,6 +125,7 @@ class GitSourceReconciler:
             if source.metadata.generation > state.generation:
                 state.mark_outdated()
             return
+
         del self._states[key]
         state.mark_outdated()
         if obj is None:
@@ -134,6 +136,7 @@ class GitSourceReconciler:
             revisions.halt(key)
         else:
             revisions.withdraw(key, reason=_NOT_ACCEPTED)
+
         if state.lease is not None:
             state.lease.close()
 
@@ -177,51 +180,110 @@ class GitSourceReconciler:
         if obj is None:
             self._deps.revisions.withdraw(key, reason=_NOT_FOUND)
             return None
+
         obj = self._select_newest(key, obj)
         source = parse_git_source(obj)
         generation = source.metadata.generation
         state = self._get_state(key, obj, source=source)
         if not self._is_due(state, generation=generation, requested=get_reconcile_request(obj)):
             return max(0.0, state.poll_due_s - self._deps.clock.boot_s())
+
         # A spec change may be the fix, so it never waits for a slot.
         is_slow = state.is_slow and state.generation == generation
         if is_slow and not has_slot(key.namespace, taken=self._slow_namespaces):
             return SLOT_WAIT_S
+
         state.push_announced = state.poll_requested
         state.poll_requested = False
         state.generation = generation
         state.is_outdated = False
+
         context = GitSourceContext(key, obj, source, state)
         with context.leases:
             if is_slow:
                 self._slow_namespaces.append(key.namespace)
                 context.leases.callback(self._slow_namespaces.remove, key.namespace)
             try:
-                return await self._run(context)
+                return await self._accept_commits(context)
             except SourceOutdated:
                 return 0.0
             except GitopsError:
                 state.poll_requested = True
                 raise
 
-    async def _run(self, context: GitSourceContext) -> float:
+    async def _accept_commits(self, context: GitSourceContext) -> float:
+        """Accept the new commits that the trust policy allows, and pass them to the Syncs. Return the requeue delay."""
+        source = context.source
         state = context.state
-        state.follow_spec(context.source.spec)
-        snapshot = self._restore_snapshot(context.source, state=state, requested=get_reconcile_request(context.obj))
-        result, delay_s = await self._attempt(context, snapshot)
+
+        # Start from the stored status: another manager may have accepted a commit since the last poll.
+        state.follow_spec(source.spec)
+        snapshot = self._restore_snapshot(source, state=state, requested=get_reconcile_request(context.obj))
+
+        # Fetch the ref, and verify each commit above the accepted revision (`trust.chain.judge_range`). A rejected
+        # commit is part of the result. Without the server, only the accepted revision is verified, in the local clone.
+        began_s = self._deps.clock.boot_s()
+        try:
+            if source.spec.suspend:
+                result = await self._verify_offline(context, snapshot)
+            else:
+                result = await self._fetch_and_verify(context, snapshot)
+            state.failures = 0
+            delay_s = self._compute_delay_s(context, result.snapshot)
+        except InternalError:
+            raise
+        except GitopsError as error:
+            state.failures += 1
+            result = await self._fall_back_to_clone(context, snapshot, error)
+            interval_s = to_seconds(source.spec.interval)
+            delay_s = compute_retry_s(error, failures=state.failures, interval_s=interval_s, rand=self._deps.random())
+            log.info("source not polled", source=str(context.key), code=error.code.label, error=format_error(error))
+
+        has_failed = bool(state.failures or state.review_failures)
+        state.is_slow = has_failed and self._deps.clock.boot_s() - began_s >= SLOW_S
+
+        # Add the alarms. They do not change the verdict.
+        result = self._add_staleness(context, result)
         result = self._add_resolved_files(context, result)
-        if (policy := state.caches.policy) is not None:
-            keys = build_keys_condition(policy, now=self._deps.clock.wall())
-            result = replace(result, snapshot=replace(result.snapshot, expiring_keys=keys))
-        await self._write_status(context.obj, source=context.source, snapshot=result.snapshot, state=state)
-        # An unchanged status is not written, so no conflict would have revealed a newer object.
+        result = self._add_expiring_keys(context, result)
+
+        # Store the verdict before it has any effect, so that a restarted manager knows it.
+        await self._write_status(context.obj, source=source, snapshot=result.snapshot, state=state)
+
+        # Stop if the object was deleted or replaced meanwhile, or got other trust settings. An unchanged status is not
+        # written, so no conflict would have revealed that.
         self.handle_change(context.key)
         if self._states.get(context.key) is not state:
             raise SourceOutdated
+
         state.snapshot = result.snapshot
-        self._update_revisions(context, result)
+        self._publish_or_withdraw_revision(context, result)
+
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
         return delay_s
+
+    def _add_staleness(self, context: GitSourceContext, result: PollResult) -> PollResult:
+        """Add to the result whether the server has been silent, or the tip unchanged, for too long."""
+        spec = context.source.spec
+        snapshot = result.snapshot
+        stale_since_s = None
+        old_tip = ""
+
+        if not spec.suspend:
+            silent_s = self._deps.clock.boot_s() - context.state.last_success_s
+            if silent_s > get_stale_threshold_s(to_seconds(spec.interval)):
+                stale_since_s = silent_s
+            first_seen = snapshot.observed.at if snapshot.observed else None
+            old_tip = get_exceeded_tip_age(spec.max_tip_age, first_seen=first_seen, now=self._deps.clock.wall())
+
+        return replace(result, snapshot=replace(snapshot, stale_since_s=stale_since_s, old_tip=old_tip))
+
+    def _add_expiring_keys(self, context: GitSourceContext, result: PollResult) -> PollResult:
+        policy = context.state.caches.policy
+        if policy is None:
+            return result
+        condition = build_keys_condition(policy, now=self._deps.clock.wall())
+        return replace(result, snapshot=replace(result.snapshot, expiring_keys=condition))
 
     def _add_resolved_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
         """Request a background check for stale generated files, and add its current condition to the result."""
@@ -230,6 +292,7 @@ class GitSourceReconciler:
         snapshot = result.snapshot
         if checker is None:
             return result
+
         if result.verified and result.verified.has_resolved_files and result.request and snapshot.accepted:
             check.repository = result.request.repository
             stored = get_object(context.obj, "status")
@@ -237,17 +300,19 @@ class GitSourceReconciler:
         elif result.verified is not None:
             check.commit = ""
             check.condition = None
+
         if snapshot.requested_at != context.state.snapshot.requested_at:
             checker.retry(context.key, check)
         return replace(result, snapshot=replace(snapshot, resolved_files=check.condition))
 
-    def _update_revisions(self, context: GitSourceContext, result: PollResult) -> None:
+    def _publish_or_withdraw_revision(self, context: GitSourceContext, result: PollResult) -> None:
         """Publish or withdraw the revision. Call this only after the status is stored."""
         key = context.key
         state = context.state
         snapshot = result.snapshot
         revisions = self._deps.revisions
         published = revisions.get(key)
+
         if not snapshot.trusted:
             if revisions.get_absence_reason(key) != _NOT_TRUSTED:
                 revisions.withdraw(key, reason=_NOT_TRUSTED)
@@ -255,10 +320,12 @@ class GitSourceReconciler:
             state.verdict_key = ()
             publish_revision(self._deps, context.obj, result, state=state)
             if result.is_final and snapshot.observed is not None:
+                # Later polls that find this tip need no fetch and no verification.
                 tip = RemoteTip(snapshot.observed.revision, result.verified.tag)
                 state.verdict_key = _get_verdict_key(state, tip, clone=result.request.repository)
-                accepted = (snapshot.accepted.revision,) if snapshot.accepted and result.verified.tree else ()
-                state.verdict_commits = (snapshot.observed.revision, *accepted)
+                state.verdict_commits = (snapshot.observed.revision,)
+                if snapshot.accepted and result.verified.tree:
+                    state.verdict_commits += (snapshot.accepted.revision,)
         elif published is None:
             if revisions.get_absence_reason(key) != _NOT_ACCEPTED:
                 revisions.withdraw(key, reason=_NOT_ACCEPTED)
@@ -272,14 +339,13 @@ class GitSourceReconciler:
     def _get_state(self, key: NamespacedName, obj: JsonObject, *, source: GitSource) -> GitSourceState:
         if key not in self._states:
             interval_s = to_seconds(source.spec.interval)
-            now = self._deps.clock.wall()
+            silent_s = parse_silence_s(source.status, interval_s=interval_s, now=self._deps.clock.wall())
             self._states[key] = GitSourceState(
                 source.metadata.uid,
                 get_json(view_as(GitSource, obj).spec.trust),
                 SourceCaches(VerdictCache(), self._documents),
                 parse_snapshot(source.status, trusted=source.spec.trust is not None),
-                last_success_s=self._deps.clock.boot_s()
-                - parse_silence_s(source.status, interval_s=interval_s, now=now),
+                last_success_s=self._deps.clock.boot_s() - silent_s,
             )
         return self._states[key]
 
@@ -288,7 +354,9 @@ class GitSourceReconciler:
         state = self._states.get(key)
         if state is None:
             return obj
-        cached, written = (view_as(GitSource, item).metadata for item in (obj, state.stored))
+
+        cached = view_as(GitSource, obj).metadata
+        written = view_as(GitSource, state.stored).metadata
         if cached.uid != written.uid or has_reached(cached.resource_version, target=written.resource_version):
             return obj
         return state.stored
@@ -318,95 +386,74 @@ class GitSourceReconciler:
             or self._deps.clock.boot_s() >= state.poll_due_s
         )
 
-    async def _attempt(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> tuple[PollResult, float]:
-        """Poll, or verify offline if suspended. Return the result, with any external error, and the requeue delay."""
-        source = context.source
+    def _compute_delay_s(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> float:
+        """Return the seconds from a successful poll to the next one."""
         state = context.state
-        interval_s = to_seconds(source.spec.interval)
-        began_s = self._deps.clock.boot_s()
-        try:
-            result = await (
-                self._verify_offline(context, snapshot) if source.spec.suspend else self._poll(context, snapshot)
-            )
-            state.failures = 0
-            delay_s = self._compute_delay_s(result.snapshot, state=state, interval_s=interval_s)
-        except InternalError:
-            raise
-        except GitopsError as error:
-            state.failures += 1
-            if error.code is ErrorCode.REPOSITORY_DAMAGED and context.clone is not None:
-                self._deps.clones.discard(context.clone)
-            result = await self._fall_back_to_clone(context, snapshot)
-            result = replace(result, snapshot=replace(result.snapshot, error=error))
-            delay_s = compute_retry_s(error, failures=state.failures, interval_s=interval_s, rand=self._deps.random())
-            log.info("source not polled", source=str(context.key), code=error.code.label, error=format_error(error))
-        state.is_slow = bool(state.failures or state.review_failures) and self._deps.clock.boot_s() - began_s >= SLOW_S
-        silent_s = self._deps.clock.boot_s() - state.last_success_s
-        stale = not snapshot.suspended and silent_s > get_stale_threshold_s(interval_s)
-        observed = result.snapshot.observed
-        now = self._deps.clock.wall()
-        old = (
-            ""
-            if snapshot.suspended
-            else get_exceeded_tip_age(source.spec.max_tip_age, first_seen=observed.at if observed else None, now=now)
-        )
-        updated = replace(result.snapshot, stale_since_s=silent_s if stale else None, old_tip=old)
-        return replace(result, snapshot=updated), delay_s
+        delay_s = compute_poll_delay_s(to_seconds(context.source.spec.interval), rand=self._deps.random())
 
-    def _compute_delay_s(self, snapshot: GitSourceSnapshot, *, state: GitSourceState, interval_s: float) -> float:
-        delay_s = compute_poll_delay_s(interval_s, rand=self._deps.random())
-        if snapshot.verdict == GitSourceReason.VERIFICATION_IN_PROGRESS or (
-            snapshot.pending and state.has_unread_reviews
-        ):
+        # Continue at once if this reconcile stopped at its limit of commits or of reviews.
+        if snapshot.verdict == GitSourceReason.VERIFICATION_IN_PROGRESS:
             return 0.0
+        if snapshot.pending and state.has_unread_reviews:
+            return 0.0
+
         if state.review_failures:
             requested_s = getattr(state.review_error, "retry_after_s", None)
             return compute_review_retry_s(state.review_failures, rand=self._deps.random(), retry_after_s=requested_s)
-        return min(delay_s, PENDING_RETRY_S) if snapshot.pending else delay_s
+        if snapshot.pending:
+            return min(delay_s, PENDING_RETRY_S)
+        return delay_s
 
-    async def _poll(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult:
-        request = await add_remote_settings(
-            self._deps, context.source, build_local_request(self._deps, context, allow_file=self._allow_file)
-        )
-        with discard_if_rejected(self._deps.apps, request.credentials.password if request.credentials else ""):
-            return await self._poll_remote(context, snapshot, request)
-
-    async def _poll_remote(
-        self, context: GitSourceContext, snapshot: GitSourceSnapshot, request: FetchRequest
-    ) -> PollResult:
+    async def _fetch_and_verify(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult:
+        """Ask the server for the tip of the ref. Fetch and verify it, unless it already has a final verdict."""
+        deps = self._deps
         state = context.state
-        git = self._deps.git
-        # The cache directory, or part of it, may be deleted at any time.
-        if state.verdict_key and not await asyncio.to_thread(is_intact, request.repository, *state.verdict_commits):
-            state.verdict_key = ()
-        # After a webhook, skip the ref lookup: the fetch does it too, which saves a child process.
-        if not state.push_announced:
-            tip = await state.call_remote(partial(git.resolve, request))
-            if tip.commit is None:
-                ref = request.ref.full
-                raise NotFound(f"the server has no {ref}", code=ErrorCode.REF_NOT_FOUND, subject=request.url.display)
-            snapshot = observe_tip(snapshot, commit=tip.commit, now=self._deps.clock.wall())
-            if state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
-                state.last_success_s = self._deps.clock.boot_s()
-                return PollResult(snapshot)
-        fetched = await state.call_remote(partial(git.fetch, request))
-        state.last_success_s = self._deps.clock.boot_s()
-        request = await collect_garbage(self._deps, context, request, sources=self._sources())
-        tip = RemoteTip(fetched.tip, fetched.tag)
-        snapshot = observe_tip(snapshot, commit=fetched.tip, now=self._deps.clock.wall())
-        # Without trust, keep the record, so that a rewind is still detected if the same root returns.
-        if not snapshot.trusted or state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
-            return PollResult(snapshot)
-        return await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=True)
+        request = build_local_request(deps, context, allow_file=self._allow_file)
+        request = await add_remote_settings(deps, context.source, request)
+        token = request.credentials.password if request.credentials else ""
 
-    async def _fall_back_to_clone(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult:
+        with discard_if_rejected(deps.apps, token):
+            # The cache directory, or part of it, may be deleted at any time.
+            if state.verdict_key and not await asyncio.to_thread(is_intact, request.repository, *state.verdict_commits):
+                state.verdict_key = ()
+
+            # After a webhook, skip the ref lookup: the fetch does it too, which saves a child process.
+            if not state.push_announced:
+                tip = await state.call_remote(partial(deps.git.resolve, request))
+                if tip.commit is None:
+                    message = f"the server has no {request.ref.full}"
+                    raise NotFound(message, code=ErrorCode.REF_NOT_FOUND, subject=request.url.display)
+                snapshot = observe_tip(snapshot, commit=tip.commit, now=deps.clock.wall())
+                if state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
+                    state.last_success_s = deps.clock.boot_s()
+                    return PollResult(snapshot)
+
+            fetched = await state.call_remote(partial(deps.git.fetch, request))
+            state.last_success_s = deps.clock.boot_s()
+            request = await collect_garbage(deps, context, request, sources=self._sources())
+            tip = RemoteTip(fetched.tip, fetched.tag)
+            snapshot = observe_tip(snapshot, commit=fetched.tip, now=deps.clock.wall())
+
+            # Without trust, keep the record, so that a rewind is still detected if the same root returns.
+            if not snapshot.trusted or state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
+                return PollResult(snapshot)
+            return await verify_tip(deps, context, request, tip=tip, snapshot=snapshot, is_polled=True)
+
+    async def _fall_back_to_clone(
+        self, context: GitSourceContext, snapshot: GitSourceSnapshot, poll_error: GitopsError
+    ) -> PollResult:
         """Verify the accepted revision in the local clone after a failed poll. If that fails, disallow its effects."""
+        if poll_error.code is ErrorCode.REPOSITORY_DAMAGED and context.clone is not None:
+            self._deps.clones.discard(context.clone)
+
         try:
-            return await self._verify_offline(context, snapshot)
+            result = await self._verify_offline(context, snapshot)
         except GitopsError as error:
             log.info("local clone not usable", code=error.code.label)
             context.state.verdict_key = ()
-            return PollResult(replace(snapshot, effects_allowed=False))
+            result = PollResult(replace(snapshot, effects_allowed=False))
+
+        return replace(result, snapshot=replace(result.snapshot, error=poll_error))
 
     async def _verify_offline(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult:
         """Verify the accepted revision in the local clone, unless it is already published.
@@ -418,24 +465,30 @@ class GitSourceReconciler:
             BlockedError: the clone does not have the accepted revision.
         """
         accepted = snapshot.accepted
-        published = self._deps.revisions.get(context.key)
         if accepted is None or not snapshot.trusted:
             return PollResult(snapshot)
-        is_published = published is not None and published.effects_allowed and published.commit == accepted.revision
-        if (
-            published is not None
-            and is_published
-            and await asyncio.to_thread(has_commits, published.store_path, published.commit)
-        ):
+
+        if await self._is_published(context.key, accepted.revision):
             # A pending verdict waits for the next poll, which a suspended source never has.
-            return PollResult(clear_verdict(snapshot) if snapshot.suspended and snapshot.pending else snapshot)
+            if snapshot.suspended and snapshot.pending:
+                snapshot = clear_verdict(snapshot)
+            return PollResult(snapshot)
+
         request = build_local_request(self._deps, context, allow_file=self._allow_file)
         if not await asyncio.to_thread(has_commits, request.repository, accepted.revision):
             text = f"{accepted.revision} is not in the local clone, so its Syncs cannot repair drift"
             raise BlockedError(text, code=ErrorCode.SUSPENDED, hint="resume the source; it can be suspended again")
+
         tip = RemoteTip(accepted.revision, accepted.tag or None)
         result = await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=False)
         return replace(result, snapshot=apply_offline_verdict(snapshot, verified=result.snapshot))
+
+    async def _is_published(self, key: NamespacedName, commit: str) -> bool:
+        """Return True if the Syncs may apply this commit, and the clone that they read still has it."""
+        published = self._deps.revisions.get(key)
+        if published is None or not published.effects_allowed or published.commit != commit:
+            return False
+        return await asyncio.to_thread(has_commits, published.store_path, commit)
 
     async def _write_status(
         self, obj: JsonObject, *, source: GitSource, snapshot: GitSourceSnapshot, state: GitSourceState
@@ -444,13 +497,11 @@ class GitSourceReconciler:
         now_s = self._deps.clock.boot_s()
         before = state.snapshot
         moved = (snapshot.accepted, snapshot.observed) != (before.accepted, before.observed)
-        if (
-            snapshot.verdict == GitSourceReason.VERIFICATION_IN_PROGRESS
-            and not moved
-            and now_s - state.progress_s < PROGRESS_EVERY_S
-        ):
+        is_verifying = snapshot.verdict == GitSourceReason.VERIFICATION_IN_PROGRESS
+        if is_verifying and not moved and now_s - state.progress_s < PROGRESS_EVERY_S:
             return
         state.progress_s = now_s
+
         self._deps.require_leader()
         delivered = None
         if self._deps.get_delivery is not None:
@@ -464,9 +515,11 @@ class GitSourceReconciler:
             now=self._deps.clock.wall(),
             delivered=delivered,
         )
+
         deps = self._deps
         stored = await swap_status(deps.client, deps.resource, obj, status, manager=FIELD_MANAGER_STATUS)
-        state.stored = stored or state.stored
+        if stored:
+            state.stored = stored
         emit_events(deps.events, obj, snapshot=snapshot, before=before)
 
 

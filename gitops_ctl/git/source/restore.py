@@ -69,14 +69,17 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> GitSourceSnapsh
         expiring_keys=parse_keys_condition(status) if trusted else None,
         effects_allowed=not (trusted and is_acceptance_void(status.to_dict())),
     )
+
     rejected = status.rejected
     if not trusted or rejected is None:
         return snapshot
+
     stored_message = next((item.message for item in status.conditions if item.type == "Verified"), "")
     # The message's suffix is dropped here, because the next status appends it again.
     message = stored_message.removesuffix(f"; {NOTHING_IN_FORCE}")
     if snapshot.accepted is not None:
         message = message.removesuffix(f"; {format_in_force(snapshot.accepted.revision)}")
+
     refusal = CommitRejection(
         commit=rejected.commit,
         reason=rejected.reason,
@@ -101,6 +104,7 @@ def is_acceptance_void(status: JsonObject) -> bool:
         return False
     if in_force := find_condition(conditions, IN_FORCE):
         return in_force.status != "True"
+
     # Earlier releases said it only at the end of the message, which is cut if it is long. Then nothing is in force until
     # the tip is verified again. This text is theirs, and must not follow a change of ours.
     return not verified.message.endswith(" stays in force")
@@ -142,6 +146,7 @@ def _parse_evidence_entry(entry: git_source.ReviewEvidence) -> ReviewEvidence:
     for reviewer in entry.reviewers:
         login, _, number = reviewer.account.partition("#")
         reviews.append(Review(login, int(number or 0), entry.head, True, from_rfc3339(reviewer.at)))
+
     inspection = None
     if (stored := entry.inspection) is not None:
         inspection = PullInspection(
@@ -169,6 +174,7 @@ def evidence_to_json(reading: ReviewReading, *, counted: Iterable[tuple[str, Rev
         "readAt": to_rfc3339(reading.read_at),
         "reviewers": reviewers[:MAX_REVIEWERS],
     }
+
     if (inspection := evidence.inspection) is not None:
         entry["inspection"] = {
             "openedBy": inspection.opened_by,
@@ -190,6 +196,8 @@ def trim_evidence(entries: Sequence[JsonObject], *, needed: Collection[str] | No
         for entry in entries[:-MAX_EVIDENCE]
         if "inspection" in entry and (needed is None or get_str(entry, "merge") in needed)
     ]
+
+    # Keep as many of those as fit, newest first.
     sizes = accumulate(len(canonical_json(entry)) for entry in reversed(older[-MAX_NEEDED_EVIDENCE:]))
     fitting = sum(size <= MAX_NEEDED_BYTES for size in sizes)
     return (*older[len(older) - fitting :], *entries[-MAX_EVIDENCE:])

@@ -84,10 +84,11 @@ async def verify_tip(
     )
     may_change = state.record_reviews(result)
     snapshot = apply_verdict(snapshot, verified=result.verified, request=result.request, readings=result.readings)
+
+    # A rejection for too few reviews is not final: more may arrive without a new commit.
     may_be_reviewed = snapshot.rejection is not None and may_change
-    return PollResult(
-        snapshot, result.verified, request, is_final=is_polled and not snapshot.pending and not may_be_reviewed
-    )
+    is_final = is_polled and not snapshot.pending and not may_be_reviewed
+    return PollResult(snapshot, result.verified, request, is_final=is_final)
 
 
 def publish_revision(
@@ -102,12 +103,18 @@ def publish_revision(
     accepted = result.snapshot.accepted
     assert verified is not None
     assert request is not None
+
     source = NamespacedName.from_object(obj)
     view = view_as(GitSource, obj)
     if accepted is None or not verified.tree:
         deps.revisions.withdraw(source, reason=ErrorCode.SOURCE_NOT_ACCEPTED.reason)
         return
-    restored = result.snapshot.restored
+
+    restored_tip = ""
+    if restored := result.snapshot.restored:
+        restored_tip = restored.tip or accepted.revision
+
+    # Lease the new clone before the old one is released, so that the Syncs always have one to read.
     before = state.lease
     state.lease = deps.clones.lease_path(request.repository)
     deps.revisions.publish(
@@ -125,7 +132,7 @@ def publish_revision(
             effects_allowed=result.snapshot.effects_allowed,
             signer=result.snapshot.signer,
             policy_path=view.spec.trust.policy_path if view.spec.trust else POLICY_PATH,
-            restored_tip=(restored.tip or accepted.revision) if restored else "",
+            restored_tip=restored_tip,
             takes_proposals=view.spec.forge is not None or view.spec.proposer is not None,
         )
     )

@@ -114,10 +114,16 @@ class GitSourceState:
         before = self.retained
         self.retained = select_retained(self.retained, result)
         self.readings = {item.evidence.merge: item for item in result.readings}
-        self.review_failures = self.review_failures + 1 if result.has_failed else 0
-        self.review_error = result.failure
         self.has_unread_reviews = result.is_cut_short
-        return bool(result.readings) or not before.keys() <= self.retained.keys()
+
+        self.review_error = result.failure
+        if result.has_failed:
+            self.review_failures += 1
+        else:
+            self.review_failures = 0
+
+        dropped = before.keys() - self.retained.keys()
+        return bool(result.readings or dropped)
 
     async def call_remote(self, call: Callable[[], Awaitable[T]]) -> T:
         """Await a remote call that `mark_outdated` can cancel.
@@ -129,6 +135,7 @@ class GitSourceState:
         """
         if self.is_outdated:
             raise SourceOutdated
+
         timeout = asyncio.timeout(None)
         try:
             async with timeout:

@@ -53,6 +53,7 @@ def build_status(
         "conditions": merge_conditions(previous, desired=conditions, generation=generation, now=now),
         "firstSeen": [{"tip": seen.tip, "firstSeenAt": to_rfc3339(seen.at)} for seen in snapshot.first_seen.tips],
     }
+
     if snapshot.requested_at:
         status["lastHandledReconcileAt"] = snapshot.requested_at
     if snapshot.observed is not None:
@@ -75,6 +76,7 @@ def _acceptance_to_json(accepted: Acceptance) -> dict[str, JsonValue]:
         "verifierVersion": accepted.verifier_version,
         "at": to_rfc3339(accepted.at),
     }
+
     if accepted.tag:
         entry["tag"] = accepted.tag
     if accepted.used_pin:
@@ -91,18 +93,22 @@ def _acceptance_to_json(accepted: Acceptance) -> dict[str, JsonValue]:
 
 
 def _rejection_to_json(rejection: CommitRejection) -> dict[str, JsonValue]:
-    signer = {"person": rejection.person, "key": rejection.key}
-    return {
-        "commit": rejection.commit,
-        "reason": rejection.reason,
-        **{name: truncate(text, limit=_SHORT_LIMIT) for name, text in signer.items() if text},
-        "path": truncate(rejection.path, limit=_PATH_LIMIT),
-        "verb": rejection.verb,
-        "rule": truncate(rejection.rule, limit=_SHORT_LIMIT),
-        "hint": truncate(redact_text(rejection.hint), limit=_HINT_LIMIT),
-        **({"cause": truncate(rejection.cause, limit=_HINT_LIMIT)} if rejection.cause else {}),
-        **({"recoverCommand": rejection.recover_command} if rejection.recover_command else {}),
-    }
+    entry: dict[str, JsonValue] = {"commit": rejection.commit, "reason": rejection.reason}
+    if rejection.person:
+        entry["person"] = truncate(rejection.person, limit=_SHORT_LIMIT)
+    if rejection.key:
+        entry["key"] = truncate(rejection.key, limit=_SHORT_LIMIT)
+
+    entry["path"] = truncate(rejection.path, limit=_PATH_LIMIT)
+    entry["verb"] = rejection.verb
+    entry["rule"] = truncate(rejection.rule, limit=_SHORT_LIMIT)
+    entry["hint"] = truncate(redact_text(rejection.hint), limit=_HINT_LIMIT)
+
+    if rejection.cause:
+        entry["cause"] = truncate(rejection.cause, limit=_HINT_LIMIT)
+    if rejection.recover_command:
+        entry["recoverCommand"] = rejection.recover_command
+    return entry
 
 
 def build_conditions(snapshot: GitSourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
@@ -225,29 +231,40 @@ def emit_events(
     That is a recovery, an accepted revision, a final rejection, an error, or an alarm about a stale source or stale
     generated files.
     """
-    known = before.accepted.recoveries if before.accepted else ()
-    for record in snapshot.accepted.recoveries if snapshot.accepted else ():
-        if record not in known:
-            note = (
-                f"{record.commit}, signed by {record.person}, takes the place of the commits after {record.base} "
-                f"({record.skipped} skipped); {record.rejected} was rejected as {record.reason}"
-            )
-            events.emit(obj, type="Normal", reason=GitSourceReason.RECOVERED, action="Judge", note=note)
-    if snapshot.accepted is not None and (
-        before.accepted is None or snapshot.accepted.revision != before.accepted.revision
-    ):
-        note = f"accepted {snapshot.accepted.revision}" + (f", signed by {snapshot.signer}" if snapshot.signer else "")
-        events.emit(obj, type="Normal", reason=GitSourceReason.ACCEPTED, action="Judge", note=note)
+    if snapshot.accepted is not None:
+        for reason, note in _describe_acceptance(snapshot.accepted, before=before.accepted, signer=snapshot.signer):
+            events.emit(obj, type="Normal", reason=reason, action="Judge", note=note)
     if snapshot.rejection is not None and snapshot.rejection != before.rejection and not snapshot.pending:
         events.emit(obj, type="Warning", reason=snapshot.verdict, action="Judge", note=snapshot.rejection.message)
+
     if snapshot.error is not None and (before.error is None or before.error.code is not snapshot.error.code):
         note = format_error(snapshot.error)
         events.emit(obj, type="Warning", reason=snapshot.error.reason, action="Fetch", note=note)
+
     if snapshot.stale_since_s is not None and before.stale_since_s is None:
         note = "no fetch has succeeded recently"
         events.emit(obj, type="Warning", reason=GitSourceReason.SOURCE_STALE, action="Fetch", note=note)
     if snapshot.old_tip and not before.old_tip:
         note = f"no newer tip was seen for more than {snapshot.old_tip}"
         events.emit(obj, type="Warning", reason=GitSourceReason.SOURCE_STALE, action="Fetch", note=note)
-    if (stale := snapshot.resolved_files) is not None and stale.status == "True" and stale != before.resolved_files:
+
+    stale = snapshot.resolved_files
+    if stale is not None and stale.status == "True" and stale != before.resolved_files:
         events.emit(obj, type="Warning", reason=RESOLVED_FILES_STALE, action="Judge", note=stale.message)
+
+
+def _describe_acceptance(accepted: Acceptance, *, before: Acceptance | None, signer: str) -> Iterator[tuple[str, str]]:
+    """Yield the reason and note of an Event for each new recovery, and for a new revision."""
+    for record in accepted.recoveries:
+        if before is None or record not in before.recoveries:
+            note = (
+                f"{record.commit}, signed by {record.person}, takes the place of the commits after {record.base} "
+                f"({record.skipped} skipped); {record.rejected} was rejected as {record.reason}"
+            )
+            yield GitSourceReason.RECOVERED, note
+
+    if before is None or accepted.revision != before.revision:
+        note = f"accepted {accepted.revision}"
+        if signer:
+            note += f", signed by {signer}"
+        yield GitSourceReason.ACCEPTED, note

@@ -115,20 +115,25 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
         verdict = judge_range(store, request=request, cache=caches.verdicts)
         if verdict.accepted is None or not store.contains(verdict.accepted):
             return VerificationResult(verdict, request.tag)
+
         tree = store.links(verdict.accepted).tree
         if not verdict.effects_allowed:
             # Provenance is not needed now, and under a new root there may be no history to trace it along.
             return VerificationResult(verdict, request.tag, tree)
+
         _remember_policy(store, tree, request.policy_path, caches)
         counted = collect_used_evidence(store, verdict.accepted, request=request, caches=caches.verdicts)
+
+        # Trace who introduced each value. That may need the reviews of an older pull request.
         try:
-            provenance = _get_provenance(
+            provenance = _trace_provenance(
                 store, verdict.accepted, tree=tree, request=request, caches=caches, limits=limits
             )
         except CommitRefused as error:
             if not error.details.needs_inspection:
                 raise
             return VerificationResult(_build_pending_verdict(verdict, error), request.tag, tree, counted=counted)
+
         return VerificationResult(
             verdict, request.tag, tree, provenance, counted, caches.needed, caches.has_resolved_files
         )
@@ -151,7 +156,7 @@ def _build_pending_verdict(verdict: RangeVerdict, error: CommitRefused) -> Range
     return replace(verdict, verdict=error.reason, refused=refused, pending=True, effects_allowed=False, message=message)
 
 
-def _get_provenance(
+def _trace_provenance(
     store: ObjectStore,
     commit: str,
     *,
@@ -161,25 +166,30 @@ def _get_provenance(
     limits: TreeLimits,
 ) -> Provenance:
     root = request.root.commit
-    if caches.provenance is None or caches.provenance_range != (root, commit):
-        document_set = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits)
-        documents = (*document_set.documents, *document_set.duplicates, *document_set.unrendered)
-        evidence = _RecordingEvidence(request.reviews)
-        recording = replace(request, reviews=evidence)
-        provenance = build_provenance(
-            store, request=recording, commit=commit, documents=documents, cache=caches.verdicts
-        )
-        history = partial(caches.history.open, store, request=recording, commit=commit)
-        audit = open_audit(
-            store, document_set, cache=caches.documents, policy_path=request.policy_path, open_history=history
-        )
-        caches.provenance = replace(provenance, request=request, authority=audit.audit())
-        caches.provenance_range = (root, commit)
-        caches.needed = frozenset(evidence.used)
-        # The first run may read a long history, which must not fill the cache of the Syncs. Later commits change files
-        # that the Syncs have parsed or soon will, and those of a whole fleet do not fit into the verifier's own cache.
-        caches.verdicts.documents = caches.documents
-        caches.has_resolved_files = any(
-            get_str(document.tree, "metadata", "annotations", ANNOTATION_NAC_SOURCE) for document in documents
-        )
+    if caches.provenance is not None and caches.provenance_range == (root, commit):
+        return caches.provenance
+
+    document_set = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits)
+    documents = (*document_set.documents, *document_set.duplicates, *document_set.unrendered)
+
+    # Record which reviews the trace and the audit read, because those must be kept.
+    evidence = _RecordingEvidence(request.reviews)
+    recording = replace(request, reviews=evidence)
+    provenance = build_provenance(store, request=recording, commit=commit, documents=documents, cache=caches.verdicts)
+    history = partial(caches.history.open, store, request=recording, commit=commit)
+    audit = open_audit(
+        store, document_set, cache=caches.documents, policy_path=request.policy_path, open_history=history
+    )
+    authority = audit.audit()
+
+    caches.provenance = replace(provenance, request=request, authority=authority)
+    caches.provenance_range = (root, commit)
+    caches.needed = frozenset(evidence.used)
+    caches.has_resolved_files = any(
+        get_str(document.tree, "metadata", "annotations", ANNOTATION_NAC_SOURCE) for document in documents
+    )
+
+    # The first run may read a long history, which must not fill the cache of the Syncs. Later commits change files
+    # that the Syncs have parsed or soon will, and those of a whole fleet do not fit into the verifier's own cache.
+    caches.verdicts.documents = caches.documents
     return caches.provenance

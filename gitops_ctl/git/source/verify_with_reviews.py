@@ -4,7 +4,7 @@ Each reconcile reads a limited number of merges, and the next one continues. Unr
 `NeedsForgeReviews`, which is retried with backoff.
 """
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
@@ -67,11 +67,14 @@ async def verify_with_reviews(
     while True:
         verified = await verify(request)
         result = ReviewedResult(verified, request, tuple(readings.values()))
+
+        # Go on only if the verifier stopped at a merge whose reviews it does not have.
         refused = verified.verdict.refused
         if refused is None or not refused.merge or _satisfies(request.reviews.get(refused.merge), refused):
             return result
         if len(readings) >= MERGES_PER_RECONCILE:
             return replace(result, is_cut_short=True)
+
         try:
             if refused.head:
                 reading = await read(refused.merge)
@@ -85,7 +88,9 @@ async def verify_with_reviews(
             if refused.merge not in known or not _satisfies(known[refused.merge].evidence, refused):
                 return replace(result, verified=_add_forge_error(verified, error), failure=error)
             reading = known[refused.merge]
-        readings[refused.merge] = reading = _merge_failed_reading(reading, before=known.get(refused.merge))
+
+        reading = _merge_failed_reading(reading, before=known.get(refused.merge))
+        readings[refused.merge] = reading
         request = replace(request, reviews={**request.reviews, refused.merge: reading.evidence})
 
 
@@ -102,12 +107,19 @@ def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult
     if result.is_cut_short:
         # The evidence of rejected commits is stored nowhere, so the next reconcile would read the same again.
         return read | {merge: reviews[merge] for merge in verified.needed or () if reviews[merge].inspection}
-    merges = verified.needed if verified.needed is not None else (read if verified.verdict.pending else ())
-    return {
-        merge: evidence
-        for merge in merges
-        if (evidence := reviews.get(merge)) is not None and evidence.inspection is not None and evidence.number
-    }
+
+    merges: Iterable[str] = ()
+    if verified.needed is not None:
+        merges = verified.needed
+    elif verified.verdict.pending:
+        merges = read
+
+    retained = {}
+    for merge in merges:
+        evidence = reviews.get(merge)
+        if evidence is not None and evidence.inspection is not None and evidence.number:
+            retained[merge] = evidence
+    return retained
 
 
 def _merge_failed_reading(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:

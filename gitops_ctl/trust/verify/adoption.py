@@ -57,8 +57,11 @@ def get_recovery_signer(evidence: ReviewEvidence | None, *, parent: str) -> str:
 
     That person must be authorized for the squash. The reviewers were shown only the difference from the rejected tip.
     """
-    inspection = evidence.inspection if evidence is not None else None
-    return inspection.recovered_by if inspection is not None and inspection.recovers.startswith(f"{parent}..") else ""
+    if evidence is None or evidence.inspection is None:
+        return ""
+    if not evidence.inspection.recovers.startswith(f"{parent}.."):
+        return ""
+    return evidence.inspection.recovered_by
 
 
 def require_reviewed_content(
@@ -76,7 +79,8 @@ def require_reviewed_content(
     if evidence is None or evidence.inspection is None:
         return
     if not evidence.number:
-        raise _no_pull_error(commit, merge=step.tip, scope=scope)
+        raise _build_no_pull_error(commit, merge=step.tip, scope=scope)
+
     is_squash = evidence.head not in store.links(step.tip).parents[1:]
     if is_squash and not (policy.merges and policy.merges.allow_squash and _may_be_squash(step)):
         raise CommitRefused(
@@ -87,6 +91,7 @@ def require_reviewed_content(
             hint=f"merge without rebasing; a squash needs {SQUASH_RULE}: true in the trust policy",
             details=RejectionDetails(verb="merge", rule=SQUASH_RULE),
         )
+
     if differences := evidence.inspection.differences:
         raise CommitRefused(
             f"{step.tip} is not the clean merge of {evidence.head}, the reviewed head of pull request "
@@ -111,6 +116,7 @@ def require_inspection(principal: Principal, *, scope: VerificationScope) -> Pul
     """
     if not principal.is_adopted:
         return PullInspection()
+
     merge = principal.effective_commit
     evidence = scope.reviews.get(merge)
     _require_readable_head(evidence, commit=merge, scope=scope)
@@ -125,7 +131,7 @@ def require_inspection(principal: Principal, *, scope: VerificationScope) -> Pul
     return evidence.inspection
 
 
-def unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -> CommitRefused:
+def build_unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -> CommitRefused:
     """Return the rejection of a non-merge commit that the forge signed and that reviewers cannot authorize.
 
     Its hint names the policy setting that would allow the commit, if that setting is off.
@@ -137,6 +143,7 @@ def unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -
         what = "a reviewed squash" if commit == step.tip else "the commits of bots and web edits in a reviewed merge"
         also = f" (for a squash by GitLab, {SQUASH_RULE})" if step.merged == (commit,) else ""
         hint = f"to accept {what}, set {rule}: true in the trust policy{also}; or use merge commits of signed commits"
+
     return CommitRefused(
         "the forge's key signed a commit that is not a merge",
         code=ErrorCode.PATH_NOT_AUTHORISED,
@@ -164,7 +171,7 @@ def _require_readable_head(evidence: ReviewEvidence | None, *, commit: str, scop
     )
 
 
-def _no_pull_error(commit: str, *, merge: str, scope: VerificationScope) -> CommitRefused:
+def _build_no_pull_error(commit: str, *, merge: str, scope: VerificationScope) -> CommitRefused:
     message = f"the forge has no pull request that was merged as {merge}"
     if scope.now - scope.first_seen(merge) < PULL_LOOKUP_GRACE:
         hint = "wait; it is rejected if the forge still has none after five minutes"

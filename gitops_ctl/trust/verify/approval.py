@@ -68,9 +68,11 @@ def require_approval(
         if policy.has_forge:
             hint = "open a pull request, have a colleague approve it, and let the forge make a merge commit"
         raise _build_error(raw, "review is on, and no second person has approved this commit", hint=hint)
+
     if approver in authors:
         message = f"{approver} is an author of this change, and so cannot approve it"
         raise _build_error(raw, message, hint="have a colleague run `gitops-ctl review approve`")
+
     if own_changes:
         paths = [change.path for change in own_changes]
         message = f"the approval is not the clean merge of the proposal; it differs in {format_list(paths)}"
@@ -109,7 +111,7 @@ def require_visible_change(store: ObjectStore, raw: RawCommit) -> None:
         raise _build_error(raw, message, hint=hint)
 
 
-def unread_reviews_error(commit: str) -> CommitRefused:
+def build_unread_reviews_error(commit: str) -> CommitRefused:
     """Return the pending verdict that has the GitSource read and inspect the pull request of a commit."""
     return CommitRefused(
         "review is on, so its pull request needs the approval of another person",

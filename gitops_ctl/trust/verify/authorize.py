@@ -81,6 +81,8 @@ def authorize_change(
         raise denial.build("no policy rule grants this verb here", hint=_format_rule_hint(change))
     if view.by_reviews and change.verb in FORGE_GATED_VERBS and not is_allowed_in_forge_merge(view.policy, change.verb):
         raise denial.build(f"a forge merge may carry {change.verb} only if merges.allowVerbs lists it")
+
+    # The signer, or one of the reviewers, must have a role of the rule.
     eligible = [person for person in view.persons if view.policy.has_role(person, rule.roles)]
     if not eligible:
         hint = _format_review_hint(view, rule) if view.by_reviews else ""
@@ -88,9 +90,14 @@ def authorize_change(
         roles = f"{'the role' if len(rule.roles) == 1 else 'one of the roles'} {', '.join(rule.roles)}"
         cause = f"lacks {roles}, which rule {rule.number} requires to {change.verb} {change.path} (held by: {members})"
         raise denial.build(f"{rule} grants it only to: {members}", hint=hint, cause=cause)
-    authors = history.find_authors(change) if rule.is_distinct(change.verb) and not _is_held_instead(change) else None
-    if authors is not None:
+
+    # The rule may require a person other than the author of what the change approves.
+    authors = None
+    if rule.is_distinct(change.verb) and not _is_held_instead(change):
+        authors = history.find_authors(change)
         eligible = _exclude_authors(eligible, authors=authors, denial=denial)
+
+    # Consents and approvals can make up the threshold. They are looked up only if they are needed.
     counted = dict.fromkeys(eligible)
     if len(counted) < rule.threshold:
         others = history.find_consenters(change).union(history.find_approvers(change))
@@ -101,6 +108,7 @@ def authorize_change(
             f"{rule} requires {rule.threshold} people but has {len(counted)} ({', '.join(counted) or 'nobody'})",
             hint=_format_review_hint(view, rule) if view.by_reviews else _format_consent_hint(change, rule),
         )
+
     return RuleDecision(change, str(rule), tuple(counted))
 
 
@@ -116,6 +124,7 @@ def authorize_approval(change: ClassifiedChange, *, view: PolicyView, commit: st
     denial = _Denial(change, view=view, rule=rule, commit=commit)
     if rule is None:
         raise denial.build("no policy rule grants this verb here", hint=_format_rule_hint(change))
+
     eligible = tuple(person for person in view.persons if view.policy.has_role(person, rule.roles))
     if not eligible:
         hint = "an approver needs every verb of the change; have one of those people approve it"
@@ -136,6 +145,7 @@ def authorize_merge(*, view: PolicyView, commit: str) -> RuleDecision:
     denial = _Denial(change, view=view, rule=rule, commit=commit)
     if rule is None:
         raise denial.build("no policy rule grants the verb merge")
+
     eligible = tuple(person for person in view.persons if view.policy.has_role(person, rule.roles))
     if len(eligible) < rule.threshold:
         raise denial.build(f"{rule} requires {rule.threshold} or more of: {_format_members(view.policy, rule)}")
@@ -158,6 +168,7 @@ def _exclude_authors(eligible: list[str], *, authors: Authors, denial: "_Denial"
             "the field that it authorizes has not changed since the pinned root, so its author is unknown",
             hint="commit the authorized field again",
         )
+
     remaining = [person for person in eligible if person not in authors.persons]
     if authors.from_fields and not remaining:
         raise denial.build(
@@ -170,7 +181,10 @@ def _exclude_authors(eligible: list[str], *, authors: Authors, denial: "_Denial"
 
 def _format_members(policy: TrustPolicy, rule: PolicyRule) -> str:
     names = sorted({name for role in rule.roles for name in policy.roles.get(role, ())})
-    return ", ".join(names[:10]) + (f" and {len(names) - 10} more" if len(names) > 10 else "") or "nobody"
+    text = ", ".join(names[:10])
+    if len(names) > 10:
+        text += f" and {len(names) - 10} more"
+    return text or "nobody"
 
 
 def _is_held_instead(change: ClassifiedChange) -> bool:
@@ -219,6 +233,7 @@ class _Denial:
         location = f" on {self.change.path}" if self.change.path else ""
         kind = f" ({self.change.kind})" if self.change.kind else ""
         reviewed = f" by reviews of {self.view.head}" if self.view.by_reviews else ""
+
         return CommitRefused(
             f"{who} is not authorized for the verb {self.change.verb}{location}{kind}{reviewed}: {reason}",
             code=ErrorCode.PATH_NOT_AUTHORISED,

@@ -36,7 +36,11 @@ from gitops_ctl.trust.verify import adoption
 from gitops_ctl.trust.verify.authorize import Authors, PolicyView, authorize_change
 from gitops_ctl.trust.verify.branch_update import authorize_merge_or_update
 from gitops_ctl.trust.verify.consent import ConsentContext, Introduction, find_consenting_people, is_uninterrupted
-from gitops_ctl.trust.verify.forge_merge import pending_reviews_error, too_few_reviews_error, unclean_merge_error
+from gitops_ctl.trust.verify.forge_merge import (
+    build_pending_reviews_error,
+    build_too_few_reviews_error,
+    build_unclean_merge_error,
+)
 from gitops_ctl.trust.verify.merge_changes import list_merge_changes
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.reviews import list_reviewers
@@ -85,9 +89,39 @@ class CommitVerifier:
         Raises:
             CommitRefused: its code is the verdict, which may be pending.
         """
+        principal = None
         try:
-            return self._verify(self._store.commit(commit), step=step)
-        except CommitRefused:
+            raw = self._store.commit(commit)
+            if not raw.parents:
+                raise Refused("it has no parent, which only the pinned root may", code=ErrorCode.MALFORMED_OBJECT)
+
+            # Verify the signature, and find who answers for the commit: its signer, merger or reviewers.
+            principal = self._resolve_principal(raw, step=step)
+
+            # The policy from before the commit must allow those people every change.
+            paths = self._list_path_changes(raw)
+            reject_lookalikes(paths, policy_path=self.scope.policy_path)
+            decisions = self._authorize_paths(raw, principal=principal, paths=paths, step=step)
+
+            # The policy that it leaves behind will judge the next commit.
+            self._require_valid_policy(raw)
+
+            verified = VerifiedCommit(
+                commit=raw.id,
+                owner=principal.owner,
+                fingerprint=principal.fingerprint,
+                persons=principal.persons,
+                first_seen=self.scope.first_seen(raw.id),
+                decisions=decisions,
+            )
+
+            # While review is on, a commit of the main branch also needs the approval of a second person.
+            if raw.id == step.tip and self.policies.get(step.first_parent).requires_review:
+                verified = self.get_approval(step).require(verified, own_changes=paths, fast_path=self._fast_path)
+            return verified
+        except CommitRefused as error:
+            if principal is not None:
+                _name_signer(error, principal)
             raise
         except GitopsError as error:
             if error.code is ErrorCode.REPOSITORY_DAMAGED:
@@ -106,17 +140,20 @@ class CommitVerifier:
         own = self._identify_signer(raw, step=step)
         if own.owner.kind is OwnerKind.FORGE and len(raw.parents) == 1:
             return self._find_adopters(own, raw, step=step)
-        if own.owner.kind is not OwnerKind.PROPOSER:
-            return own
-        return replace(self._find_merging_principal(raw.id, step=step), owner=own.owner, fingerprint=own.fingerprint)
+        if own.owner.kind is OwnerKind.PROPOSER:
+            merger = self._find_merging_principal(raw.id, step=step)
+            return replace(merger, owner=own.owner, fingerprint=own.fingerprint)
+        return own
 
     def _find_adopters(self, own: Principal, raw: RawCommit, *, step: MainlineStep) -> Principal:
         """Return the reviewers as those who authorize a forge-signed non-merge commit, or `own` if they may not."""
         policies = self._list_key_policies(raw, step=step)
         if not adoption.is_adoptable(raw.id, step=step, policy=policies[-1]):
             return own
-        if self._identify_signer(self._store.commit(step.tip), step=step).owner.kind is not OwnerKind.FORGE:
+        merger = self._identify_signer(self._store.commit(step.tip), step=step)
+        if merger.owner.kind is not OwnerKind.FORGE:
             return own
+
         evidence = self.scope.reviews.get(step.tip)
         views = adoption.build_adoption_views(evidence, policies=policies)
         if signer := adoption.get_recovery_signer(evidence, parent=raw.parents[0]):
@@ -128,10 +165,11 @@ class CommitVerifier:
         policies = self._list_key_policies(raw, step=step)
         signers = [self.get_signer(raw, policy=policy) for policy in policies]
         kinds = {signer.key.owner.kind for signer in signers}
+        if len(kinds) > 1:
+            raise _build_denial(raw.id, "the key belongs to a person in only one of the two policies that apply")
+
         owner = signers[-1].key.owner
         views: tuple[PolicyView, ...] = ()
-        if len(kinds) > 1:
-            raise self._denied_error(raw.id, "the key belongs to a person in only one of the two policies that apply")
         if owner.kind is OwnerKind.PERSON:
             views = tuple(
                 PolicyView(policy, (signer.key.owner.name,)) for policy, signer in zip(policies, signers, strict=True)
@@ -148,17 +186,20 @@ class CommitVerifier:
         if self._merging_principals[0] != step.tip:
             self._merging_principals = (step.tip, {})
         known = self._merging_principals[1]
+
         chain = [commit]
-        while (result := known.get(chain[-1])) is None:
+        while chain[-1] not in known:
             if chain[-1] == step.tip:
-                message = f"a commit by {self._identify_signer(self._store.commit(step.tip), step=step).owner}"
-                raise self._denied_error(step.tip, f"{message} counts only through a merge", hint=MERGE_HINT)
+                owner = self._identify_signer(self._store.commit(step.tip), step=step).owner
+                raise _build_denial(step.tip, f"a commit by {owner} counts only through a merge", hint=MERGE_HINT)
             merge = step.merged_by[chain[-1]]
             principal = self._identify_signer(self._store.commit(merge), step=step)
             if principal.owner.kind is not OwnerKind.PROPOSER:
                 known[chain[-1]] = principal
             else:
                 chain.append(merge)
+
+        result = known[chain[-1]]
         known.update(dict.fromkeys(chain, result))
         return result
 
@@ -167,46 +208,13 @@ class CommitVerifier:
         known = self._signers.get((raw.id, policy.digest))
         if known is not None:
             return known
+
         times = VerificationTimes(at=self.scope.first_seen(raw.id), now=self.scope.now)
         planned = self.scope.drafts.get(raw.id)
         signer = verify_signer(
             self._store, raw, policy=policy, revoked=self.scope.revoked, times=times, planned=planned
         )
         return self._signers.put((raw.id, policy.digest), signer)
-
-    def _verify(self, raw: RawCommit, *, step: MainlineStep) -> VerifiedCommit:
-        if not raw.parents:
-            raise Refused("it has no parent, which only the pinned root may", code=ErrorCode.MALFORMED_OBJECT)
-        principal = self._resolve_principal(raw, step=step)
-        try:
-            return self._authorize(principal, raw, step=step)
-        except CommitRefused as error:
-            # Name the signer and key in every rejection, even if only a permission is missing.
-            person = error.details.person or str(principal.owner)
-            key = error.details.key_seen or principal.fingerprint
-            error.details = replace(error.details, person=person, key_seen=key)
-            raise
-
-    def _authorize(self, principal: Principal, raw: RawCommit, *, step: MainlineStep) -> VerifiedCommit:
-        paths = self._list_path_changes(raw)
-        reject_lookalikes(paths, policy_path=self.scope.policy_path)
-        decisions: tuple[RuleDecision, ...] = ()
-        if not self._is_allowed_by_fast_path(raw, principal=principal, paths=paths):
-            policy = self.policies.get(step.first_parent)
-            changes = classify_changes(self._documents, paths, policy_path=self.scope.policy_path, policy=policy)
-            decisions = self._decide(raw, principal=principal, changes=changes, step=step)
-        self._require_valid_policy(raw)
-        verified = VerifiedCommit(
-            commit=raw.id,
-            owner=principal.owner,
-            fingerprint=principal.fingerprint,
-            persons=principal.persons,
-            first_seen=self.scope.first_seen(raw.id),
-            decisions=decisions,
-        )
-        if raw.id != step.tip or not self.policies.get(step.first_parent).requires_review:
-            return verified
-        return self.get_approval(step).require(verified, own_changes=paths, fast_path=self._fast_path)
 
     def get_approval(self, step: MainlineStep) -> StepApproval:
         """Return the approval of a first-parent commit. The last one is cached, because each change may ask for it."""
@@ -223,9 +231,17 @@ class CommitVerifier:
             return False
         return self._fast_path.allows(paths, views=principal.views)
 
-    def _decide(
-        self, raw: RawCommit, *, principal: Principal, changes: Collection[ClassifiedChange], step: MainlineStep
+    def _authorize_paths(
+        self, raw: RawCommit, *, principal: Principal, paths: Sequence[PathChange], step: MainlineStep
     ) -> tuple[RuleDecision, ...]:
+        """Find the verbs that the changed files need, and require them. The fast path returns no decisions."""
+        if self._is_allowed_by_fast_path(raw, principal=principal, paths=paths):
+            return ()
+
+        main_policy = self.policies.get(step.first_parent)
+        changes = classify_changes(self._documents, paths, policy_path=self.scope.policy_path, policy=main_policy)
+
+        # The keys of a forge and of a proposer have further limits.
         if principal.is_adopted:
             policy = principal.views[-1].policy
             adoption.require_reviewed_content(self._store, raw.id, step=step, policy=policy, scope=self.scope)
@@ -233,6 +249,7 @@ class CommitVerifier:
             return self._authorize_forge_merge(raw, changes=changes, step=step)
         if principal.owner.kind is OwnerKind.PROPOSER:
             self._require_proposer_paths(raw, step=step, changes=changes)
+
         return self._authorize_changes(raw, principal=principal, changes=changes, step=step)
 
     def _list_key_policies(self, raw: RawCommit, *, step: MainlineStep) -> tuple[TrustPolicy, ...]:
@@ -250,6 +267,7 @@ class CommitVerifier:
         """Pair each policy with the valid reviewers of a forge's merge, none if unread. A non-merge gets no views."""
         if len(raw.parents) < 2:
             return ()
+
         evidence = self.scope.reviews.get(raw.id)
         head = raw.parents[1]
         return tuple(
@@ -278,9 +296,9 @@ class CommitVerifier:
         self, raw: RawCommit, *, changes: Collection[ClassifiedChange], step: MainlineStep
     ) -> tuple[RuleDecision, ...]:
         if len(raw.parents) < 2:
-            raise adoption.unadoptable_error(raw.id, step=step, policy=self.policies.get(step.first_parent))
+            raise adoption.build_unadoptable_error(raw.id, step=step, policy=self.policies.get(step.first_parent))
         if changes:
-            raise unclean_merge_error(self._store, raw, paths=[change.path for change in changes])
+            raise build_unclean_merge_error(self._store, raw, paths=[change.path for change in changes])
         return (RuleDecision(ClassifiedChange("", "merge", None, None, (), ""), "merges.forgeKeys", ()),)
 
     def _authorize_changes(
@@ -289,12 +307,15 @@ class CommitVerifier:
         views = self._require_reviewed(raw, principal=principal, changes=changes)
         history = _CommitHistory(self, raw, principal=principal, step=step)
         main_policy = self.policies.get(step.first_parent)
+
+        # Each policy that applies must allow the commit. The decisions of the last one are returned.
         decisions: list[RuleDecision] = []
         for view in views:
             decisions = authorize_merge_or_update(self._store, raw, view=view, step=step, main_policy=main_policy)
             decisions += [authorize_change(change, view=view, history=history, commit=raw.id) for change in changes]
             if not decisions and not any(view.policy.has_any_role(person) for person in view.persons):
-                raise self._denied_error(raw.id, f"{', '.join(view.persons)} has no role in the policy")
+                raise _build_denial(raw.id, f"{', '.join(view.persons)} has no role in the policy")
+
         if len(raw.parents) > 1 and changes:
             self._authorize_by_second_parent(raw, principal=principal, changes=changes, step=step)
         return tuple(decisions)
@@ -304,13 +325,16 @@ class CommitVerifier:
     ) -> None:
         """Authorize a merge's own changes against its second parent's policy too."""
         if principal.owner.kind is not OwnerKind.PERSON:
-            raise self._denied_error(raw.id, f"a merge by {principal.owner} is not clean", hint="merge it as a person")
+            raise _build_denial(raw.id, f"a merge by {principal.owner} is not clean", hint="merge it as a person")
+
         policy = self._get_parent_policy(raw.parents[1], step=step)
         if any(policy.digest == view.policy.digest for view in principal.views):
             return
+
         signer = self.get_signer(raw, policy=policy)
         if signer.key.owner.kind is not OwnerKind.PERSON:
-            raise self._denied_error(raw.id, "the key does not belong to a person in the policy of the second parent")
+            raise _build_denial(raw.id, "the key does not belong to a person in the policy of the second parent")
+
         view = PolicyView(policy, (signer.key.owner.name,))
         history = _CommitHistory(self, raw, principal=principal, step=step)
         for change in changes:
@@ -323,11 +347,12 @@ class CommitVerifier:
         reviewed = [view for view in principal.views if view.by_reviews]
         merge = principal.effective_commit
         evidence = self.scope.get_inspected(merge) if principal.is_adopted else self.scope.reviews.get(merge)
+
         if reviewed and evidence is None:
-            raise pending_reviews_error(reviewed, changes=changes, commit=raw.id, merge=merge)
+            raise build_pending_reviews_error(reviewed, changes=changes, commit=raw.id, merge=merge)
         for view in reviewed:
             if len(view.persons) < view.required_reviews:
-                raise too_few_reviews_error(view, evidence=evidence, commit=raw.id)
+                raise build_too_few_reviews_error(view, evidence=evidence, commit=raw.id)
         return principal.views
 
     def _require_proposer_paths(
@@ -338,7 +363,7 @@ class CommitVerifier:
             paths = policy.proposers[owner.name].paths
             for change in changes:
                 if not any(glob.matches(change.path) for glob in paths):
-                    raise self._denied_error(raw.id, f"{owner} may not propose a change of {change.path}")
+                    raise _build_denial(raw.id, f"{owner} may not propose a change of {change.path}")
 
     def _require_valid_policy(self, raw: RawCommit) -> None:
         """Require a changed policy to be valid, even if it comes from a merged branch."""
@@ -354,9 +379,9 @@ class CommitVerifier:
         if principal.effective_commit != raw.id:  # for a proposer's commit, the consent applies to the merge
             entry = find_entry(self._store, self._store.links(principal.effective_commit).tree, change.path)
             blob = entry.id if entry is not None else "0" * 40
-        finder = self._new_finder()
+        finder = self._build_finder()
 
-        def introducer(consent: Document, commit: str) -> Introduction | None:
+        def trace_consent(consent: Document, commit: str) -> Introduction | None:
             # Trace the document, not the file: moving it or removing its neighbors is not consent.
             trail = finder.trace(consent.id, WHOLE, path=consent.file, commit=commit)
             if not trail or not is_uninterrupted(
@@ -372,7 +397,7 @@ class CommitVerifier:
             change=replace(change, blob=blob),
             context=ConsentContext(parents[0], step.first_parent, self.scope.first_seen(principal.effective_commit)),
             documents=self._documents,
-            find_introducer=introducer,
+            find_introducer=trace_consent,
         )
 
     def find_authors(
@@ -383,21 +408,25 @@ class CommitVerifier:
         if fields is None or change.object is None:
             writers = adoption.require_inspection(principal, scope=self.scope).authors
             return Authors(frozenset((*principal.persons, *writers)), from_fields=False)
+
         people: set[str] = set()
-        finder = self._new_finder()
+        finder = self._build_finder()
         starts = [raw.id]
         if principal.is_adopted and find_entry(self._store, self._store.links(step.tip).tree, change.path):
             # Reviewers see only the result. A field that the branch changes and changes back keeps its author.
             starts.append(step.tip)
+
         for pointer, start in product(fields, dict.fromkeys(starts)):
             origin = finder.find_origin(change.object, pointer, path=change.path, commit=start)
             if origin is None:
                 return Authors(frozenset(), from_fields=True, unknown=True)
-            if start != raw.id and origin[0] == start:
+            origin_commit, origin_path = origin
+            if start != raw.id and origin_commit == start:
                 continue  # a clean merge writes nothing
             verb = get_field_verb(change.object.group_kind, pointer)
-            field_change = ClassifiedChange(origin[1], verb, change.kind, change.object, (pointer,), "")
-            people |= self.find_writers(origin[0], near=step, change=field_change)
+            field_change = ClassifiedChange(origin_path, verb, change.kind, change.object, (pointer,), "")
+            people |= self.find_writers(origin_commit, near=step, change=field_change)
+
         if "" in people:
             return Authors(frozenset(), from_fields=True, unknown=True)
         return Authors(frozenset(people), from_fields=True)
@@ -410,7 +439,7 @@ class CommitVerifier:
         person = self.find_introducer(commit, near=near, change=change)
         if not person:
             return frozenset({""})
-        principal = self.get_principal(commit, step=near if commit in near else self._graph.find_step(commit))
+        principal = self.get_principal(commit, step=self._find_step(commit, near=near))
         return frozenset((person, *adoption.require_inspection(principal, scope=self.scope).authors))
 
     def find_introducer(self, commit: str, *, near: MainlineStep, change: ClassifiedChange) -> str:
@@ -421,27 +450,33 @@ class CommitVerifier:
         Raises:
             CommitRefused: reviewers authorize the commit, and its pull request has not been or cannot be read.
         """
-        step = near if commit in near else self._graph.find_step(commit)
+        step = self._find_step(commit, near=near)
         raw = self._store.commit(commit)
         try:
             principal = self._resolve_principal(raw, step=step)
         except CommitRefused:
             return ""
+
         adoption.require_inspection(principal, scope=self.scope)
         if len(principal.persons) < 2:
             return next(iter(principal.persons), "")
+
         policy = principal.views[-1].policy
         rule = change.find_rule(policy)
         eligible = [person for person in principal.persons if rule is not None and policy.has_role(person, rule.roles)]
         if rule is not None and rule.is_distinct(change.verb):
             authors = self.find_authors(raw, principal=principal, step=step, change=change).persons
-            eligible = [person for person in eligible if person not in authors] or eligible
-        return (eligible or list(principal.persons))[0]
+            for person in eligible:
+                if person not in authors:
+                    return person
+        if eligible:
+            return eligible[0]
+        return principal.persons[0]
 
     def list_persons(self, commit: str, *, near: MainlineStep) -> tuple[str, ...]:
         """Return who must be authorized for a commit (signer, merger or reviewers); none if the signature fails."""
         try:
-            return self.get_principal(commit, step=near if commit in near else self._graph.find_step(commit)).persons
+            return self.get_principal(commit, step=self._find_step(commit, near=near)).persons
         except CommitRefused:
             return ()
 
@@ -461,18 +496,32 @@ class CommitVerifier:
             if error.details.needs_inspection:
                 raise
             return ()
-        same = (
-            decision
-            for decision in decisions
-            if (decision.change.object, decision.change.verb) == (change.object, change.verb)
-        )
-        return next((decision.persons for decision in same if decision.change.path == change.path), ())
 
-    def _new_finder(self) -> IntroducerFinder:
+        for decision in decisions:
+            decided = decision.change
+            if (decided.object, decided.verb, decided.path) == (change.object, change.verb, change.path):
+                return decision.persons
+        return ()
+
+    def _find_step(self, commit: str, *, near: MainlineStep) -> MainlineStep:
+        """Return the step that has a commit. `near` is tried first, which saves a search."""
+        if commit in near:
+            return near
+        return self._graph.find_step(commit)
+
+    def _build_finder(self) -> IntroducerFinder:
         return IntroducerFinder(self._store, documents=self._documents, graph=self._graph, policies=self.policies)
 
-    def _denied_error(self, commit: str, message: str, *, hint: str = "") -> CommitRefused:
-        return CommitRefused(message, code=ErrorCode.PATH_NOT_AUTHORISED, commit=commit, hint=hint)
+
+def _build_denial(commit: str, message: str, *, hint: str = "") -> CommitRefused:
+    return CommitRefused(message, code=ErrorCode.PATH_NOT_AUTHORISED, commit=commit, hint=hint)
+
+
+def _name_signer(error: CommitRefused, principal: Principal) -> None:
+    """Name the signer and key in a rejection, even if only a permission is missing."""
+    person = error.details.person or str(principal.owner)
+    key = error.details.key_seen or principal.fingerprint
+    error.details = replace(error.details, person=person, key_seen=key)
 
 
 @dataclass(frozen=True, slots=True)

@@ -92,15 +92,15 @@ def is_uninterrupted(
         entry = find_entry(store, store.links(commit).tree, path)
         if not path.startswith(f"{CONSENT_DIRECTORY}/") or len(documents.get_documents(path, entry)) != 1:
             return False
+
+    # A commit that descends from the introduction and lacks the consent has withdrawn it.
     side_commits = {trusted, *(parent for commit, _ in trail[:-1] for parent in store.links(commit).parents)}
-    return all(
-        any(
-            document.digest == consent.digest
-            for document, _ in _list_consents(store, commit=other, documents=documents)
-        )
-        or not is_ancestor(store, trail[-1][0], other)
-        for other in side_commits - dict(trail).keys()
-    )
+    for other in side_commits - dict(trail).keys():
+        consents = _list_consents(store, commit=other, documents=documents)
+        has_consent = any(document.digest == consent.digest for document, _ in consents)
+        if not has_consent and is_ancestor(store, trail[-1][0], other):
+            return False
+    return True
 
 
 def _list_consents(
@@ -135,6 +135,7 @@ def _is_spent(store: ObjectStore, *, change: ClassifiedChange, since: str, conte
     later = dict.fromkeys((since, *list_commits_between(store, since, context.first_parent)))
     if context.trusted != context.first_parent:
         later |= dict.fromkeys(list_commits_between(store, since, context.trusted))
+
     for commit in later:
         entry = find_entry(store, store.links(commit).tree, change.path)
         if (entry.id if entry else NO_BLOB) == change.blob:

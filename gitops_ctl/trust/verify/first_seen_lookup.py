@@ -43,8 +43,11 @@ class FirstSeenLookup:
                 return times.get(commit, self._now)
         if not self._ranges:
             return self._now
-        members = self._ranges.pop(0)()
-        self._known.append((members, compute_first_seen(self._store, commits=members, first_seen=self._first_seen)))
+
+        list_members = self._ranges.pop(0)
+        members = list_members()
+        times = compute_first_seen(self._store, commits=members, first_seen=self._first_seen)
+        self._known.append((members, times))
         return self.get(commit)
 
 
@@ -77,10 +80,10 @@ def _find_entry_points(
     visited: set[str] = set()
     entry_points: dict[str, Sequence[str]] = {}
     for observed in reversed(tips):
-        inside = observed.tip in commits
-        entry_points[observed.tip] = (
-            [observed.tip] if inside else _walk_to_range(store, observed.tip, commits=commits, visited=visited)
-        )
+        if observed.tip in commits:
+            entry_points[observed.tip] = [observed.tip]
+        else:
+            entry_points[observed.tip] = _walk_to_range(store, observed.tip, commits=commits, visited=visited)
     return entry_points
 
 

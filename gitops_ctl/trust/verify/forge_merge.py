@@ -22,7 +22,7 @@ _RENAME_PATHS = 200
 """Maximum number of differing paths to search for a rename, which only improves a message."""
 
 
-def pending_reviews_error(
+def build_pending_reviews_error(
     views: Iterable[PolicyView], *, changes: Collection[ClassifiedChange], commit: str, merge: str
 ) -> CommitRefused:
     """Return the verdict on a commit whose forge reviews have not been read: pending, with the reviews it needs.
@@ -55,7 +55,7 @@ def pending_reviews_error(
     )
 
 
-def too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | None, commit: str) -> CommitRefused:
+def build_too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | None, commit: str) -> CommitRefused:
     """Return the rejection for a merge with fewer valid reviews than the policy requires."""
     left_out = describe_uncounted_reviews(evidence, policy=view.policy, head=view.head) if evidence else ()
     suffix = f"; not counted: {'; '.join(left_out[:_MAX_SHOWN])}" if left_out else ""
@@ -72,7 +72,7 @@ def too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | None, 
     )
 
 
-def unclean_merge_error(store: ObjectStore, merge: RawCommit, *, paths: Iterable[str]) -> CommitRefused:
+def build_unclean_merge_error(store: ObjectStore, merge: RawCommit, *, paths: Iterable[str]) -> CommitRefused:
     """Return the rejection of a forge merge that differs in `paths` from the recomputed merge of its parents.
 
     The message points out a rename. Git carries an edit along when the other side renames the file. The recomputed

@@ -64,6 +64,7 @@ def inspect_pull(
         store, parents=(pull.base, pull.head), tree=pull.tree, documents=documents, policy_path=policy.path
     )
     differences = tuple(dict.fromkeys(change.path[:MAX_PATH_LENGTH] for change in changes))[:MAX_DIFFERENCES]
+
     login, _, number = pull.opened_by.partition("#")
     opener = find_account_owner(login, int(number or 0), policy=policy)
     authors = dict.fromkeys([opener.name] if opener is not None else [])
@@ -71,6 +72,7 @@ def inspect_pull(
         if _is_authored(store, commit, policy=policy, documents=documents):
             with suppress(Refused):
                 authors |= dict.fromkeys(_list_authors(store.commit(commit), policy=policy))
+
     recovers, recovered_by = _find_signed_recovery(store, pull, policy=policy)
     return PullInspection(pull.opened_by, tuple(authors)[:MAX_AUTHORS], differences, recovers, recovered_by)
 
@@ -88,6 +90,7 @@ def _is_authored(store: ObjectStore, commit: str, *, policy: TrustPolicy, docume
         return False
     if len(links.parents) > 2:
         return True
+
     try:
         changes = list_merge_changes(
             store, parents=links.parents, tree=links.tree, documents=documents, policy_path=policy.path
@@ -130,8 +133,13 @@ def _find_signed_recovery(store: ObjectStore, pull: MergedPull, *, policy: Trust
     """
     with suppress(NotFound):  # the branch reaches below the clone, so it does not start at the base
         start = find_branch_start(store, pull.head, parent=pull.base)
-        accepted = read_declared_base(store, start) if start and store.links(start).tree == pull.tree else None
-        signer = _find_signer(store.commit(start), policy=policy) if start and accepted else None
+        if not start or store.links(start).tree != pull.tree:
+            return "", ""
+        accepted = read_declared_base(store, start)
+        if not accepted:
+            return "", ""
+
+        signer = _find_signer(store.commit(start), policy=policy)
         if signer is not None and not any(entry.fingerprint in signer.fingerprints for entry in policy.revoked):
             return f"{accepted}..{pull.base}", signer.key.owner.name
     return "", ""

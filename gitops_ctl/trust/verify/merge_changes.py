@@ -27,6 +27,7 @@ def list_merge_changes(
     documents.set_virtual_blobs(texts)
     trees = [store.links(parent).tree for parent in parents]
     changes = [item for change in replayed for item in _ensure_readable_old(store, change, trees=trees, texts=texts)]
+
     for merged in auto_merged:
         if not _is_document_merge(store, merged, documents=documents, texts=texts):
             # Treat it as a conflict: the merge's version is its own change against both parents.
@@ -35,11 +36,13 @@ def list_merge_changes(
             changes += [
                 PathChange(merged.path, side, chosen) for side in (merged.ours, merged.theirs) if side != chosen
             ]
+
     policy_entry = find_entry(store, tree, policy_path)
     sides = [find_entry(store, side, policy_path) for side in trees]
     if policy_entry not in sides and all(change.path != policy_path for change in changes):
         # A policy that matches neither parent was never reviewed, however cleanly it merged.
         changes.append(PathChange(policy_path, sides[0], policy_entry))
+
     return tuple(sorted(changes, key=lambda change: change.path))
 
 

@@ -72,7 +72,12 @@ class MergeGraph:
         """
         if len(self._store.links(tip).parents) < 2:
             return MainlineStep(tip, first_parent)
-        return self._steps.get(tip) or self._steps.put(tip, self._build_merge_step(tip, first_parent=first_parent))
+
+        step = self._steps.get(tip)
+        if step is None:
+            step = self._build_merge_step(tip, first_parent=first_parent)
+            self._steps.put(tip, step)
+        return step
 
     def find_step(self, commit: str) -> MainlineStep:
         """Return the first-parent commit that is `commit` or first merged it, with the commits that it merges.
@@ -150,7 +155,8 @@ def _find_nearest_merges(store: ObjectStore, commits: Sequence[str]) -> Mapping[
             if index > 0:
                 candidate = (1, child)
             elif child in nearest:
-                candidate = (nearest[child][0] + 1, nearest[child][1])
+                distance, merge = nearest[child]
+                candidate = (distance + 1, merge)
             else:
                 continue
             if parent not in nearest or candidate[0] < nearest[parent][0]:

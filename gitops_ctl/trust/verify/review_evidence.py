@@ -30,15 +30,18 @@ def collect_used_evidence(
     store = follow_recoveries(store, root=request.root.commit, accepted=accepted, cache=caches.recoveries)
     policies = PolicyReader(store, path=request.policy_path, cache=caches.policies)
     graph = MergeGraph(store, root=request.root.commit, tip=accepted)
+
     for merge, evidence in request.reviews.items():
         is_complete = bool(evidence.head) and not evidence.head_error
         if merge in request.stored_reviews or not is_complete or not _is_within(store, merge, graph):
             continue
+
         step = graph.find_step(merge)
         parents = store.links(merge).parents
-        policy_commits = dict.fromkeys(
-            (step.first_parent, parents[0] if parents[0] in step.rooted else step.first_parent)
-        )
+        policy_commits = [step.first_parent]
+        if parents[0] in step.rooted and parents[0] != step.first_parent:
+            policy_commits.append(parents[0])
+
         head = parents[1] if evidence.inspection is None else evidence.head
         reviews: dict[str, tuple[str, Review]] = {}
         for commit in policy_commits:

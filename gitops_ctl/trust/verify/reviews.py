@@ -96,7 +96,8 @@ def describe_uncounted_reviews(evidence: ReviewEvidence, *, policy: TrustPolicy,
     for review in _select_latest(evidence.reviews):
         person = find_account_owner(review.login, review.account_id, policy=policy)
         reason = _check_review(review, person, evidence=evidence, policy=policy, head=head)
-        lines += [f"{review.account}: {reason}"] if reason else []
+        if reason:
+            lines.append(f"{review.account}: {reason}")
     return tuple(lines)
 
 
@@ -110,7 +111,9 @@ def _check_review(
         return "the forge does not bind it to a head"
     if not review.head == head == evidence.head:
         return f"reviewed {review.head}"
-    return review.objection or check_reviewer(person, inspection=evidence.inspection, policy=policy)
+    if review.objection:
+        return review.objection
+    return check_reviewer(person, inspection=evidence.inspection, policy=policy)
 
 
 def check_reviewer(person: TrustedPerson | None, *, inspection: PullInspection | None, policy: TrustPolicy) -> str:
@@ -120,9 +123,11 @@ def check_reviewer(person: TrustedPerson | None, *, inspection: PullInspection |
     """
     if person is None:
         return "is not an account in the policy"
+
     login, _, number = (inspection.opened_by if inspection else "").partition("#")
     if login and person == find_account_owner(login, int(number or 0), policy=policy):
         return f"{person.name} opened the pull request"
+
     roles = policy.merges.reviewer_roles if policy.merges else ()
     if roles and not policy.has_role(person.name, roles):
         return f"{person.name} is in none of {', '.join(roles)}"

@@ -50,6 +50,7 @@ def is_signer_revoked(store: ObjectStore, record: RecordedApproval, *, tip: str,
         if error.code is not ErrorCode.POLICY_INVALID:
             raise
         return False  # a tip without a valid policy has no effects, which is reported elsewhere
+
     if not newest.revoked:
         return False
     if not record.commit or not store.contains(record.commit):
@@ -59,9 +60,12 @@ def is_signer_revoked(store: ObjectStore, record: RecordedApproval, *, tip: str,
 
 def _is_revoked(store: ObjectStore, record: RecordedApproval, *, policies: PolicyReader, newest: TrustPolicy) -> bool:
     raw = store.commit(record.commit)
+    candidates: list[tuple[str, ...]] = [raw.parents]
     # A recovery was verified against its base: the policy of its parent may be anyone's.
-    base = read_declared_base(store, raw.id)
-    for parents in (raw.parents, (base,)) if base else (raw.parents,):
+    if base := read_declared_base(store, raw.id):
+        candidates.append((base,))
+
+    for parents in candidates:
         policy = _get_original_policy(policies, parents, newest)
         try:
             verify_signer(

@@ -101,7 +101,7 @@ class StepApproval:
         adoption.require_reviewed_content(self.store, tip, step=self.step, policy=self.policy, scope=self.scope)
         evidence = self.scope.get_inspected(tip)
         if evidence is None:
-            raise approval.unread_reviews_error(tip)
+            raise approval.build_unread_reviews_error(tip)
         (view,) = adoption.build_adoption_views(evidence, policies=(self.policy,))
         return replace(view, persons=tuple(name for name in view.persons if name not in self._pull_authors))
 

@@ -58,7 +58,10 @@ def verify_signer(
     Raises:
         CommitRefused: its code is the verdict.
     """
-    signer = planned or _check_signature(obj, policy=policy, times=times)
+    signer = planned
+    if signer is None:
+        signer = _check_signature(obj, policy=policy, times=times)
+
     _require_not_revoked(store, obj, signer=signer, revoked=(*policy.revoked, *revoked), at=times.at)
     _require_committer(obj, signer=signer, policy=policy)
     return signer
@@ -68,6 +71,7 @@ def _check_signature(obj: RawCommit | RawTag, *, policy: TrustPolicy, times: Ver
     kind = "tag object" if isinstance(obj, RawTag) else "commit"
     if obj.signature is None:
         raise CommitRefused(f"the {kind} has no signature", code=ErrorCode.UNSIGNED, commit=obj.id)
+
     try:
         return verify_signature(
             obj.payload,
@@ -80,7 +84,9 @@ def _check_signature(obj: RawCommit | RawTag, *, policy: TrustPolicy, times: Ver
     except SignatureRefused as error:
         details = RejectionDetails(key_seen=error.key_seen)
         is_by_forge = isinstance(obj, RawCommit) and obj.committer_email in _FORGE_COMMITTERS
-        hint = _FORGE_KEY_HINT if is_by_forge and error.code is ErrorCode.UNKNOWN_SIGNER else error.hint
+        hint = error.hint
+        if is_by_forge and error.code is ErrorCode.UNKNOWN_SIGNER:
+            hint = _FORGE_KEY_HINT
         raise CommitRefused(error.message, code=error.code, commit=obj.id, hint=hint, details=details) from error
 
 
@@ -90,13 +96,20 @@ def _require_not_revoked(
     for entry in revoked:
         if entry.fingerprint not in signer.fingerprints or not is_distrusted(store, obj, entry, at=at):
             continue
-        since = entry.commit or (to_rfc3339(entry.time) if entry.time else "")
+
+        since = ""
+        hint = ""
+        if entry.time is not None:
+            since = to_rfc3339(entry.time)
+            hint = f"it was first seen at {to_rfc3339(at)}; sign it again with another key"
+        if entry.commit:
+            since = entry.commit
         period = f"after {since}" if entry.keeps_commit else f"from {since} on"
         raise CommitRefused(
             f"the trust policy revokes the key of {signer.key.owner} {period}",
             code=ErrorCode.REVOKED_SIGNER,
             commit=obj.id,
-            hint="" if entry.time is None else f"it was first seen at {to_rfc3339(at)}; sign it again with another key",
+            hint=hint,
             details=_build_details(signer),
         )
 
@@ -126,6 +139,7 @@ def _is_before(store: ObjectStore, commit: str, limit: str) -> bool:
 def _require_committer(obj: RawCommit | RawTag, *, signer: Signer, policy: TrustPolicy) -> None:
     if signer.key.owner.kind is not OwnerKind.PERSON:
         return
+
     person = policy.people[signer.key.owner.name]
     email = obj.tagger_email if isinstance(obj, RawTag) else obj.committer_email
     if person.emails and email.lower() not in person.emails:

@@ -43,6 +43,8 @@ def verify_tag(
             commit=tip,
             hint=f"git tag --force --sign {name} {tip}, and push it",
         )
+
+    # Anyone who can push can publish a signed tag object under another name.
     try:
         raw = store.tag(tag)
     except GitopsError as error:
@@ -54,6 +56,7 @@ def verify_tag(
             code=ErrorCode.MALFORMED_OBJECT,
             commit=tag,
         )
+
     times = VerificationTimes(at=scope.now, now=scope.now)
     signer = verify_signer(store, raw, policy=policy, revoked=scope.revoked, times=times)
     if signer.key.owner.kind is not OwnerKind.PERSON:

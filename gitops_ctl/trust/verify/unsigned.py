@@ -17,19 +17,18 @@ def expand_unsigned_error(store: ObjectStore, error: CommitRefused, *, step: Mai
     """
     if error.code is not ErrorCode.UNSIGNED:
         return error
-    unsigned = [commit for commit in reversed((*step.merged, step.tip)) if _is_unsigned(store, commit)]
-    shown = ", ".join(unsigned[:_MAX_SHOWN]) + (
-        f" and {len(unsigned) - _MAX_SHOWN} more" if len(unsigned) > _MAX_SHOWN else ""
-    )
-    message = f"{error.message}; a signed merge does not cover its commits; unsigned commits: {shown}"
-    only_merge = unsigned == [step.tip] and bool(step.merged)
-    return CommitRefused(
-        message if step.merged else error.message,
-        code=error.code,
-        commit=error.commit,
-        hint=FORGE_HINT if only_merge else error.hint,
-        details=error.details,
-    )
+
+    message = error.message
+    hint = error.hint
+    if step.merged:
+        unsigned = [commit for commit in reversed((*step.merged, step.tip)) if _is_unsigned(store, commit)]
+        message += f"; a signed merge does not cover its commits; unsigned commits: {', '.join(unsigned[:_MAX_SHOWN])}"
+        if len(unsigned) > _MAX_SHOWN:
+            message += f" and {len(unsigned) - _MAX_SHOWN} more"
+        if unsigned == [step.tip]:
+            hint = FORGE_HINT
+
+    return CommitRefused(message, code=error.code, commit=error.commit, hint=hint, details=error.details)
 
 
 def _is_unsigned(store: ObjectStore, commit: str) -> bool:

@@ -19,4 +19,4 @@ def test_a_long_history_is_accepted_in_passes_with_bounded_memory(tmp_path: Path
         judged.append(verdict.judged)
     assert (verdict.verdict, verdict.accepted, judged) == ("Accepted", scenario.repo.head("main"), [100, 100, 100])
     assert len(scenario.cache.policies) == 1
-    assert scenario.cache.done_below("any", "merge") == set()
+    assert scenario.cache.get_merge_progress("any", "merge") == set()
