@@ -121,9 +121,14 @@ class ReconcileContext:
 
     async def get_last_applied(self, item: ObjectId) -> DesiredManifest | None:
         """Return the last applied manifest of an object, from memory or else from an earlier commit, or None."""
-        entry = self.sync_state.entries.get(item)
         known = self.sync_state.last_applied.get(item)
-        return known or (await self.last_applied.find(item, digest=entry.declared) if entry is not None else None)
+        if known is not None:
+            return known
+
+        entry = self.sync_state.entries.get(item)
+        if entry is None:
+            return None
+        return await self.last_applied.find(item, digest=entry.declared)
 
     def create_apply_context(self) -> ApplyContext:
         request = self.request

@@ -52,21 +52,25 @@ async def finalize(
     if sync_state.inventory is None:
         await load_inventory(deps, sync, sync_state=sync_state, obj=obj, is_deleting=True)
     sync_state.require_pipeline()
+
     if get_kubeconfig_secret(sync) is None:
         # A Sync that manages itself would wait for its own finalizer.
         await _keep_only(sync_state, sync_state.entries.keys() - {get_sync_id(sync)}, deps)
     if not sync_state.entries:
         return None, None
-    if sync.spec.suspend and sync.spec.deletion_policy == "Delete":
-        return await _finalize_suspended(deps, sync_state, obj=obj)
-    if sync.spec.deletion_policy == "Delete" and _is_source_unread(deps, sync):
-        return SyncOutcome(
-            progress=SOURCE_UNREAD, entries=len(sync_state.entries), shards=sync_state.shards
-        ), FINALIZE_POLL_S
-    closed = get_window_state(sync, now=deps.clock.wall()).closed if sync.spec.deletion_policy == "Delete" else ""
-    if closed and not await _is_namespace_terminating(sync_state):
-        text = f"its objects are not deleted yet: {closed}"
-        return SyncOutcome(problem=(ErrorCode.WINDOW_CLOSED, text), window=closed), FINALIZE_POLL_S
+
+    # Deleting the objects may have to wait. Releasing them never does.
+    if sync.spec.deletion_policy == "Delete":
+        if sync.spec.suspend:
+            return await _finalize_suspended(deps, sync_state, obj=obj)
+        if _is_source_unread(deps, sync):
+            outcome = SyncOutcome(progress=SOURCE_UNREAD, entries=len(sync_state.entries), shards=sync_state.shards)
+            return outcome, FINALIZE_POLL_S
+        closed = get_window_state(sync, now=deps.clock.wall()).closed
+        if closed and not await _is_namespace_terminating(sync_state):
+            text = f"its objects are not deleted yet: {closed}"
+            return SyncOutcome(problem=(ErrorCode.WINDOW_CLOSED, text), window=closed), FINALIZE_POLL_S
+
     return await _release_or_delete(deps, sync, sync_state, obj=obj)
 
 
@@ -79,6 +83,7 @@ async def _release_or_delete(
     own = None
     if sync.spec.deletion_policy == "Delete":
         own = await deps.index.find_own_document(sync, discovery=await cluster.mapper.get_discovery())
+
     if not deletes_its_objects(sync, own):
         result = await remover.release(sync_state.entries.values(), owner=deps.index.get_owner(sync))
         if result.failed and await _is_namespace_terminating(sync_state):
@@ -101,16 +106,14 @@ async def _release_or_delete(
                 reason="the permissions or the consent to delete them were removed with the namespace",
             )
             return None, None
+
     if not sync_state.entries:
         return None, None
-    outcome = SyncOutcome(
-        complete=True,
-        progress=""
-        if prune_result.blocked or prune_result.failed or prune_result.stuck
-        else "waiting for its objects to be deleted",
-        entries=len(sync_state.entries),
-        shards=sync_state.shards,
-    )
+
+    progress = ""
+    if not (prune_result.blocked or prune_result.failed or prune_result.stuck):
+        progress = "waiting for its objects to be deleted"
+    outcome = SyncOutcome(complete=True, progress=progress, entries=len(sync_state.entries), shards=sync_state.shards)
     return prune_result.add_to(outcome), FINALIZE_POLL_S
 
 
@@ -185,6 +188,8 @@ async def _delete_objects(
     others = await index.collect_other_claims(sync, discovery=discovery)
     if reason := explain_wait():
         raise SourcesPending(reason)
+
+    # What the newest revision ignores or protects is kept.
     state = await index.get_latest_state(sync, discovery=discovery) or DesiredState({})
     newest = {**sync_state.entries, **refresh_entries(state, sync_state.entries)}
     entries = {item: replace(entry, prune_disabled=True) if entry.ignored else entry for item, entry in newest.items()}
@@ -200,10 +205,12 @@ async def _delete_objects(
 
     context = PruneContext(sync, index, discovery, remover, observe, others)
     removal = await prepare_removal(context, entries.values(), state=DesiredState({}), entries=entries)
+
     # An object that this Sync's path still declares has not moved, whatever is broken elsewhere.
     unlisted = [entry for item, entry in entries.items() if item not in state.declared_ids]
     in_doubt = await index.find_in_doubt(sync, candidates=unlisted, discovery=discovery)
     inputs = replace(removal.inputs, enabled=True, suspend_reason="", in_doubt=in_doubt, ends_sync=True)
+
     # The timeout for Pods to terminate starts when their workloads may be deleted, not while a consent is missing.
     since_s = sync_state.removing_since_s
     is_in_time = since_s is None or removal.now_s - since_s < to_seconds(sync.spec.timeout)
@@ -211,6 +218,7 @@ async def _delete_objects(
     prune_result = await remove_unlisted(removal, entries.values(), sync_state=sync_state)
     if since_s is None and (not prune_result.blocked or prune_result.lacks_data_consent):
         sync_state.removing_since_s = removal.now_s
+
     await release(prune_result.kept)
     # Keep released entries while a later step needs them to protect their Namespace, CRD or dependencies.
     left = entries.keys() - {*prune_result.dropped, *released}

@@ -41,10 +41,13 @@ def is_up_to_date(deps: SyncDependencies, sync: Sync, revision: AcceptedRevision
         return False
     if deps.clock.boot_s() >= sync_state.next_resync_s or sync_state.is_read_required:
         return False
+
     if not sync_state.dirty:
         return True
     if sync_state.has_pending or sync.spec.kube_config_secret_ref is not None:
         return False
+
+    # Plan only the objects that the informers have reported.
     inputs = SyncPlanInputs(
         sync_state.desired,
         sync_state.entries,
@@ -80,13 +83,18 @@ def record_outcome(sync: Sync, revision: AcceptedRevision, sync_state: SyncState
         is_unchanged=True,
         shared=outcome.shared,
     )
+
     spec = sync.spec
     has_other_inputs = spec.windows or spec.render or spec.kube_config_secret_ref or sync_state.depends_on_others
     held = tuple(outcome.held)
     drift = tuple(outcome.drift)
     recreated = tuple(outcome.recreated)
     is_plain = replace(outcome, is_unchanged=True, requested="", held=held, drift=drift, recreated=recreated) == plain
-    sync_state.settled = (revision, plain) if is_plain and not has_other_inputs else None
+
+    if is_plain and not has_other_inputs:
+        sync_state.settled = (revision, plain)
+    else:
+        sync_state.settled = None
 
 
 async def carry_outcome(
@@ -103,14 +111,19 @@ async def carry_outcome(
     if sync_state.settled is None:
         return None
     earlier, outcome = sync_state.settled
+
     discovery = await deps.clusters.local.mapper.get_discovery()
-    if await deps.index.get_state(sync, revision=revision, discovery=discovery) is not sync_state.desired:
+    desired = await deps.index.get_state(sync, revision=revision, discovery=discovery)
+    if desired is not sync_state.desired:
         return None
-    if find_outdated_field(sync, await deps.index.find_awaited_document(sync, discovery=discovery)):
+    own_document = await deps.index.find_awaited_document(sync, discovery=discovery)
+    if find_outdated_field(sync, own_document):
         return None
+
     # This check comes last, because an object can change while the steps above wait.
     if not is_up_to_date(deps, sync, earlier, sync_state):
         return None
+
     outcome = replace(outcome, revision=revision.commit)
     sync_state.settled = (revision, outcome)
     sync_state.last_input_key = get_input_key(sync, revision)

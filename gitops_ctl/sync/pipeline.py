@@ -42,7 +42,7 @@ from gitops_ctl.sync.prune.plan import refresh_entries
 from gitops_ctl.sync.prune.run import PruneResult
 from gitops_ctl.sync.prune.step import PruneContext, prune
 from gitops_ctl.sync.state import AttemptKey, SyncState
-from gitops_ctl.sync.status import DriftReport, SyncOutcome
+from gitops_ctl.sync.status import DriftReport, PruneReport, SyncOutcome
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 PROGRESS_THRESHOLD = 100
@@ -65,24 +65,42 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
     dirty = request.sync_state.dirty
     request.sync_state.dirty = set()
     try:
-        context = await _load(deps, request)
-        own = await deps.index.find_awaited_document(request.sync, discovery=context.discovery)
-        if field_name := find_outdated_field(request.sync, own):
-            return await _apply_own_document(context, field_name), context.requeue_after_s
+        # Read what Git declares, what this Sync applied before, and what the cluster has.
+        context = await _load_context(deps, request)
+
+        # If the commit changes this Sync's own settings, update them first. The rest must not use the old ones.
+        own_document = await deps.index.find_awaited_document(request.sync, discovery=context.discovery)
+        if field_name := find_outdated_field(request.sync, own_document):
+            outcome = await _apply_own_document(context, field_name)
+            return outcome, context.requeue_after_s
+
+        # Plan an apply for each new, changed or drifted object. They wait while the Sync's window is closed.
         context.window = get_window_state(request.sync, now=deps.clock.wall())
-        planned = _postpone_outside_window(context, await _plan(context))
+        planned = await _plan_applies(context)
+        planned = _postpone_outside_window(context, planned)
+
+        # Apply in dependency order. An object that cannot be applied is held, and those that do not need it go on.
         applying = context.create_apply_context()
         applying.held.update({item.id: item for item in planned.held})
-        health = await _apply(context, applying, planned)
-        prune_result = await _prune(context, applying)
-        health = health or await evaluate_health(applying, request.sync, input_key=request.input_key)
+        health = await _apply_with_hooks(context, applying, planned)
+
+        # Delete what Git no longer declares. This follows the applies, so that a replacement exists first.
+        if context.window_left_s <= 0:
+            applying.interrupted = True
+        prune_result = await prune(deps, _build_prune_context(context), applying)
+
+        # Check the health of the objects, unless the hooks have decided it, and list the drift that remains.
+        if health is None:
+            health = await evaluate_health(applying, request.sync, input_key=request.input_key)
         drift = await _collect_drift(context, planned, applying)
     except BaseException:
         request.sync_state.dirty |= dirty
         raise
+
+    # Report the result. The caller writes it to the status.
     outcome = _build_outcome(context, applying, prune_result, health, drift)
     _emit_events(applying, prune_result=prune_result, obj=request.obj, revision=request.revision, emit=deps.emit)
-    _update_state(context, applying, prune_result, health)
+    _schedule_next_reconcile(context, applying, prune_result, health)
     return outcome, context.requeue_after_s
 
 
@@ -96,11 +114,13 @@ async def _apply_own_document(context: ReconcileContext, field_name: str) -> Syn
     applying = context.create_apply_context()
     context.sync_state.require_pipeline()
     context.requeue_within(10.0)
-    planned = await _plan(context)
+
+    planned = await _plan_applies(context)
     due = collect_dependencies(item, state=context.state)
     applying.held.update({held_object.id: held_object for held_object in planned.held if held_object.id in due})
     applying.state = replace(context.state, waves={})  # its earlier waves are not applied yet either
     await apply_stages(applying, [action for action in planned.applies if action.id in due])
+
     text = f"its document at {commit} has a different {field_name}: nothing else is applied until the Sync is updated"
     requested = get_reconcile_request(context.request.obj) if context.request.forced else ""
     if held := applying.held.get(item):
@@ -110,33 +130,33 @@ async def _apply_own_document(context: ReconcileContext, field_name: str) -> Syn
     return SyncOutcome(commit, progress=text, requested=requested)
 
 
-async def _load(deps: SyncDependencies, request: ReconcileRequest) -> ReconcileContext:
+async def _load_context(deps: SyncDependencies, request: ReconcileRequest) -> ReconcileContext:
     """Load the desired state, the inventory and the live state."""
     sync_state = request.sync_state
     sync = request.sync
     cluster = await deps.clusters.get(sync)
     discovery = await cluster.mapper.get_discovery()
+
     state = await deps.index.get_state(sync, revision=request.revision, discovery=discovery)
     if sync_state.inventory is None:
         await load_inventory(deps, sync, sync_state=sync_state, obj=request.obj)
     await cluster.watch_kinds(sync_state.key, collect_kinds(state, sync_state.entries.values()))
-    if state.unserved and (newer := await cluster.mapper.get_discovery()) is not discovery:
-        # Discovery may just have revealed the scope of a kind, which determines the IDs of its objects.
-        state = await deps.index.get_state(sync, revision=request.revision, discovery=newer)
-    state = _split_hooks(sync_state, hold_unauthorized(state, sync_state.entries, prunes=sync.spec.prune.enabled))
-    context = ReconcileContext(
-        deps,
-        request,
-        cluster,
-        await cluster.mapper.get_discovery(),
-        state,
-        _build_last_applied(deps, request, discovery),
-    )
+
+    # Discovery may just have revealed the scope of a kind, which determines the IDs of its objects.
+    if state.unserved:
+        newer = await cluster.mapper.get_discovery()
+        if newer is not discovery:
+            state = await deps.index.get_state(sync, revision=request.revision, discovery=newer)
+
+    state = hold_unauthorized(state, sync_state.entries, prunes=sync.spec.prune.enabled)
+    state = _split_hooks(sync_state, state)
+
+    newest = await cluster.mapper.get_discovery()
+    context = ReconcileContext(deps, request, cluster, newest, state, _build_last_applied(deps, request, discovery))
     context.requeue_after_s = context.interval_s
     await _read_by_name(context)
-    sync_state.depends_on_others = _has_prune_candidates(context) or (
-        await deps.index.has_neighbours(sync) and (bool(state.hooks) or _has_foreign_objects(context))
-    )
+
+    sync_state.depends_on_others = await _depends_on_others(context)
     if sync_state.depends_on_others:
         context.explain_wait = await deps.shards.read_neighbours(
             sync, declared=state.declared_ids, recorded=sync_state.entries
@@ -177,11 +197,21 @@ async def _read_by_name(context: ReconcileContext) -> None:
     if not context.request.forced and context.now_s - sync_state.last_read_s < context.interval_s:
         context.requeue_within(sync_state.last_read_s + context.interval_s - context.now_s)
         return
+
     await restore_deleted_shards(context.deps, sync_state, obj=context.request.obj)
     unwatched = [entry for entry in sync_state.entries.values() if not context.cluster.is_watched(entry.gvk)]
     sync_state.last_read_s = context.now_s
     if unwatched:
         sync_state.unwatched.update(await context.remover.read(unwatched))
+
+
+async def _depends_on_others(context: ReconcileContext) -> bool:
+    """Return True if this reconcile must know what other Syncs declare, so as not to take or delete their objects."""
+    if _has_prune_candidates(context):
+        return True
+    if not await context.deps.index.has_neighbours(context.request.sync):
+        return False
+    return bool(context.state.hooks) or _has_foreign_objects(context)
 
 
 def _has_prune_candidates(context: ReconcileContext) -> bool:
@@ -203,7 +233,7 @@ def _has_foreign_objects(context: ReconcileContext) -> bool:
     return False
 
 
-async def _plan(context: ReconcileContext) -> SyncPlan:
+async def _plan_applies(context: ReconcileContext) -> SyncPlan:
     """Plan a Sync's applies, without those that are backing off after a rejection or repeated drift repairs."""
     inputs = SyncPlanInputs(
         context.state,
@@ -213,23 +243,26 @@ async def _plan(context: ReconcileContext) -> SyncPlan:
         correct_drift=context.corrects_drift,
     )
     planned = plan_sync(inputs)
+
+    # Forget the backoffs that have expired, and the holds of objects that Git no longer declares.
     sync_state = context.sync_state
     sync_state.backoffs = expire_backoffs(sync_state.backoffs, now_s=context.now_s)
     for item in [item for item in sync_state.held if item not in context.state.objects]:
         sync_state.release(item)
+
+    # A rejected apply is not repeated before its time, unless a user has requested a reconcile.
     held = list(planned.held)
     applies = []
     for action in planned.applies:
         attempt = AttemptKey.of(action.desired, context.observe(action.id, action.desired.gvk))
-        waiting = (
-            None
-            if context.request.forced
-            else sync_state.get_active_hold(action.id, attempt=attempt, now_s=context.now_s)
-        )
+        waiting = None
+        if not context.request.forced:
+            waiting = sync_state.get_active_hold(action.id, attempt=attempt, now_s=context.now_s)
         if waiting is not None:
             held.append(waiting)
         elif not _postpone_repair(context, action):
             applies.append(action)
+
     await identify_fighting_managers(context.remover, sync_state)
     context.fights = {item: backoff.manager for item, backoff in sync_state.backoffs.items() if backoff.fighting}
     return SyncPlan(tuple(applies), planned.drift, tuple(held))
@@ -243,12 +276,14 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> Sy
     """
     if not context.window.closed:
         return planned
+
     own = tuple(
         action
         for action in planned.applies
         if action.id == get_sync_id(context.request.sync)
         or (action.id.group == CONFIG_GROUP and ANNOTATION_ALLOW_OUTSIDE_WINDOW in action.desired.consents)
     )
+
     # An existing object with the mode IfNotPresent is in no Inventory, so it is planned again and again.
     is_applied = context.request.sync.status.last_applied_revision == context.request.revision.commit
     due = [action for action in planned.applies if not (is_applied and action.desired.mode is ApplyMode.IF_NOT_PRESENT)]
@@ -258,18 +293,20 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> Sy
 
 def _postpone_repair(context: ReconcileContext, action: ApplyAction) -> bool:
     """Postpone a drift repair if the object is in backoff after repeated repairs. Return True if it was postponed."""
-    wait_s = (
-        get_repair_delay(context.sync_state.backoffs.get(action.id), now_s=context.now_s)
-        if action.reason in REPAIRS
-        else 0.0
-    )
-    if wait_s > 0:
-        context.postponed.append(ObjectDrift(action.desired, missing=False))
-        context.requeue_within(wait_s)
-    return wait_s > 0
+    if action.reason not in REPAIRS:
+        return False
+    wait_s = get_repair_delay(context.sync_state.backoffs.get(action.id), now_s=context.now_s)
+    if wait_s <= 0:
+        return False
+
+    context.postponed.append(ObjectDrift(action.desired, missing=False))
+    context.requeue_within(wait_s)
+    return True
 
 
-async def _apply(context: ReconcileContext, applying: ApplyContext, planned: SyncPlan) -> HealthResult | None:
+async def _apply_with_hooks(
+    context: ReconcileContext, applying: ApplyContext, planned: SyncPlan
+) -> HealthResult | None:
     """Make the planned applies and run the Helm and Argo CD hooks.
 
     Return the Sync's health if the hooks determine it, or None if the caller must evaluate it.
@@ -280,18 +317,24 @@ async def _apply(context: ReconcileContext, applying: ApplyContext, planned: Syn
         await request.report_progress(
             request.sync, request.obj, SyncOutcome(revision=request.revision.commit, progress=text)
         )
+
     runner = HookRunner(applying, _build_hook_inputs(context))
     context.hooks = await runner.apply(planned.applies)
     context.requeue_within(runner.requeue_after_s)
     await _save_refreshed_entries(applying)
+
+    # Come back for the held objects that may succeed without a new commit.
     for item in applying.held.values():
         retry = context.sync_state.retries.get(item.id)
         if retry is not None:
             context.requeue_within(retry.due_s - context.now_s)
         elif item.code in (ErrorCode.DEPENDENCY_NOT_READY, ErrorCode.OWNED_ELSEWHERE):
             context.requeue_within(30.0)
+
     # The time for an object to become healthy must not run out while it waits for a hook.
-    return runner.health or (HealthResult() if context.hooks.unapplied else None)
+    if runner.health is None and context.hooks.unapplied:
+        return HealthResult()
+    return runner.health
 
 
 def _build_hook_inputs(context: ReconcileContext) -> HookInputs:
@@ -314,8 +357,8 @@ async def _save_refreshed_entries(applying: ApplyContext) -> None:
         await applying.save_inventory()
 
 
-async def _prune(context: ReconcileContext, applying: ApplyContext) -> PruneResult:
-    prune_context = PruneContext(
+def _build_prune_context(context: ReconcileContext) -> PruneContext:
+    return PruneContext(
         context.request.sync,
         context.deps.index,
         context.discovery,
@@ -326,8 +369,6 @@ async def _prune(context: ReconcileContext, applying: ApplyContext) -> PruneResu
         context.explain_wait,
         awaits_hooks=bool(context.hooks.waiting),
     )
-    applying.interrupted = applying.interrupted or context.window_left_s <= 0
-    return await prune(context.deps, prune_context, applying)
 
 
 async def _collect_drift(context: ReconcileContext, planned: SyncPlan, applying: ApplyContext) -> list[DriftReport]:
@@ -337,6 +378,7 @@ async def _collect_drift(context: ReconcileContext, planned: SyncPlan, applying:
     else:
         held = [item for item in planned.drift if item.desired.id in applying.held]
         pending = [*held, *context.postponed]
+
     described = [
         await describe_drift(applying.target, item, sync_state=context.sync_state, observe=context.observe)
         for item in pending
@@ -354,6 +396,8 @@ def _build_outcome(
     sync_state = context.sync_state
     held = tuple(applying.held.values())
     reported = not context.corrects_drift or bool(context.fights)
+    watch_errors = context.cluster.list_watch_errors(sync_state.key)
+
     outcome = SyncOutcome(
         revision=context.request.revision.commit,
         complete=not (applying.interrupted or context.outside_window or context.hooks.waiting),
@@ -372,10 +416,7 @@ def _build_outcome(
         failed=health.failed,
         shards=sync_state.shards,
         entries=len(sync_state.entries),
-        watch_errors=tuple(
-            f"{kind}: {text}"
-            for kind, text in sorted(context.cluster.list_watch_errors(context.sync_state.key).items())
-        ),
+        watch_errors=tuple(f"{kind}: {text}" for kind, text in sorted(watch_errors.items())),
         requested=get_reconcile_request(context.request.obj) if context.request.forced else "",
         awaits_deletion=context.request.sync.spec.wait,
         is_unchanged=not applying.applied and prune_result.report is None,
@@ -389,7 +430,7 @@ def _is_transient(item: HeldObject, applying: ApplyContext) -> bool:
     return item.effective_reason == ErrorCode.DEPENDENCY_NOT_READY.reason or item.id in soon
 
 
-def _update_state(
+def _schedule_next_reconcile(
     context: ReconcileContext, applying: ApplyContext, prune_result: PruneResult, health: HealthResult
 ) -> None:
     """Schedule the next reconcile and record what `is_up_to_date` needs."""
@@ -397,17 +438,22 @@ def _update_state(
     context.requeue_within(health.requeue_after_s)
     context.requeue_within(prune_result.pending_s)
     context.requeue_within(context.window_left_s)
-    context.requeue_within(WAVE_POLL_S if applying.awaits_wave else None)
+    if applying.awaits_wave:
+        context.requeue_within(WAVE_POLL_S)
     if applying.interrupted:
         context.requeue_within(0.0)
     if applying.applied or prune_result.report is not None:
         # Check again when the write overlay expires, because it can hide a concurrent change.
         context.requeue_within(WRITE_OVERLAY_S)
+
     sync_state.has_pending = (
         bool(health.waiting or prune_result.terminating or context.hooks.waiting) or applying.awaits_wave
     )
     sync_state.next_resync_s = context.now_s + context.requeue_after_s
-    sync_state.last_input_key = () if applying.interrupted or prune_result.unknown else context.request.input_key
+    if applying.interrupted or prune_result.unknown:
+        sync_state.last_input_key = ()  # work is left, so the next reconcile must not be skipped
+    else:
+        sync_state.last_input_key = context.request.input_key
 
 
 def _emit_events(
@@ -415,19 +461,28 @@ def _emit_events(
 ) -> None:
     """Emit at most one Event each for fields taken back from other managers, recreated objects and pruning."""
     commit = f"{revision.commit} (signed by {revision.signer})" if revision.signer else revision.commit
+
     hooks = context.state.hooks
     taken = sorted((item.id, item.took_from) for item in context.applied if item.took_from and item.id not in hooks)
     if taken:
         text = format_list([f"{item} from {', '.join(managers)}" for item, managers in taken])
         emit(obj, "Warning", SyncReason.DRIFTED, f"took back fields of {text}, as declared at {commit}")
+
     if context.recreated:
         recreated = sorted(context.recreated)
         text = format_list([f"{item.id} (uid {item.uid}), with the consent of {item.commit}" for item in recreated])
         emit(obj, "Normal", SyncReason.RECREATED, f"deleted and recreated, as declared at {commit}: {text}")
+
     if prune_result.report is not None:
-        by = f", with the consent of {prune_result.report.consent_commit}" if prune_result.report.consent_commit else ""
-        count = prune_result.report.count
-        left = prune_result.report.terminating
-        what = "1 object" if count == 1 else f"{count} objects"
-        verb, rest = ("started to remove", f"; {left} still terminating") if left else ("removed", "")
-        emit(obj, "Normal", SyncReason.PRUNED, f"{verb} {what} that {commit} does not declare{by}{rest}")
+        emit(obj, "Normal", SyncReason.PRUNED, _describe_prune(prune_result.report, commit))
+
+
+def _describe_prune(report: PruneReport, commit: str) -> str:
+    objects = "1 object" if report.count == 1 else f"{report.count} objects"
+    text = f"{objects} that {commit} does not declare"
+    if report.consent_commit:
+        text += f", with the consent of {report.consent_commit}"
+
+    if report.terminating:
+        return f"started to remove {text}; {report.terminating} still terminating"
+    return f"removed {text}"

@@ -87,10 +87,12 @@ def _hold_broken_files(inputs: SyncPlanInputs) -> Iterator[HeldObject]:
     state = inputs.state
     if not state.broken_files:
         return
+
     lost: dict[str, list[ObjectId]] = {}
     for item, entry in inputs.entries.items():
         if entry.file in state.broken_files and item not in state.declared_ids:
             lost.setdefault(entry.file, []).append(item)
+
     for file, held in state.broken_files.items():
         for item in lost.get(file, [held.id]):
             yield replace(held, id=item)
@@ -104,20 +106,27 @@ def plan_object(desired: DesiredManifest, inputs: SyncPlanInputs) -> ApplyAction
     """
     if desired.mode is ApplyMode.IGNORE:
         return None
+
     observed = inputs.observe(desired)
     foreign = _hold_if_foreign(desired, observed, inputs)
     if foreign is not None:
         return foreign
+
     entry = inputs.entries.get(desired.id)
     if entry is None or not entry.uid or not entry.declared:
         return ApplyAction(desired, ApplyReason.NEW, read_first=observed is UNSEEN)
-    reason = ApplyReason.CHANGED if entry.declared != desired.digest else _detect_drift(desired, entry, observed)
+
+    # Git has changed the object, or else the cluster may have.
+    reason: ApplyReason | None = ApplyReason.CHANGED
+    if entry.declared == desired.digest:
+        reason = _detect_drift(desired, entry, observed)
     if reason is None or is_expired(desired, entry, observed):
         return None
     if reason is not ApplyReason.CHANGED and not inputs.correct_drift:
         return ObjectDrift(desired, reason is not ApplyReason.DRIFTED)
+
     action = ApplyAction(desired, reason, was_ours=reason is not ApplyReason.CHANGED, known_uid=entry.uid)
-    return _hold_if_terminating(desired, observed) or action
+    return _hold_if_terminating(action, observed)
 
 
 def _detect_drift(desired: DesiredManifest, entry: InventoryEntry, observed: LiveObservation) -> ApplyReason | None:
@@ -127,6 +136,7 @@ def _detect_drift(desired: DesiredManifest, entry: InventoryEntry, observed: Liv
         return ApplyReason.MISSING
     if desired.mode is ApplyMode.IF_NOT_PRESENT:
         return None
+
     if observed.uid != entry.uid:
         return ApplyReason.REPLACED
     is_same = observed.digest == entry.applied or lacks_order(entry, observed)
@@ -140,26 +150,27 @@ def lacks_order(entry: InventoryEntry, observed: LiveView) -> bool:
     return bool(entry.applied) and observed.digest != entry.applied and observed.digest.startswith(entry.applied)
 
 
-def _hold_if_terminating(desired: DesiredManifest, observed: LiveObservation) -> HeldObject | None:
-    """Return a hold for an object that is being deleted, or else None. It is recreated once it is gone."""
+def _hold_if_terminating(action: ApplyAction, observed: LiveObservation) -> ApplyAction | HeldObject:
+    """Return a hold for an object that is being deleted, or else `action`. The object is recreated once it is gone."""
     if observed is None or isinstance(observed, Unobserved) or not observed.terminating:
-        return None
+        return action
+
+    desired = action.desired
     text = "is being deleted; it will be recreated when its finalizers have finished"
     return HeldObject(desired.id, ErrorCode.DEPENDENCY_NOT_READY, text, desired.file, desired.line)
 
 
 def _hold_if_foreign(desired: DesiredManifest, observed: LiveObservation, inputs: SyncPlanInputs) -> HeldObject | None:
     """Return a hold if the live object's owner annotation names another Sync that still claims it, or else None."""
-    if (
-        observed is None
-        or isinstance(observed, Unobserved)
-        or not observed.owner
-        or observed.owner == desired.owner.format_annotation(desired.id)
-    ):
+    if observed is None or isinstance(observed, Unobserved):
         return None
+    if not observed.owner or observed.owner == desired.owner.format_annotation(desired.id):
+        return None
+
     other = OwnerId.parse_annotation(observed.owner, identity=desired.id)
     if other is None or not inputs.is_claimed_by(other, desired.id):
         return None
+
     text = f"belongs to Sync {other.key} of GitSource {other.namespace}/{other.source}"
     if other.cluster != desired.owner.cluster:
         text = f"belongs to another installation: owner id {other}"

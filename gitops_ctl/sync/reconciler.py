@@ -58,19 +58,115 @@ class SyncReconciler:
         Raises:
             GitopsError: the reconcile failed. Where possible, the status already reports the error.
         """
+        obj = self._deps.syncs.get_raw(key)
+        if obj is None:
+            await self.forget(key)
+            return None
+        sync = self._deps.syncs.get(key)
+        if sync is None:
+            return None
+        sync_state = self._get_state(key, sync)
+
         try:
-            return await self._reconcile(key)
+            # A deleted Sync only releases or deletes its objects.
+            if sync.metadata.deletion_timestamp:
+                return await self._reconcile_deletion(sync, obj, sync_state)
+
+            try:
+                outcome, requeue_after_s = await self._apply_accepted_revision(sync, obj, sync_state)
+            except GitopsError as error:
+                if error.code not in RENDER_ERRORS:
+                    await self._record_failure(sync, obj, sync_state, error)
+                    raise
+                outcome = await self._record_render_failure(sync, obj, sync_state, error)
+                requeue_after_s = RENDER_RETRY_S
         except RenderPending as pending:
-            self._deps.states[key].require_pipeline()
-            loop = asyncio.get_running_loop()
-
-            def enqueue() -> None:
-                with suppress(RuntimeError):  # the manager has stopped
-                    loop.call_soon_threadsafe(self._deps.enqueue, key)
-
-            pending.subscribe(enqueue)
+            # Helm or Kustomize is still running in the background.
+            self._enqueue_when_rendered(key, pending)
             await self._report_pending(key, pending)
             return None
+
+        # Without an outcome, the stored status stays.
+        if outcome is not None:
+            try:
+                await self._write_status(sync, obj, outcome)
+            except GitopsError:
+                sync_state.require_pipeline()  # or the retry would find nothing to do, and leave the old status
+                raise
+        return requeue_after_s
+
+    async def _apply_accepted_revision(
+        self, sync: Sync, obj: JsonObject, sync_state: SyncState
+    ) -> tuple[SyncOutcome | None, float | None]:
+        """Run the pipeline if the Sync may and must. Return the outcome to report, if any, and the requeue delay."""
+        deps = self._deps
+
+        # The Sync must not be suspended, its source needs an accepted revision, and its dependencies must be Ready.
+        revision = self._resolve_revision(sync)
+        if revision is None:
+            return None, SOURCE_POLL_S
+        if isinstance(revision, SyncOutcome):
+            return _postpone_pipeline(obj, sync_state, revision), None
+        if waiting := self._check_depends_on(sync):
+            return _postpone_pipeline(obj, sync_state, replace(waiting, revision=revision.commit)), DEPENDENCY_POLL_S
+
+        # An unchanged Sync costs no API call, unless a user has requested a reconcile.
+        requested = get_reconcile_request(obj)
+        forced = requested not in ("", sync_state.handled_request)
+        if not forced and is_up_to_date(deps, sync, revision, sync_state):
+            return None, max(0.0, sync_state.next_resync_s - deps.clock.boot_s())
+
+        # The finalizer comes before the first object, so that a deletion of the Sync can clean up.
+        if FINALIZER not in sync.metadata.finalizers:
+            await self._set_finalizers(sync, [*sync.metadata.finalizers, FINALIZER])
+
+        # A commit that does not affect this Sync changes only the revision in its status.
+        if not forced:
+            carried = await carry_outcome(deps, sync, revision, sync_state)
+            if carried is not None:
+                return carried, max(0.0, sync_state.next_resync_s - deps.clock.boot_s())
+
+        # Load, plan, apply, prune and check health.
+        sync_state.settled = None
+        request = ReconcileRequest(sync, obj, revision, sync_state, forced=forced, report_progress=self._write_status)
+        outcome, requeue_after_s = await run_pipeline(deps, request)
+
+        record_outcome(sync, revision, sync_state, outcome)
+        sync_state.handled_request = requested
+        return outcome, requeue_after_s
+
+    async def _record_failure(self, sync: Sync, obj: JsonObject, sync_state: SyncState, error: GitopsError) -> None:
+        """Make the retry run the whole pipeline, and write the error to the status if it concerns the user."""
+        if isinstance(error, LeadershipLost):
+            return
+        sync_state.require_pipeline()
+
+        if not isinstance(error, (Conflict, InternalError)):
+            problem = SyncOutcome(problem=_to_ready_problem(error), revision=self._get_latest_commit(sync))
+            await self._write_status(sync, obj, problem)
+
+    async def _record_render_failure(
+        self, sync: Sync, obj: JsonObject, sync_state: SyncState, error: GitopsError
+    ) -> SyncOutcome:
+        """Make the retry run the whole pipeline, and return the outcome to report for a failed render."""
+        sync_state.require_pipeline()
+        sync_state.handled_request = get_reconcile_request(obj)
+        commit = self._get_latest_commit(sync)
+
+        outcome = await self._find_awaited_update(sync)
+        if outcome is None:
+            outcome = SyncOutcome(commit, _to_ready_problem(error), stalled=not isinstance(error, TransientError))
+        return replace(outcome, requested=sync_state.handled_request)
+
+    def _enqueue_when_rendered(self, key: NamespacedName, pending: RenderPending) -> None:
+        self._deps.states[key].require_pipeline()
+        loop = asyncio.get_running_loop()
+
+        def enqueue() -> None:
+            with suppress(RuntimeError):  # the manager has stopped
+                loop.call_soon_threadsafe(self._deps.enqueue, key)
+
+        pending.subscribe(enqueue)
 
     async def _report_pending(self, key: NamespacedName, pending: RenderPending) -> None:
         """Report in a Sync's status that its Helm or Kustomize render is in progress.
@@ -81,47 +177,11 @@ class SyncReconciler:
         sync = self._deps.syncs.get(key)
         if obj is None or sync is None or sync.metadata.deletion_timestamp:
             return
+
         commit = self._get_latest_commit(sync)
         status = sync.status
         if (status.last_attempted_revision, status.observed_generation) != (commit, sync.metadata.generation):
             await self._write_status(sync, obj, SyncOutcome(commit, progress=str(pending)))
-
-    async def _reconcile(self, key: NamespacedName) -> float | None:
-        deps = self._deps
-        obj = deps.syncs.get_raw(key)
-        if obj is None:
-            await self.forget(key)
-            return None
-        sync = deps.syncs.get(key)
-        if sync is None:
-            return None
-        sync_state = self._get_state(key, sync)
-        if sync.metadata.deletion_timestamp:
-            return await self._reconcile_deletion(sync, obj, sync_state)
-        try:
-            outcome, requeue_after_s = await self._reconcile_active(sync, obj, sync_state)
-        except LeadershipLost:
-            raise
-        except (Conflict, InternalError):
-            sync_state.require_pipeline()
-            raise
-        except GitopsError as error:
-            sync_state.require_pipeline()
-            problem = SyncOutcome(problem=_to_ready_problem(error), revision=self._get_latest_commit(sync))
-            if error.code not in RENDER_ERRORS:
-                await self._write_status(sync, obj, problem)
-                raise
-            sync_state.handled_request = get_reconcile_request(obj)
-            problem = replace(problem, stalled=not isinstance(error, TransientError))
-            outcome = replace(await self._find_awaited_update(sync) or problem, requested=sync_state.handled_request)
-            requeue_after_s = RENDER_RETRY_S
-        try:
-            if outcome is not None:
-                await self._write_status(sync, obj, outcome)
-        except GitopsError:
-            sync_state.require_pipeline()  # or the retry would find nothing to do, and leave the old status
-            raise
-        return requeue_after_s
 
     async def _find_awaited_update(self, sync: Sync) -> SyncOutcome | None:
         """Return a Progressing outcome if the Sync differs from its document in Git and awaits that update, or None.
@@ -129,10 +189,14 @@ class SyncReconciler:
         A render with outdated settings may fail, which is no error in that case.
         """
         discovery = await self._deps.clusters.local.mapper.get_discovery()
-        field_name = find_outdated_field(sync, await self._deps.index.find_awaited_document(sync, discovery=discovery))
+        document = await self._deps.index.find_awaited_document(sync, discovery=discovery)
+        field_name = find_outdated_field(sync, document)
+        if not field_name:
+            return None
+
         commit = self._get_latest_commit(sync)
         text = f"its document at {commit} has a different {field_name}: nothing is applied until the Sync is updated"
-        return SyncOutcome(commit, progress=text) if field_name else None
+        return SyncOutcome(commit, progress=text)
 
     def _get_state(self, key: NamespacedName, sync: Sync) -> SyncState:
         sync_state = self._deps.states.get(key)
@@ -160,50 +224,14 @@ class SyncReconciler:
         revision = self._deps.index.get_revision(sync)
         return revision.commit if revision is not None else ""
 
-    async def _reconcile_active(
-        self, sync: Sync, obj: JsonObject, sync_state: SyncState
-    ) -> tuple[SyncOutcome | None, float | None]:
-        requested = get_reconcile_request(obj)
-        new_request = requested if requested != sync_state.handled_request else ""
-        if sync.spec.suspend:
-            sync_state.handled_request = requested
-            sync_state.require_pipeline()
-            return SyncOutcome(suspended=True, requested=new_request), None
-        revision = self._resolve_revision(sync)
-        if revision is None:
-            return None, SOURCE_POLL_S
-        if isinstance(revision, SyncOutcome):
-            sync_state.handled_request = requested
-            sync_state.require_pipeline()
-            return replace(revision, requested=new_request), None
-        waits = self._check_depends_on(sync, obj)
-        if waits:
-            sync_state.handled_request = requested
-            sync_state.require_pipeline()
-            return replace(waits, revision=revision.commit, requested=new_request), DEPENDENCY_POLL_S
-        return await self._reconcile_revision(sync, obj, revision, sync_state, forced=bool(new_request))
-
-    async def _reconcile_revision(
-        self, sync: Sync, obj: JsonObject, revision: AcceptedRevision, sync_state: SyncState, *, forced: bool
-    ) -> tuple[SyncOutcome | None, float | None]:
-        if not forced and is_up_to_date(self._deps, sync, revision, sync_state):
-            return None, max(0.0, sync_state.next_resync_s - self._deps.clock.boot_s())
-        if FINALIZER not in sync.metadata.finalizers:
-            await self._set_finalizers(sync, [*sync.metadata.finalizers, FINALIZER])
-        if not forced and (carried := await carry_outcome(self._deps, sync, revision, sync_state)) is not None:
-            return carried, max(0.0, sync_state.next_resync_s - self._deps.clock.boot_s())
-        sync_state.settled = None
-        request = ReconcileRequest(sync, obj, revision, sync_state, forced=forced, report_progress=self._write_status)
-        outcome, requeue_after_s = await run_pipeline(self._deps, request)
-        record_outcome(sync, revision, sync_state, outcome)
-        sync_state.handled_request = get_reconcile_request(obj)
-        return outcome, requeue_after_s
-
     def _resolve_revision(self, sync: Sync) -> AcceptedRevision | SyncOutcome | None:
-        """Return the revision to apply, or an outcome that says why the GitSource has no usable one.
+        """Return the revision to apply, or an outcome that says why the Sync may apply none.
 
         None means that the source has not been read yet and the Sync's existing status should be kept.
         """
+        if sync.spec.suspend:
+            return SyncOutcome(suspended=True)
+
         source = NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
         revision = self._deps.index.revisions.get(source)
         if revision is None:
@@ -211,6 +239,7 @@ class SyncReconciler:
             if not state and sync.status.conditions:
                 return None  # keep the status that the previous process wrote until more is known (guarantee 8)
             return SyncOutcome(problem=_describe_source_problem(source, state))
+
         if not revision.trusted:
             return SyncOutcome(problem=(ErrorCode.SOURCE_NOT_TRUSTED, f"GitSource {source} has no trust root"))
         if not revision.effects_allowed:
@@ -218,27 +247,29 @@ class SyncReconciler:
             return SyncOutcome(problem=(ErrorCode.SOURCE_NOT_ACCEPTED, text))
         return revision
 
-    def _check_depends_on(self, sync: Sync, obj: JsonObject) -> SyncOutcome | None:
+    def _check_depends_on(self, sync: Sync) -> SyncOutcome | None:
         """Return the outcome to report if a Sync in `spec.dependsOn` is not Ready or forms a cycle, or else None."""
         if not sync.spec.depends_on:
             return None
         namespace = sync.metadata.namespace
         syncs = self._deps.syncs
 
-        def edges(name: str) -> tuple[str, ...]:
+        def get_dependencies(name: str) -> tuple[str, ...]:
             return view_as(Sync, syncs.get_raw(NamespacedName(namespace, name))).spec.depends_on
 
-        cycle = find_cycle(sync.metadata.name, edges=edges)
+        cycle = find_cycle(sync.metadata.name, edges=get_dependencies)
         if cycle:
             text = f"dependsOn has a cycle: {format_list([*cycle, cycle[0]])}"
             return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, text), stalled=True)
 
-        def newest(other: JsonObject) -> str:
+        def get_commit(other: JsonObject) -> str:
             parsed = syncs.get(NamespacedName.from_object(other))
             return self._get_latest_commit(parsed) if parsed is not None else ""
 
-        waits = format_list(list_unready(sync.spec.depends_on, namespace=namespace, find=syncs.get_raw, newest=newest))
-        return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, waits)) if waits else None
+        unready = list_unready(sync.spec.depends_on, namespace=namespace, find=syncs.get_raw, newest=get_commit)
+        if text := format_list(unready):
+            return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, text))
+        return None
 
     async def _set_finalizers(self, sync: Sync, finalizers: list[str]) -> None:
         """Replace the finalizers of a Sync. Raise Conflict if the Sync has changed since it was read."""
@@ -254,6 +285,7 @@ class SyncReconciler:
         """
         if FINALIZER not in sync.metadata.finalizers:
             return None
+
         try:
             outcome, requeue_after_s = await finalize(self._deps, sync, sync_state, obj=obj)
         except (LeadershipLost, Conflict, InternalError):
@@ -261,9 +293,11 @@ class SyncReconciler:
         except GitopsError as error:
             await self._write_status(sync, obj, SyncOutcome(problem=_to_ready_problem(error)))
             raise
+
         if outcome is not None:
             await self._write_status(sync, obj, outcome)
             return requeue_after_s
+
         with suppress(NotFound):
             await self._set_finalizers(sync, [item for item in sync.metadata.finalizers if item != FINALIZER])
         return None
@@ -282,6 +316,7 @@ class SyncReconciler:
         written = deps.statuses.get(key)
         if written is not None and written.uid == sync.metadata.uid and deps.clock.boot_s() < written.until_s:
             previous = written.status
+
         status = build_status(
             outcome,
             name=sync.metadata.name,
@@ -290,6 +325,7 @@ class SyncReconciler:
             generation=sync.metadata.generation,
             now=deps.clock.wall(),
         )
+
         deps.require_leader()
         current = {**obj, "status": previous}
         with deps.writing_status(key):
@@ -298,6 +334,7 @@ class SyncReconciler:
                 version = get_resource_version(stored)
                 until_s = deps.clock.boot_s() + WRITE_OVERLAY_S
                 deps.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s)
+
                 before = view_as(SyncStatus, previous)
                 after = view_as(SyncStatus, status)
                 if _is_noteworthy(outcome, before, after):
@@ -311,9 +348,23 @@ class SyncReconciler:
         ready = _get_ready(status)
         kind: EventKind = "Warning" if ready.status == "False" else "Normal"
         about = status.last_attempted_revision or ""
-        signer = revision.signer if revision is not None and revision.commit == about else ""
-        by = f"; {about[:12]} is signed by {signer}" if signer else ""
-        self._deps.emit(obj, kind, ready.reason, f"{truncate(ready.message, limit=NOTE_LIMIT - len(by))}{by}")
+        suffix = ""
+        if revision is not None and revision.commit == about and revision.signer:
+            suffix = f"; {about[:12]} is signed by {revision.signer}"
+
+        message = truncate(ready.message, limit=NOTE_LIMIT - len(suffix))
+        self._deps.emit(obj, kind, ready.reason, message + suffix)
+
+
+def _postpone_pipeline(obj: JsonObject, sync_state: SyncState, reason: SyncOutcome) -> SyncOutcome:
+    """Note that the pipeline must run once it can, and return `reason` as the answer to any new reconcile request."""
+    requested = get_reconcile_request(obj)
+    if requested != sync_state.handled_request:
+        reason = replace(reason, requested=requested)
+
+    sync_state.handled_request = requested
+    sync_state.require_pipeline()
+    return reason
 
 
 def _get_ready(status: SyncStatus) -> ConditionEntry:

@@ -145,23 +145,29 @@ async def apply_wave(
 async def apply_one(action: ApplyAction, *, target: ApplyTarget) -> ApplyResult:
     """Apply one object with server-side apply. A GitopsError is not raised but returned in the result's `held`."""
     try:
-        return await (
-            _apply_encrypted(action, target) if action.desired.encrypted else _ApplyAttempt(action, target).run()
-        )
-    except KindNotServed as error:
+        if action.desired.encrypted:
+            return await _apply_encrypted(action, target)
+        return await _ApplyAttempt(action, target).apply()
+    except GitopsError as error:
+        return _hold_for_error(action, error)
+
+
+def _hold_for_error(action: ApplyAction, error: GitopsError) -> ApplyResult:
+    # These can clear without a new commit.
+    if isinstance(error, KindNotServed):
         return _hold(action, ErrorCode.KIND_NOT_SERVED, error.message, retry=True)
-    except NamespaceMissing as error:
+    if isinstance(error, NamespaceMissing):
         return _hold(action, ErrorCode.DEPENDENCY_NOT_READY, error.message, retry=True)
-    except TransientError as error:
+    if isinstance(error, TransientError):
         held = _hold(action, error.code, error.message, retry=True, reason=ErrorCode.APPLY_REFUSED.reason)
         return ApplyResult(action, held=held.held, retry=True, transient=True)
-    except BlockedError as error:
+    if isinstance(error, BlockedError):
         return _hold(action, error.code, error.message, retry=True, reason=ErrorCode.APPLY_REFUSED.reason)
-    except GitopsError as error:
-        is_manual_edit = (
-            action.reason is ApplyReason.DRIFTED and isinstance(error, ServerRefused) and bool(error.fields)
-        )
-        return _hold(action, ErrorCode.APPLY_REFUSED, f"{_MANUAL_EDIT_PREFIX if is_manual_edit else ''}{error.message}")
+
+    message = error.message
+    if action.reason is ApplyReason.DRIFTED and isinstance(error, ServerRefused) and error.fields:
+        message = _MANUAL_EDIT_PREFIX + message
+    return _hold(action, ErrorCode.APPLY_REFUSED, message)
 
 
 async def _apply_encrypted(action: ApplyAction, target: ApplyTarget) -> ApplyResult:
@@ -170,7 +176,9 @@ async def _apply_encrypted(action: ApplyAction, target: ApplyTarget) -> ApplyRes
         plain = replace(action, desired=await target.decrypt(action.desired))
     except DecryptionError as error:
         return _hold(action, error.code, error.message, retry=True)
-    return replace(await _ApplyAttempt(plain, target).run(), action=action)
+
+    result = await _ApplyAttempt(plain, target).apply()
+    return replace(result, action=action)
 
 
 def _hold(action: ApplyAction, code: ErrorCode, message: str, *, retry: bool = False, reason: str = "") -> ApplyResult:
@@ -188,33 +196,47 @@ class _ApplyAttempt:
     took_from: tuple[str, ...] = field(default=())
     response: JsonObject = field(default_factory=dict)
 
-    async def run(self) -> ApplyResult:
+    async def apply(self) -> ApplyResult:
         desired = self.action.desired
         resource = await self.target.mapper.get_resource(desired.gvk)
         if desired.id.namespace and not resource.namespaced:
             # The kind was registered during this reconcile. The next one will resolve the correct object ID.
-            return _hold(
-                self.action, ErrorCode.KIND_NOT_SERVED, "its kind was just found to be cluster-scoped", retry=True
-            )
+            text = "its kind was just found to be cluster-scoped"
+            return _hold(self.action, ErrorCode.KIND_NOT_SERVED, text, retry=True)
         path = resource.path(desired.id.namespace, desired.id.name)
+
         if self.action.read_first or desired.mode is ApplyMode.IF_NOT_PRESENT:
-            existing = await self.target.client.find(path, account=self.target.account)
-            if existing is not None:
-                foreign = self._check_foreign_owner(existing)
-                if foreign is not None:
-                    return foreign
-                if desired.mode is ApplyMode.IF_NOT_PRESENT:
-                    # An object that this Sync created stays in the inventory; one created by others never enters it.
-                    live = self.target.to_view(desired, existing)
-                    return ApplyResult(
-                        self.action, live if live.owner == desired.owner.format_annotation(desired.id) else None
-                    )
+            skipped = await self._check_existing(path)
+            if skipped is not None:
+                return skipped
+
         await self._run_create_hook(path)
         if not desired.ignore_rules:
-            return await self._apply(path, desired.build_body(), resource)
+            return await self._send_and_take_over(path, desired.build_body(), resource)
+
+        # If the apply changes nothing, then only ignored fields differed, which is no drift.
         before, body = await self._read_ignored_fields(path)
-        result = await self._apply(path, body, resource)
+        result = await self._send_and_take_over(path, body, resource)
         return replace(result, only_ignored=before is not None and is_unchanged(before, self.response))
+
+    async def _check_existing(self, path: str) -> ApplyResult | None:
+        """Return the result for an existing object that must be left alone, or None if the apply may go on."""
+        desired = self.action.desired
+        existing = await self.target.client.find(path, account=self.target.account)
+        if existing is None:
+            return None
+
+        owner = OwnerId.parse_annotation(build_view(existing).owner, identity=desired.id)
+        if owner is not None and owner != desired.owner and self.target.is_claimed_by(owner, desired.id):
+            return _hold(self.action, ErrorCode.OWNED_ELSEWHERE, f"belongs to Sync {owner.key}: owner id {owner}")
+        if desired.mode is not ApplyMode.IF_NOT_PRESENT:
+            return None
+
+        # An object that this Sync created stays in the inventory; one created by others never enters it.
+        live = self.target.to_view(desired, existing)
+        if live.owner == desired.owner.format_annotation(desired.id):
+            return ApplyResult(self.action, live)
+        return ApplyResult(self.action)
 
     async def _read_ignored_fields(self, path: str) -> tuple[JsonObject | None, JsonObject]:
         """Return the live object, or None, and an apply body that leaves the fields in `spec.ignoreFields` alone."""
@@ -236,62 +258,62 @@ class _ApplyAttempt:
         else:
             await prepare_existing_object(creation, live, send=send)
 
-    def _check_foreign_owner(self, live: JsonObject) -> ApplyResult | None:
-        identity = self.action.id
-        owner = OwnerId.parse_annotation(build_view(live).owner, identity=identity)
-        if owner is None or owner == self.action.desired.owner or not self.target.is_claimed_by(owner, identity):
-            return None
-        return _hold(self.action, ErrorCode.OWNED_ELSEWHERE, f"belongs to Sync {owner.key}: owner id {owner}")
-
-    async def _apply(self, path: str, body: JsonObject, resource: Resource) -> ApplyResult:
+    async def _send_and_take_over(self, path: str, body: JsonObject, resource: Resource) -> ApplyResult:
+        """Apply, then take over the fields that kubectl or a former tool, such as Flux, still manages."""
         try:
-            response = await self._send_or_switch(path, body, resource)
+            response = await self._send_or_claim_leftovers(path, body, resource)
         except FieldConflict as error:
             return self._hold_for_conflict(error)
         except ServerRefused as error:
             if error.immutable_fields:
                 return await self._recreate(path, body, resource, error)
             raise
+
         try:
             if _needs_takeover(self.action, response):
                 response = await self._take_over(path, body, response, build_takeover_patch)
-            if (plan := await _prepare_handover(self.action, response, self.target)) is not None:
-                response = await self._take_over(
-                    path, body, response, lambda obj: handover.build_patch(obj) if (handover := plan(obj)) else []
-                )
+            plan = await _prepare_handover(self.action, response, self.target)
+            if plan is not None:
+                response = await self._take_over(path, body, response, partial(_build_handover_patch, plan))
         except FieldConflict as error:
             return self._hold_for_conflict(error, retry=True)
+
         self.response = response
         return ApplyResult(self.action, self.target.to_view(self.action.desired, response), took_from=self.took_from)
 
-    async def _send_or_switch(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
+    async def _send_or_claim_leftovers(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
         """Apply. If the server rejects only leftover fields, such as `rollingUpdate`, claim them and apply again."""
         client = self.target.client
         account = self.target.account
         try:
             return await self._send_or_force(path, body, resource)
         except ServerRefused as error:
-            live = await client.find(path, account=account) if error.fields and not error.immutable_fields else None
-            preview = _build_preview(self.action, path, self.target)
-            if live is None or not (
-                leftovers := find_leftovers(error, body=body, live=live, may_take=preview.may_take)
-            ):
+            if not error.fields or error.immutable_fields:
                 raise
+            live = await client.find(path, account=account)
+            if live is None:
+                raise
+            preview = _build_preview(self.action, path, self.target)
+            leftovers = find_leftovers(error, body=body, live=live, may_take=preview.may_take)
+            if not leftovers:
+                raise
+
         await preview.apply_without(leftovers, body=body, live=live)  # dry run first: claim nothing for an invalid body
         await client.patch_json(path, build_claim_patch(live, leftovers), manager=FIELD_MANAGER, account=account)
         return await self._send_or_force(path, body, resource)
 
     async def _send_or_force(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
+        """Apply. After a field conflict, apply with force if `authorize_force` allows it."""
         try:
-            return await self._send_migrated(path, body, resource)
+            return await self._send_or_migrate(path, body, resource)
         except FieldConflict as error:
             taken = await authorize_force(self.action, error, path=path, target=self.target)
             self.took_from = tuple(sorted({cause.manager for cause in taken if cause.manager}))
             if self.action.desired.ignore_rules:  # the conflict may be a change to an ignored field since the read
-                body = (await self._read_ignored_fields(path))[1]
+                _, body = await self._read_ignored_fields(path)
             return await self._send(path, body, force=True)
 
-    async def _send_migrated(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
+    async def _send_or_migrate(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
         """Apply. If the server rejects an unserved API version in `managedFields`, rewrite those entries and retry."""
         dropped: set[str] = set()
         while True:
@@ -301,7 +323,7 @@ class _ApplyAttempt:
                 if not error.dropped_version or error.dropped_version in dropped:
                     raise
                 dropped.add(error.dropped_version)
-                if not await self._migrate(path, resource, dropped=dropped):
+                if not await self._migrate_managed_fields(path, resource, dropped=dropped):
                     raise
 
     async def _send(
@@ -311,6 +333,7 @@ class _ApplyAttempt:
         client = self.target.client
         account = self.target.account
         send = partial(client.apply, path, manager=manager, force=force, account=account)
+
         for wait_s in (*NOT_SERVED_DELAYS_S, 0.0):
             try:
                 return await send_with_accepted_nulls(send, body)
@@ -338,8 +361,10 @@ class _ApplyAttempt:
         client = self.target.client
         account = self.target.account
         for _ in range(MAX_TAKEOVER_ATTEMPTS):
-            if not (patch := build_patch(response)):
+            patch = build_patch(response)
+            if not patch:
                 return response
+
             try:
                 await client.patch_json(path, patch, manager=FIELD_MANAGER, account=account)
             except Conflict:  # the object changed in between
@@ -348,19 +373,21 @@ class _ApplyAttempt:
             return await self._send(path, body)
         raise TransientError("is updated too often to take over the fields of another tool")
 
-    async def _migrate(self, path: str, resource: Resource, *, dropped: Set[str]) -> bool:
+    async def _migrate_managed_fields(self, path: str, resource: Resource, *, dropped: Set[str]) -> bool:
         """Rewrite dropped API versions in `managedFields`. Return True if there were any."""
         client = self.target.client
         account = self.target.account
         live = await client.find(path, account=account)
         if live is None:
             return False
+
         known = await self.target.mapper.get_discovery()
         kind = resource.gvk.group_kind
         # Discovery still lists a version for a moment after the CRD handler has stopped serving it.
         served = [
             gvk.api_version for gvk in known.resources if gvk.group_kind == kind and gvk.api_version not in dropped
         ]
+
         patch = build_migration_patch(live, served=served)
         if patch:
             await client.patch_json(path, patch, manager=FIELD_MANAGER, account=account)
@@ -371,6 +398,7 @@ class _ApplyAttempt:
         client = self.target.client
         account = self.target.account
         desired = self.action.desired
+
         live = await client.find(path, account=account)
         uid = get_str(live or {}, "metadata", "uid")
         if not is_consented(desired, ANNOTATION_RECREATE, uid):
@@ -380,11 +408,14 @@ class _ApplyAttempt:
                 desired.id, ErrorCode.RECREATE_REQUIRED, text, desired.file, desired.line, recreate_uid=uid
             )
             return ApplyResult(self.action, held=held)
+
+        # Prove with a dry run that the new object is valid, before the old one is deleted.
         collection = resource.path(desired.id.namespace)
         # The old object still has the name. An invalid body fails before that check, so AlreadyExists means valid.
         create = partial(client.create, collection, manager=FIELD_MANAGER, dry_run=True, account=account)
         with contextlib.suppress(AlreadyExists):
             await send_with_accepted_nulls(create, body)
+
         view = build_view(live or {})
         propagation = get_propagation(InventoryEntry(desired.id, desired.gvk.version, uid), view)
         await client.delete(path, uid=uid, propagation=propagation, account=account)
@@ -392,8 +423,10 @@ class _ApplyAttempt:
             return _hold(
                 self.action, ErrorCode.DEPENDENCY_NOT_READY, "waiting for the old object to be deleted", retry=True
             )
+
         await self._run_create_hook(path)
-        return ApplyResult(self.action, build_view(await self._send(path, body)), recreated=uid)
+        response = await self._send(path, body)
+        return ApplyResult(self.action, build_view(response), recreated=uid)
 
     async def _wait_until_deleted(self, path: str, uid: str) -> bool:
         deadline_s = self.target.clock.boot_s() + RECREATE_TIMEOUT_S
@@ -419,19 +452,28 @@ async def authorize_force(
     """
     if _may_take_all(action):
         return error.causes
+
+    # A field that our last apply declared was ours.
     before = await target.get_last_applied(action.id)
     sent = before.build_body() if before is not None else EMPTY
-    causes = tuple(cause for cause in error.causes if cause.manager not in action.desired.take_over_from)
+    causes = [cause for cause in error.causes if cause.manager not in action.desired.take_over_from]
     others = [cause.field for cause in causes if not declares(sent, cause.field)]
-    if others:
-        # A field that another manager applied with the same value is still in our `managedFields` entry.
-        live = await target.client.find(path, account=target.account) or EMPTY
-        others = [field for field in others if not owns(get_applied_fields(live), field)]
-        preview = _build_preview(action, path, target)
-        body = keep_ignored_fields(action.desired, live=live).build_body()
-        if others and (changed := await preview.find_changed(others, body=body, live=live)):
-            causes = tuple(cause for cause in causes if cause.field in changed)
-            raise FieldConflict(error.message, causes=causes, subject=error.subject) from error
+    if not others:
+        return causes
+
+    # A field that another manager applied with the same value is still in our `managedFields` entry.
+    live = await target.client.find(path, account=target.account) or EMPTY
+    others = [field for field in others if not owns(get_applied_fields(live), field)]
+    if not others:
+        return causes
+
+    # The remaining fields belong to other managers, and must keep their values.
+    preview = _build_preview(action, path, target)
+    body = keep_ignored_fields(action.desired, live=live).build_body()
+    changed = await preview.find_changed(others, body=body, live=live)
+    if changed:
+        conflicts = tuple(cause for cause in causes if cause.field in changed)
+        raise FieldConflict(error.message, causes=conflicts, subject=error.subject) from error
     return [cause for cause in causes if cause.field not in others]
 
 
@@ -448,10 +490,20 @@ async def preview_apply(action: ApplyAction, *, path: str, target: ApplyTarget) 
     except FieldConflict as error:
         await authorize_force(action, error, path=path, target=target)
         result = await preview.apply(body, force=True)
-    left = predict_takeover(result) if _needs_takeover(action, result) else result
-    if (plan := await _prepare_handover(action, result, target)) is not None and (handover := plan(result)):
-        left = handover.predict(left)
-    return result if left == result else await preview.take_over(result, left=left)
+
+    # Predict what is left after the fields of other tools are taken over.
+    left = result
+    if _needs_takeover(action, result):
+        left = predict_takeover(result)
+    plan = await _prepare_handover(action, result, target)
+    if plan is not None:
+        handover = plan(result)
+        if handover is not None:
+            left = handover.predict(left)
+
+    if left == result:
+        return result
+    return await preview.take_over(result, left=left)
 
 
 async def _prepare_handover(
@@ -460,9 +512,20 @@ async def _prepare_handover(
     """Return a function that plans taking fields over from a tool such as Flux, or None if no tool must yield any."""
     if not has_former_manager(response, action.desired):
         return None
-    before = await target.get_last_applied(action.id) if action.reason is ApplyReason.CHANGED else None
-    previous = keep_ignored_fields(before, live=response).manifest if before is not None else EMPTY
+
+    previous = EMPTY
+    if action.reason is ApplyReason.CHANGED:
+        before = await target.get_last_applied(action.id)
+        if before is not None:
+            previous = keep_ignored_fields(before, live=response).manifest
     return partial(plan_handover, desired=action.desired, previous=previous)
+
+
+def _build_handover_patch(plan: Callable[[JsonObject], Handover | None], live: JsonObject) -> list[JsonObject]:
+    handover = plan(live)
+    if handover is None:
+        return []
+    return handover.build_patch(live)
 
 
 def _needs_takeover(action: ApplyAction, response: JsonObject) -> bool:
@@ -486,12 +549,15 @@ async def dry_run_wave(
     async def ask(action: ApplyAction) -> ApplyResult | None:
         desired = action.desired
         try:
-            path = (await target.mapper.get_resource(desired.gvk)).path(desired.id.namespace, desired.id.name)
-            await _build_preview(action, path, target).apply((await target.decrypt(desired)).build_body())
+            resource = await target.mapper.get_resource(desired.gvk)
+            path = resource.path(desired.id.namespace, desired.id.name)
+            plain = await target.decrypt(desired)
+            await _build_preview(action, path, target).apply(plain.build_body())
         except GitopsError as error:
             # The real apply will hit and report any other error.
             if isinstance(error, ServerRefused) and not error.immutable_fields:
                 return _hold(action, ErrorCode.APPLY_REFUSED, f"dry run: {error.message}")
         return None
 
-    return tuple(refused for refused in await map_bounded(ask, actions, width=width) if refused is not None)
+    results = await map_bounded(ask, actions, width=width)
+    return tuple(refused for refused in results if refused is not None)

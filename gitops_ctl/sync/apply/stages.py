@@ -114,31 +114,46 @@ async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction], *,
     await _refresh_entries(context, skip={action.id for action in applies})
     if not applies:
         return
-    if any(action.id not in context.entries for action in applies):
-        context.entries.update(freeze_prune_base(context.state, context.entries))
-    for action in applies:
-        context.entries.setdefault(
-            action.id, InventoryEntry(action.id, action.desired.gvk.version, file=action.desired.file)
-        )
+
+    # List each object before it is sent, so that a crash leaves none that a later prune would miss.
+    _add_entries(context, applies)
     await context.save_inventory()
+
     sync_waves: dict[int, list[ApplyAction]] = {}
     for action in applies:
-        sync_waves.setdefault(0 if is_for_hooks else context.state.waves.get(action.id, 0), []).append(action)
+        number = 0 if is_for_hooks else context.state.waves.get(action.id, 0)
+        sync_waves.setdefault(number, []).append(action)
+
     outage = OutageDetector(context.target.client)
     try:
         for number, actions in sorted(sync_waves.items()):
-            ready = actions if is_for_hooks else await _hold_for_earlier_waves(context, actions, wave=number)
+            ready: Sequence[ApplyAction] = actions
+            if not is_for_hooks:
+                ready = await _hold_for_earlier_waves(context, actions, wave=number)
+
+            # Within a sync wave, an object comes after what it needs, such as its Namespace or CRD.
             by_id = {action.id: action for action in ready}
-            for wave in order_applies({item: action.desired for item, action in by_id.items()}).waves:
+            order = order_applies({item: action.desired for item, action in by_id.items()})
+            for wave in order.waves:
                 if not context.should_continue():
                     context.interrupted = True
                     return
-                await _run_wave(context, [by_id[desired.id] for desired in wave], outage)
+                await _check_and_apply(context, [by_id[desired.id] for desired in wave], outage)
                 if is_for_hooks and any(desired.id in context.held for desired in wave):
                     return
     finally:
         _drop_uncreated_entries(context, applies)
         await context.save_inventory()
+
+
+def _add_entries(context: ApplyContext, applies: Sequence[ApplyAction]) -> None:
+    """Give each new object an inventory entry, which has no UID until an apply succeeds."""
+    if any(action.id not in context.entries for action in applies):
+        context.entries.update(freeze_prune_base(context.state, context.entries))
+
+    for action in applies:
+        entry = InventoryEntry(action.id, action.desired.gvk.version, file=action.desired.file)
+        context.entries.setdefault(action.id, entry)
 
 
 async def _hold_for_earlier_waves(
@@ -149,8 +164,12 @@ async def _hold_for_earlier_waves(
     Repairs never wait: they restore what was applied before.
     """
     changes = [action.desired for action in actions if action.reason not in REPAIRS]
-    if not context.state.waves or not changes or not (reason := await find_unfinished_wave(context, before=wave)):
+    if not context.state.waves or not changes:
         return actions
+    reason = await find_unfinished_wave(context, before=wave)
+    if not reason:
+        return actions
+
     context.awaits_wave = True
     for desired in changes:
         text = f"sync wave {wave} is {reason}"
@@ -163,16 +182,21 @@ async def _hold_for_earlier_waves(
 async def find_unfinished_wave(context: ApplyContext, *, before: int) -> str:
     """Return why the sync waves with a number below `before` are not finished, or an empty string if they are."""
     state = context.state
-    for held in (*state.broken_files.values(), *(item for item in state.held if item.id not in state.waves)):
-        return f"waiting for {held.file}, which has an error and may belong to an earlier wave"
+    broken = [*state.broken_files.values(), *(item for item in state.held if item.id not in state.waves)]
+    if broken:
+        return f"waiting for {broken[0].file}, which has an error and may belong to an earlier wave"
+
     for _, item in sorted((wave, item) for item, wave in state.waves.items() if wave < before):
         if item in context.held:
             return f"waiting for {item}, which is held ({context.held[item].effective_reason})"
         desired = state.objects.get(item)
         if desired is None or desired.mode is ApplyMode.IGNORE or item not in context.entries:
             continue
-        if not context.cluster.is_watched(desired.gvk) and (reason := await _read_unwatched(context, desired)):
-            return reason
+
+        if not context.cluster.is_watched(desired.gvk):
+            reason = await _read_unwatched(context, desired)
+            if reason:
+                return reason
         if reason := _find_unhealthy(context, desired):
             return reason
     return ""
@@ -183,11 +207,13 @@ async def _read_unwatched(context: ApplyContext, desired: DesiredManifest) -> st
     item = desired.id
     if isinstance(context.observe(item, desired.gvk), LiveView) and not _find_unhealthy(context, desired):
         return ""
+
     try:
         resource = await context.cluster.mapper.get_resource(desired.gvk)
         obj = await context.target.client.find(resource.path(item.namespace, item.name), account=context.target.account)
     except GitopsError as error:
         return f"waiting for {item}, which cannot be read: {error.message}"
+
     context.sync_state.unwatched[item] = build_view(obj) if obj is not None else None
     return ""
 
@@ -203,6 +229,7 @@ async def _refresh_entries(context: ApplyContext, *, skip: Set[ObjectId]) -> Non
         entry = context.entries.get(item)
         if entry is None or item in skip or entry.declared != desired.digest:
             continue
+
         observed = context.observe(item, desired.gvk)
         if not entry.failed and has_ttl(desired) and _has_failed(context, entry, observed):
             failed.append(replace(entry, failed=True))
@@ -212,6 +239,7 @@ async def _refresh_entries(context: ApplyContext, *, skip: Set[ObjectId]) -> Non
             and desired.mode in (ApplyMode.SHARED, ApplyMode.OVERRIDE)
         ):
             unordered.append((desired, observed))
+
     completed = await map_bounded(lambda pair: _add_order(context, *pair), unordered, width=APPLY_CONCURRENCY)
     if failed or completed:
         context.entries.update({entry.id: entry for entry in (*failed, *completed)})
@@ -232,26 +260,35 @@ async def _add_order(context: ApplyContext, desired: DesiredManifest, observed: 
     entry = context.entries[desired.id]
     if not context.should_continue():
         return entry
+
     try:
-        expected = build_view((await dry_run(desired, target=context.target))[1])
+        _, predicted = await dry_run(desired, target=context.target)
+        expected = build_view(predicted)
     except GitopsError:
         expected = observed
+
     digest = expected.digest if lacks_order(entry, expected) else observed.digest
     if digest != observed.digest:
         context.interrupted = True  # plan again immediately
     return replace(entry, applied=digest)
 
 
-async def _run_wave(context: ApplyContext, actions: Sequence[ApplyAction], outage: OutageDetector) -> None:
+async def _check_and_apply(context: ApplyContext, actions: Sequence[ApplyAction], outage: OutageDetector) -> None:
+    """Apply objects that do not depend on each other. Hold those that a dependency, a rule or a dry run stops."""
     ready = [action for action in actions if not _hold_if_waiting(context, action)]
     checked = await evaluate_holds(ready, target=context.target)
     ready = _drop_rejected(context, checked.ready, checked.held)
     if context.dry_run:
-        ready = _drop_rejected(context, ready, await dry_run_wave(ready, target=context.target))
+        rejected = await dry_run_wave(ready, target=context.target)
+        ready = _drop_rejected(context, ready, rejected)
+
     context.require_leader()
     tried = len(context.applied)
     await apply_wave(ready, target=context.target, on_result=lambda item: _record_result(context, item), outage=outage)
-    context.interrupted = context.interrupted or not context.should_continue()
+    if not context.should_continue():
+        context.interrupted = True
+
+    # The next objects may be of the kinds that these CRDs define.
     crds = [item.action.desired for item in context.applied[tried:] if item.view and item.id.group_kind == CRD]
     if crds:
         await _wait_for_crds(context, crds)
@@ -291,6 +328,7 @@ def find_missing_dependency(context: ApplyContext, desired: DesiredManifest) -> 
         is_void = held is not None and (is_for_devices or held.code is ErrorCode.AUTHORITY_MISSING)
         if held is not None and (item in desired.depends_on or not is_void):
             return f"waiting for {item}, which is held ({held.effective_reason})"
+
     for item in desired.depends_on:
         other = context.state.objects.get(item)
         if other is None:
@@ -304,12 +342,17 @@ def _find_unhealthy(context: ApplyContext, desired: DesiredManifest) -> str:
     """Return a "waiting for" message if an object is missing or unhealthy; empty if it is healthy or unobserved."""
     item = desired.id
     observed = context.observe(desired.id, desired.gvk)
-    if (final := get_final_health(desired, context.entries.get(item), observed)) is not None:
-        return "" if final.status is HealthStatus.CURRENT else f"waiting for {item}, which {final.message}"
+    final = get_final_health(desired, context.entries.get(item), observed)
+    if final is not None:
+        if final.status is HealthStatus.CURRENT:
+            return ""
+        return f"waiting for {item}, which {final.message}"
+
     if observed is None:
         return f"waiting for {item}, which does not exist yet"
     if isinstance(observed, Unobserved) or _get_health_status(observed.health, context) is HealthStatus.CURRENT:
         return ""
+
     # Omit the message of a foreign object: it was read with the manager's permissions, not this Sync's.
     detail = f": {observed.health.message}" if observed.owner == desired.owner.format_annotation(item) else ""
     return f"waiting for {item}, which is {_get_health_status(observed.health, context)}{detail}"
@@ -327,15 +370,18 @@ def _record_result(context: ApplyContext, item: ApplyResult) -> None:
     if item.held is not None:
         _hold(context, desired, item.held, retry=item.retry)
         return
+
     sync_state.release(item.id)
     if item.view is None:
         context.entries.pop(item.id, None)
         return
+
     if context.cluster.is_watched(desired.gvk):
         context.cluster.record_write(item.id, item.view, uid=item.view.uid)
     else:
         sync_state.unwatched[item.id] = item.view
     sync_state.last_applied[item.id] = desired
+
     _record_recreation(context, item, uid=item.view.uid)
     context.entries[item.id] = InventoryEntry(
         item.id,
@@ -346,6 +392,7 @@ def _record_result(context: ApplyContext, item: ApplyResult) -> None:
         desired.file,
         desired.prune_disabled,
     )
+
     if item.action.reason in REPAIRS and not item.only_ignored:
         manager = ", ".join(item.took_from)
         sync_state.backoffs[item.id] = record_repair(
@@ -357,7 +404,10 @@ def _record_recreation(context: ApplyContext, item: ApplyResult, *, uid: str) ->
     """Record a consented recreation, also if a later reconcile finished it after a slow deletion or a crash."""
     entry = context.entries.get(item.id)
     consent = item.action.desired.consents.get(ANNOTATION_RECREATE)
-    old_uid = item.recreated or (entry.uid if entry is not None and entry.uid != uid else "")
+    old_uid = item.recreated
+    if not old_uid and entry is not None and entry.uid != uid:
+        old_uid = entry.uid
+
     if consent is not None and old_uid and old_uid == consent.value:
         context.recreated.append(Recreation(item.id, old_uid, consent.commit))
 
@@ -393,11 +443,13 @@ async def _wait_for_crds(context: ApplyContext, crds: Sequence[DesiredManifest])
         pending = [desired for desired in pending if not await _is_established(context, desired)]
         if pending:
             await context.target.clock.sleep(0.05)
+
     for desired in pending:
         text = "is not established yet"
         context.held[desired.id] = HeldObject(
             desired.id, ErrorCode.DEPENDENCY_NOT_READY, text, desired.file, desired.line
         )
+
     await context.cluster.mapper.refresh()
     await context.cluster.watch_kinds(context.sync_state.key, collect_kinds(context.state, context.entries.values()))
 

@@ -62,6 +62,7 @@ async def _evaluate_action(action: ApplyAction, target: ApplyTarget) -> ApplyAct
             desired.id, error.code, error.message, desired.file, desired.line, ErrorCode.APPLY_REFUSED.reason
         )
         return ApplyResult(action, held=held, retry=True, transient=isinstance(error, TransientError))
+
     result = evaluate_hold(desired, live=live)
     if isinstance(result, DesiredManifest):
         return replace(action, desired=result)
@@ -91,13 +92,16 @@ def evaluate_hold(
     diagnostic = check_historic(desired.manifest, live=live)
     if diagnostic is not None:
         return diagnostic
+
     find_introducer = introducer or desired.authorization.get_introducer
     filled = fill_identity(desired.manifest, provenance=find_introducer, live=live)
     if isinstance(filled, ObjectDiagnostic):
         return filled
+
     diagnostic = find_hold(HoldInputs(filled, live, desired.authorization if introducer is None else None))
     if diagnostic is not None:
         return diagnostic
+
     kept = apply_live_override(desired.manifest, live=live)
     if kept is not desired.manifest:
         filled = fill_identity(kept, provenance=find_introducer, live=live)

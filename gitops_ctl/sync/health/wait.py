@@ -21,7 +21,16 @@ from gitops_ctl.sync.apply.stages import ApplyContext
 from gitops_ctl.sync.desired.expiry import get_final_health
 from gitops_ctl.sync.health.cel import CompiledHealthCheck, HealthChecks, compile_checks
 from gitops_ctl.sync.health.kstatus import compute_health
-from gitops_ctl.sync.model import UNSEEN, ApplyMode, ApplyReason, HealthStatus, LiveView, ObjectHealth, Unobserved
+from gitops_ctl.sync.model import (
+    UNSEEN,
+    ApplyMode,
+    ApplyReason,
+    HealthStatus,
+    LiveObservation,
+    LiveView,
+    ObjectHealth,
+    Unobserved,
+)
 
 POLL_S: Final = 2.0
 """Poll interval for an unhealthy object that no informer covers."""
@@ -50,11 +59,14 @@ async def evaluate_health(context: ApplyContext, sync: Sync, *, input_key: tuple
     if not result.checked:
         return result
     checks = compile_checks(sync.spec.health_checks, namespace=sync.spec.target_namespace or sync.metadata.namespace)
+
+    # A new revision or spec starts the timeouts again.
     sync_state = context.sync_state
     if sync_state.health_input_key != input_key:
         sync_state.health_input_key = input_key
         sync_state.unhealthy_since_s.clear()
         sync_state.health_cache.clear()
+
     now_s = context.target.clock.wall().timestamp()
     for item in _list_checked_objects(context, sync, checks):
         health = await _get_health(context, item, checks.find(item), result)
@@ -65,6 +77,7 @@ async def evaluate_health(context: ApplyContext, sync: Sync, *, input_key: tuple
             result.waiting[item] = health.message or status.value
             if health.transition is not None:
                 result.requeue_within(max(0.0, health.transition[1] - now_s))
+
     for applied in context.applied:
         if applied.action.reason is ApplyReason.MISSING:  # a new object of the same name
             sync_state.unhealthy_since_s.pop(applied.id, None)
@@ -75,11 +88,10 @@ async def evaluate_health(context: ApplyContext, sync: Sync, *, input_key: tuple
 
 
 def _list_checked_objects(context: ApplyContext, sync: Sync, checks: HealthChecks) -> Iterable[ObjectId]:
-    every = (
-        [item for item, desired in context.state.objects.items() if desired.mode is not ApplyMode.IGNORE]
-        if sync.spec.wait
-        else []
-    )
+    every = []
+    if sync.spec.wait:
+        every = [item for item, desired in context.state.objects.items() if desired.mode is not ApplyMode.IGNORE]
+
     kinds = {kind for kind, check in checks.by_kind.items() if check.current is not None}
     by_kind = [item for item in context.state.objects if item.group_kind in kinds]
     return sorted({*every, *by_kind, *checks.named} - _list_waiting_syncs(context, sync) - set(context.held))
@@ -122,23 +134,29 @@ async def _get_health(
     context: ApplyContext, item: ObjectId, check: CompiledHealthCheck | None, result: HealthResult
 ) -> ObjectHealth:
     desired = context.state.objects.get(item)
-    observed = context.observe(item, desired.gvk) if desired is not None else None
-    if desired is not None and (final := get_final_health(desired, context.entries.get(item), observed)) is not None:
-        return final
-    if (
-        desired is not None
-        and isinstance(observed, LiveView)
-        and observed.owner != desired.owner.format_annotation(item)
-    ):
-        # The informer uses the manager's permissions. Read a foreign object as the Sync's ServiceAccount instead.
-        observed = UNSEEN
+    observed: LiveObservation = UNSEEN
+    if desired is not None:
+        observed = context.observe(item, desired.gvk)
+        final = get_final_health(desired, context.entries.get(item), observed)
+        if final is not None:
+            return final
+        if isinstance(observed, LiveView) and observed.owner != desired.owner.format_annotation(item):
+            # The informer uses the manager's permissions. Read a foreign object as the Sync's ServiceAccount instead.
+            observed = UNSEEN
+
+    # Without a CEL check, the informer has the answer.
     has_expressions = check is not None and check.current is not None
-    if desired is not None and not has_expressions and not isinstance(observed, Unobserved):
-        return observed.health if observed is not None else ObjectHealth(HealthStatus.NOT_FOUND, "does not exist")
-    version = observed.version if observed is not None and not isinstance(observed, Unobserved) else ""
+    if not has_expressions and not isinstance(observed, Unobserved):
+        if observed is None:
+            return ObjectHealth(HealthStatus.NOT_FOUND, "does not exist")
+        return observed.health
+
+    # Otherwise read the object, once per resource version.
+    version = observed.version if isinstance(observed, LiveView) else ""
     known = context.sync_state.health_cache.get(item)
     if known is not None and version and known[0] == version:
         return known[1]
+
     health, read_version = await _read_health(context, item, check)
     if read_version:
         context.sync_state.health_cache[item] = (read_version, health)
@@ -154,14 +172,16 @@ async def _read_health(
     mapper = context.cluster.mapper
     desired = context.state.objects.get(item)
     try:
-        resource = await (
-            mapper.get_resource(desired.gvk) if desired is not None else mapper.get_preferred(item.group_kind)
-        )
+        if desired is None:
+            resource = await mapper.get_preferred(item.group_kind)
+        else:
+            resource = await mapper.get_resource(desired.gvk)
         obj = await context.target.client.find(resource.path(item.namespace, item.name), account=context.target.account)
     except KindNotServed as error:
         return ObjectHealth(HealthStatus.NOT_FOUND, error.message), ""
     except GitopsError as error:
         return ObjectHealth(HealthStatus.UNKNOWN, error.message), ""
+
     if obj is None:
         return ObjectHealth(HealthStatus.NOT_FOUND, "does not exist"), ""
     if check is None:

@@ -93,14 +93,21 @@ class HookRunner:
         own = get_sync_id(self._inputs.sync)
         runs_hooks = render is not None and render.hooks == "Run"
         has_none = runs_hooks and self._state.complete and not self._state.hooks
-        # The prune must not delete a hook that is still running.
-        if not runs_hooks or (has_none and (self._run is None or await self._finish_previous_tasks(self._run))):
+
+        # Without hooks, apply everything at once. But the prune must not delete a removed hook that is still running.
+        skips_hooks = not runs_hooks or has_none
+        if has_none and self._run is not None:
+            skips_hooks = await self._finish_previous_tasks(self._run)
+        if skips_hooks:
             await apply_stages(context, applies)
             if self._run is not None:
                 await context.save_inventory(hooks={})
             return HookReport()
+
         self._pending = [action for action in applies if action.reason not in REPAIRS and action.id != own]
         await apply_stages(context, [action for action in applies if action.reason in REPAIRS or action.id == own])
+
+        # The other applies are made between the steps of the hooks.
         try:
             if not has_none and await self._select_run():
                 while await self._advance():
@@ -109,11 +116,15 @@ class HookRunner:
             self._wait("the run of the hooks waits", poll_s=HELD_POLL_S)
             if any(item.code is ErrorCode.DEPENDENCY_NOT_READY for item in context.held.values()):
                 self.requeue_after_s = POLL_S
+
         return self._build_report()
 
     def _build_report(self) -> HookReport:
         run = self._run
-        failure = (run.failure or "") if run is not None and self._is_current else ""
+        failure = ""
+        if run is not None and run.failure and self._is_current:
+            failure = run.failure
+
         # An existing object with the mode IfNotPresent is in no Inventory, so it is planned again and again.
         unapplied = sum(action.desired.mode is not ApplyMode.IF_NOT_PRESENT for action in self._pending)
         return HookReport(run.to_dict() if run is not None else {}, self._waiting, failure, unapplied)
@@ -123,8 +134,7 @@ class HookRunner:
         self.requeue_after_s = poll_s
         return False
 
-    async def _save(self, run: HookRun, **changes: object) -> None:
-        run = run.model_copy(update=changes)
+    async def _save(self, run: HookRun) -> None:
         await self._context.save_inventory(hooks=run.to_dict())
         self._run = run
 
@@ -138,17 +148,23 @@ class HookRunner:
         run = self._run
         if not state.complete:
             return self._wait(plan.INCOMPLETE, poll_s=None)
+
         key = digest([inputs.commit, inputs.sync.metadata.generation])
         # The same inputs can give other content after a restart, if the chart has a timestamp.
         if run is not None and (run.digest == state.content or run.inputs == key):
             self._is_current = True
-            await self._save(run, digest=state.content, inputs=key)
+            await self._save(run.model_copy(update={"digest": state.content, "inputs": key}))
             return True
+
         if inputs.closed_window:
             return self._wait(f"the hooks wait: {inputs.closed_window}", poll_s=None)
         if run is not None and not await self._finish_previous_tasks(run):
             return False
-        operation = plan.get_next_operation(self._run) if self._run is not None else await self._find_operation()
+
+        if self._run is None:
+            operation = await self._find_operation()
+        else:
+            operation = plan.get_next_operation(self._run)
         number = run.number + 1 if run is not None else 1
         await self._save(plan.start_run(state, operation=operation, number=number, commit=inputs.commit, inputs=key))
         self._is_current = True
@@ -160,6 +176,7 @@ class HookRunner:
         is_applied = any(desired.id in entries and entries[desired.id].uid for desired in evidence)
         if not (is_applied or await self._objects.find_existing(evidence)):
             return "Install"
+
         if skipped := [str(item) for item, hook in self._state.hooks.items() if hook.settings.events <= INSTALL_EVENTS]:
             text = f"the objects of the Sync exist already, so these install hooks are not run: {format_list(skipped)}"
             self._inputs.emit(SyncReason.HOOKS_SKIPPED, text)
@@ -178,6 +195,7 @@ class HookRunner:
         for entry in tasks:
             live = await self._inputs.remover.fetch(entry)
             results[entry.id] = compute_task_result(live) if live and get_token(live) == token else None
+
         running = [str(item) for item, result in results.items() if result is RUNNING]
         if running and not run.failure and not await self._is_overdue(run):
             return self._wait(f"waiting for the hook {format_list(running)} of {run.revision} to finish")
@@ -189,7 +207,7 @@ class HookRunner:
         """Return True once the current step has run for `spec.timeout`. The first call starts the time."""
         now = self._context.target.clock.wall()
         if run.started_at is None:
-            await self._save(run, started_at=to_rfc3339(now))
+            await self._save(run.model_copy(update={"started_at": to_rfc3339(now)}))
             return False
         return (now - from_rfc3339(run.started_at)).total_seconds() >= self._timeout_s
 
@@ -203,28 +221,34 @@ class HookRunner:
         assert run is not None
         if self._inputs.closed_window and run.phase != "Done":
             return self._wait(f"the hooks wait: {self._inputs.closed_window}", poll_s=None)
+
         steps = plan.list_steps(self._state, run, context.entries.values())
         step = steps[run.step] if run.step < len(steps) else None
         needed = plan.collect_prerequisites(self._state, run, context.entries) if step is not None else set()
-        if early := self._take(lambda action: action.id in needed):
+        if early := self._take_pending(lambda action: action.id in needed):
             await apply_stages(context, early, is_for_hooks=True)
-        if due := self._take(lambda action: plan.is_before(action.id, step, run=run, state=self._state)):
+        if due := self._take_pending(lambda action: plan.is_before(action.id, step, run=run, state=self._state)):
             await apply_stages(context, due)
+
         if run.phase == "Done":
             return False
         if context.interrupted or not context.should_continue():
             context.interrupted = True
             return self._wait("the hooks were interrupted")
+
         if step is None:
             await self._objects.clean_up(plan.list_finished(self._state, run), has_failed=False)
             await self._save(plan.finish_phase(self._state, run))
             return True
+
         is_started = any(entry.declared == step.token and entry.uid for entry in context.entries.values())
-        if not is_started and (reason := await self._find_obstacle(run, step, needed)):
-            return self._wait(f"the {_describe(step)} is {reason}")
+        if not is_started:
+            reason = await self._find_obstacle(run, step, needed)
+            if reason:
+                return self._wait(f"the {_describe(step)} is {reason}")
         return await self._run_step(run, step)
 
-    def _take(self, is_due: Callable[[ApplyAction], bool]) -> list[ApplyAction]:
+    def _take_pending(self, is_due: Callable[[ApplyAction], bool]) -> list[ApplyAction]:
         due = [action for action in self._pending if is_due(action)]
         self._pending = [action for action in self._pending if not is_due(action)]
         return due
@@ -236,6 +260,7 @@ class HookRunner:
             # The hooks must not work on an application that belongs to another Sync.
             if is_earlier or held.code is ErrorCode.OWNED_ELSEWHERE:
                 return f"waiting for {item}, which is held ({held.effective_reason})"
+
         if run.phase == "During":
             return await find_unfinished_wave(self._context, before=step.weight)
         if run.phase == "Post":
@@ -250,19 +275,24 @@ class HookRunner:
 
     async def _run_step(self, run: HookRun, step: plan.HookStep) -> bool:
         observed = await self._objects.observe(step)
+
+        # A failed step is repeated only on a user's request.
         if run.failure is not None and any(item.status is not HealthStatus.CURRENT for item in observed):
             requested = self._inputs.requested
             if requested in ("", run.request) or requested.startswith(REQUEST_WITHOUT_RETRY):
                 return await self._clean_up_failed_hooks(observed)
             await self._reset(run, observed)
             return True
+
         has_failure = any(item.status is HealthStatus.FAILED for item in observed)
-        if not has_failure and (absent := [item for item in observed if item.result is None]):
+        absent = [item for item in observed if item.result is None]
+        if absent and not has_failure:
             await self._objects.start(absent)
             if self._context.interrupted:
                 return self._wait("the hooks were interrupted")
             self._announce_step(SyncReason.HOOK_STARTED, "started", step)
             observed = await self._objects.observe(step)
+
         return await self._record_results(run, step, observed)
 
     async def _record_results(self, run: HookRun, step: plan.HookStep, observed: Sequence[HookObservation]) -> bool:
@@ -271,17 +301,19 @@ class HookRunner:
             await self._save(plan.finish_step(run))
             self._announce_step(SyncReason.HOOK_SUCCEEDED, "finished", step)
             return True
+
         # The hooks that started together with a failed one are not cut off.
         running = [str(item.hook.id) for item in unfinished if item.status is HealthStatus.IN_PROGRESS]
         failed = next((item for item in unfinished if item.status is HealthStatus.FAILED), unfinished[0])
         if (running or failed.result is None) and not await self._is_overdue(run):
             text = f"waiting for the {step.event} hook {format_list(running or [str(failed.hook.id)])}"
             return self._wait(text, poll_s=min(POLL_S, self._timeout_s))
+
         cause = f"did not finish within spec.timeout ({self._inputs.sync.spec.timeout})"
         if failed.result is not None and failed.status is HealthStatus.FAILED:
             cause = f"failed: {failed.result.message}"
         failure = truncate(redact_text(f"the {step.event} hook {failed.hook.id} {cause}"), limit=MAX_MESSAGE)
-        await self._save(run, failure=failure, request=self._inputs.requested or None)
+        await self._save(run.model_copy(update={"failure": failure, "request": self._inputs.requested or None}))
         return await self._clean_up_failed_hooks(observed)
 
     async def _clean_up_failed_hooks(self, observed: Sequence[HookObservation]) -> bool:
@@ -305,7 +337,7 @@ class HookRunner:
                     await self._objects.delete(item.hook.desired, item.live)
                 entries[item.hook.id] = replace(entries[item.hook.id], uid="")
         await self._context.save_inventory()
-        await self._save(run, failure=None, request=None, started_at=None)
+        await self._save(run.model_copy(update={"failure": None, "request": None, "started_at": None}))
 
     def _announce_step(self, reason: str, verb: str, step: plan.HookStep) -> None:
         if any(plan.is_task(hook.id) for hook in step.hooks):

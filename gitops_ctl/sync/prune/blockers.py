@@ -90,6 +90,7 @@ class PruneBlockers:
         """
         if not self._unblocked:
             return
+
         needs = set(list_containers(user.id, plural=self._get_plural(user.id.group_kind)))
         try:
             obj = await self._read(user)
@@ -100,6 +101,7 @@ class PruneBlockers:
             # An unavailable extension API must not stop the pruning of all other kinds.
             if get_stage(user.id.group_kind) is not ApplyStage.CUSTOM:
                 await self._block_unknown(user.id.namespace, f"{user.id} cannot be read ({error.code.reason})")
+
         if user.id.group_kind == SERVICE_ACCOUNT and delay is not PruneBlockReason.USED:
             account = f"{user.id.namespace}/{user.id.name}"
             needs |= {
@@ -107,6 +109,7 @@ class PruneBlockers:
                 for item, deletion in self._unblocked.items()
                 if deletion.view is not None and account in deletion.view.binds
             }
+
         await self.block(needs, PruneBlocker(delay, f"it is needed by {user.id}, which {state}"))
 
     async def block_replaced(self, reasons: Mapping[ObjectId, str], delay: PruneBlockReason) -> None:
@@ -117,7 +120,9 @@ class PruneBlockers:
         waiting = sorted(self._unblocked.keys() & reasons)
         for item in waiting:
             await self.block([item], PruneBlocker(delay, reasons[item]))
-        for namespace, workload in {item.namespace: item for item in waiting if item.group_kind in WORKLOADS}.items():
+
+        workloads = {item.namespace: item for item in waiting if item.group_kind in WORKLOADS}
+        for namespace, workload in workloads.items():
             companions = [
                 item for item in self._unblocked if item.namespace == namespace and item.group_kind in _COMPANIONS
             ]
@@ -136,19 +141,25 @@ class PruneBlockers:
             if (item.group_kind in WORKLOADS or (item.group_kind in BINDINGS and deletion.view and deletion.view.binds))
             and not (is_stuck and item in later)
         ]
-        try:
-            obj = await self._read(pending) if suspects else EMPTY
-            is_controlled = not _BUILT_IN_FINALIZERS.issuperset(get_list(obj, "metadata", "finalizers"))
-        except GitopsError:
-            is_controlled = True
+        if not suspects or not await self._may_need_controller(pending):
+            return
+
         is_custom = get_stage(pending.id.group_kind) is ApplyStage.CUSTOM
-        for item in suspects if is_controlled else ():
-            if item in self._unblocked and (
-                (is_custom and item not in later) or await self._may_have_permissions(item)
-            ):
+        for item in suspects:
+            if item not in self._unblocked:
+                continue  # an earlier suspect needs it
+            if (is_custom and item not in later) or await self._may_have_permissions(item):
                 await self.block(
                     [item], PruneBlocker(PruneBlockReason.WAITING, f"it may be needed to finalize {pending.id}")
                 )
+
+    async def _may_need_controller(self, entry: InventoryEntry) -> bool:
+        """Return True if an object cannot be read, or has a finalizer that Kubernetes does not remove itself."""
+        try:
+            obj = await self._read(entry)
+        except GitopsError:
+            return True
+        return not _BUILT_IN_FINALIZERS.issuperset(get_list(obj, "metadata", "finalizers"))
 
     async def _may_have_permissions(self, item: ObjectId) -> bool:
         if item.group_kind not in WORKLOADS:
@@ -184,6 +195,7 @@ class PruneBlockers:
                 except GitopsError as error:
                     await self._block_unknown(namespace, f"kind {kind} cannot be listed ({error.code.reason})")
                     break
+
             users = sorted((item, obj) for item, obj in live.items() if item not in known and _is_running(item, obj))
             await self.block_used((user for user in users if not _is_transient(user[1])), PruneBlockReason.USED)
             await self.block_used((user for user in users if _is_transient(user[1])), PruneBlockReason.DRAINING)
@@ -194,6 +206,7 @@ class PruneBlockers:
         backends = set[ObjectId]()
         if not selector or is_terminating(service):
             return backends
+
         for item, deletion in self._unblocked.items():
             if item.namespace == namespace and item.group_kind in WORKLOADS:
                 obj = await self._read(deletion.entry)

@@ -19,7 +19,6 @@ from gitops_ctl.core.errors import BlockedError, Conflict, Forbidden, GitopsErro
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.kube.resources import Resource
 from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY
 from gitops_ctl.sync.desired.order import Deletion
 from gitops_ctl.sync.live.cluster import LiveCluster
@@ -61,8 +60,9 @@ class Remover:
         entry = item.entry
         view = item.view
         uid = view.uid if view is not None else entry.uid
+
         try:
-            path = (await self._get_resource(entry)).path(entry.id.namespace, entry.id.name)
+            path = await self._resolve_path(entry)
             propagation = get_propagation(entry, view)
             left = await self.cluster.client.delete(path, uid=uid, propagation=propagation, account=self.account)
         except KindNotServed:
@@ -76,6 +76,7 @@ class Remover:
                     result.forbidden.add(entry.id)
                 return
             left = None
+
         remains = build_view(left) if left is not None else None
         if remains is None:
             result.gone.append(entry.id)
@@ -92,16 +93,17 @@ class Remover:
         namespace = entry.id.namespace
         return isinstance(error, Forbidden) and bool(namespace) and await self.cluster.is_namespace_gone(namespace)
 
-    async def _get_resource(self, entry: InventoryEntry) -> Resource:
+    async def _resolve_path(self, entry: InventoryEntry) -> str:
         try:
-            return await self.cluster.mapper.get_resource(self.cluster.get_served_version(entry.gvk))
+            resource = await self.cluster.mapper.get_resource(self.cluster.get_served_version(entry.gvk))
         except KindNotServed:
-            return await self.cluster.mapper.get_preferred(entry.id.group_kind)
+            resource = await self.cluster.mapper.get_preferred(entry.id.group_kind)
+        return resource.path(entry.id.namespace, entry.id.name)
 
     async def fetch(self, entry: InventoryEntry) -> JsonObject | None:
         """Return the live object, or None if it or its kind does not exist."""
         try:
-            path = (await self._get_resource(entry)).path(entry.id.namespace, entry.id.name)
+            path = await self._resolve_path(entry)
             return await self.cluster.client.find(path, account=self.account)
         except KindNotServed:
             return None
@@ -151,7 +153,7 @@ class Remover:
 
         async def release_one(entry: InventoryEntry) -> None:
             try:
-                path = (await self._get_resource(entry)).path(entry.id.namespace, entry.id.name)
+                path = await self._resolve_path(entry)
                 obj = await self.cluster.client.find(path, account=self.account)
                 if obj is not None and build_view(obj).owner == owner.format_annotation(entry.id):
                     patch = _build_release_patch(build_view(obj).uid)
@@ -177,10 +179,10 @@ def _build_release_patch(uid: str) -> JsonObject:
 async def _run_concurrently(items: Sequence[T], work: Callable[[T], Awaitable[None]]) -> None:
     pending = iter(items)
 
-    async def context() -> None:
+    async def take_items() -> None:
         for item in pending:
             await work(item)
 
     async with asyncio.TaskGroup() as group:
         for _ in range(min(APPLY_CONCURRENCY, len(items))):
-            group.create_task(context())
+            group.create_task(take_items())

@@ -175,8 +175,9 @@ def explain_stop(state: DesiredState, *, held: Iterable[HeldObject] = ()) -> str
     faults = () if state.complete else (*state.held, *state.broken_files.values())
     errors = [item for item in faults if item.code is not ErrorCode.ENCRYPTED or state.all_held]
     errors += [item for item in held if item.code is ErrorCode.RULE]
-    is_sound = not errors and (state.complete or faults)
-    return "" if is_sound else "nothing is pruned while a document of the Sync has an error"
+    if not errors and (state.complete or faults):
+        return ""
+    return "nothing is pruned while a document of the Sync has an error"
 
 
 def list_hidden(state: DesiredState, entries: Mapping[ObjectId, InventoryEntry]) -> tuple[ObjectId, ...]:
@@ -199,12 +200,14 @@ def refresh_entries(state: DesiredState, entries: Mapping[ObjectId, InventoryEnt
 
     This needs no apply, so it also covers objects that are unchanged or ignored.
     """
-    moved = {
-        item: replace(entry, file=desired.file, prune_disabled=desired.prune_disabled, prune_base=0)
-        for item, desired in state.objects.items()
-        if (entry := entries.get(item)) is not None
-        and (entry.file != desired.file or entry.prune_base or entry.prune_disabled != desired.prune_disabled)
-    }
+    moved = {}
+    for item, desired in state.objects.items():
+        entry = entries.get(item)
+        if entry is None:
+            continue
+        if entry.file != desired.file or entry.prune_base or entry.prune_disabled != desired.prune_disabled:
+            moved[item] = replace(entry, file=desired.file, prune_disabled=desired.prune_disabled, prune_base=0)
+
     return moved | _refresh_ignored(state, {**entries, **moved})
 
 
@@ -231,6 +234,7 @@ def classify_candidates(candidates: Iterable[InventoryEntry], *, inputs: PruneIn
     kept: dict[ObjectId, str] = {}
     unknown: list[ObjectId] = []
     terminating: list[ObjectId] = []
+
     entries = tuple(candidates)
     for entry in entries:
         observed = inputs.observe(entry)
@@ -244,12 +248,14 @@ def classify_candidates(candidates: Iterable[InventoryEntry], *, inputs: PruneIn
             terminating.append(entry.id)
         else:
             to_delete.append(Deletion(entry, observed))
+
     if any(item.entry.id.group_kind in CONTAINER_KINDS for item in to_delete):
         protected = {entry.id for entry in entries if entry.prune_disabled}.intersection(unknown)
         containers = _index_containers({*kept, *protected, *inputs.declared}, inputs)
         for container in containers.keys() & {item.entry.id for item in to_delete}:
             kept[container] = f"deleting it would also delete {containers[container]}, which is kept"
         to_delete = [item for item in to_delete if item.entry.id not in kept]
+
     return PruneClassification(tuple(to_delete), tuple(released), kept, tuple(unknown), tuple(terminating))
 
 
@@ -278,7 +284,9 @@ def _find_keep_reason(entry: InventoryEntry, observed: LiveView, inputs: PruneIn
         return "its annotation disables prune"
     if not inputs.enabled:
         return "spec.prune.enabled is not set"
-    return inputs.suspend_reason or _find_protection(entry, observed, inputs)
+    if inputs.suspend_reason:
+        return inputs.suspend_reason
+    return _find_protection(entry, observed, inputs)
 
 
 def _find_protection(entry: InventoryEntry, observed: LiveView, inputs: PruneInputs) -> str:
@@ -288,10 +296,10 @@ def _find_protection(entry: InventoryEntry, observed: LiveView, inputs: PruneInp
         return "Kubernetes, the manager or this Sync needs this namespace"
     if observed.lifecycle.controller:
         return f"it is controlled by {observed.lifecycle.controller}"
-    return next(
-        (f"it is marked {marker.text}" for marker in find_keep_markers(observed, inputs) if not marker.needs_consent),
-        "",
-    )
+    for marker in find_keep_markers(observed, inputs):
+        if not marker.needs_consent:
+            return f"it is marked {marker.text}"
+    return ""
 
 
 def find_keep_markers(view: LiveView, inputs: PruneInputs) -> list[KeepMarker]:
@@ -364,16 +372,19 @@ def check_size_guard(
     digest = compute_set_digest(to_delete)
     if not to_delete:
         return GuardDecision(digest)
+
     total = max(len(to_delete), min(total, *(item.entry.prune_base or total for item in to_delete)))
     reason = ""
     if remaining == 0 and not spec.allow_empty:
         reason = "the Sync is being deleted, so no document is left" if ends_sync else "no document is left"
     elif len(to_delete) > SMALL_SET and len(to_delete) * 100 > spec.max_percent * total:
         reason = f"{len(to_delete)} of {total} objects is more than spec.prune.maxPercent ({spec.max_percent})"
+
     if not reason:
         return GuardDecision(digest)
     if spec.consent == digest:
         return GuardDecision(digest, consented=True)
+
     names = format_list([str(item.entry.id) for item in sorted(to_delete, key=lambda deletion: deletion.entry.id)])
     return GuardDecision(
         digest, f"{reason}; it would delete {names}. {format_consent_hint(digest, ends_sync=ends_sync)}"
@@ -382,7 +393,8 @@ def check_size_guard(
 
 def describe_losses(losses: Mapping[ObjectId, str]) -> str:
     """List the objects whose deletion needs a consent, briefly enough for the digest to fit in the condition."""
-    return f"a consent is needed to delete {format_list([f'{item} ({reason})' for item, reason in sorted(losses.items())], limit=4)}"
+    described = [f"{item} ({reason})" for item, reason in sorted(losses.items())]
+    return f"a consent is needed to delete {format_list(described, limit=4)}"
 
 
 def format_consent_hint(digest: str, *, ends_sync: bool) -> str:

@@ -165,27 +165,34 @@ async def plan_removal(
 ) -> RemovalPlan:
     """Decide what happens to each candidate, without changing the cluster."""
     classified = classify_candidates(candidates, inputs=removal.inputs)
+
+    # An object that stays in use is kept. Other blockers only postpone a deletion.
     blockers = await _find_blockers(removal, classified)
-    lasting = {PruneBlockReason.USED} if removal.waits_for_users else {PruneBlockReason.USED, PruneBlockReason.DRAINING}
+    lasting = {PruneBlockReason.USED}
+    if not removal.waits_for_users:
+        lasting.add(PruneBlockReason.DRAINING)
     used = {item: entry.reason for item, entry in blockers.blocked.items() if entry.delay in lasting}
     to_delete = tuple(item for item in classified.to_delete if item.entry.id not in used)
     classified = replace(classified, to_delete=to_delete, kept={**classified.kept, **used})
+
+    # A large set needs a consent as a whole. That would cover lost data too, so its message names those objects.
     losses = await _find_losses(removal, to_delete)
-    size = _check_guards(removal, classified, entries=candidates, sync_state=sync_state)
+    size = _check_size(removal, classified, entries=candidates, sync_state=sync_state)
     if size.message and losses:
         size = replace(size, message=f"{describe_losses(losses)}; and {size.message}")
+
+    # An object with data always needs a consent, which covers the rest of its set for as long as it remains in Git.
     risky = [item for item in to_delete if item.entry.id in losses]
     data = GuardDecision(compute_set_digest(risky))
-    # A consent covers the rest of its set for as long as it remains in Git.
-    is_covered = removal.spec.consent == sync_state.consent and _to_id_uid_pairs(risky) <= sync_state.consented
-    if risky and (size.consented or is_covered or removal.spec.consent in (size.digest, data.digest)):
-        data = replace(data, consented=True)
-    elif risky:
-        data = replace(
-            data,
-            message=f"{describe_losses(losses)}. {format_consent_hint(data.digest, ends_sync=removal.inputs.ends_sync)}",
-        )
-        await blockers.block(losses, PruneBlocker(PruneBlockReason.WAITING, "its deletion needs a consent"))
+    if risky:
+        is_covered = removal.spec.consent == sync_state.consent and _to_id_uid_pairs(risky) <= sync_state.consented
+        if size.consented or is_covered or removal.spec.consent in (size.digest, data.digest):
+            data = replace(data, consented=True)
+        else:
+            hint = format_consent_hint(data.digest, ends_sync=removal.inputs.ends_sync)
+            data = replace(data, message=f"{describe_losses(losses)}. {hint}")
+            await blockers.block(losses, PruneBlocker(PruneBlockReason.WAITING, "its deletion needs a consent"))
+
     return RemovalPlan(classified, blockers, size, data, losses)
 
 
@@ -199,6 +206,7 @@ async def _find_blockers(removal: RemovalInputs, classified: PruneClassification
     blockers = PruneBlockers(classified.to_delete, remover=removal.remover, get_plural=removal.inputs.get_plural)
     if not classified.to_delete:
         return blockers
+
     checks_use = "InUse" not in removal.spec.skipped
     held = {item.id for item in removal.held}
     unsettled = {item for item in held if item in entries and entries[item].uid}.union(classified.unknown)
@@ -213,15 +221,17 @@ async def _find_blockers(removal: RemovalInputs, classified: PruneClassification
         for item in sorted(entries.keys() - {*leaving, *classified.released, *held, *unsettled, *applied}):
             await blockers.block_needs(entries[item], PruneBlockReason.USED, state="stays")
         await blockers.block_used_in_cluster(known={*leaving, *applied, *unsettled})
+
     candidates = [item.entry for item in classified.to_delete]
     reasons = await find_replaced(candidates, held=removal.held, state=state, entries=entries, remover=removal.remover)
     await blockers.block_replaced(reasons, PruneBlockReason.WAITING)
     # This Sync stays Ready in the meantime, because the other one may depend on it.
     await blockers.block_replaced(removal.moved, PruneBlockReason.DRAINING)
-    for item in sorted(unsettled) if checks_use else ():
-        await blockers.block_needs(
-            entries[item], PruneBlockReason.WAITING, state="is held" if item in held else "cannot be read"
-        )
+
+    if checks_use:
+        for item in sorted(unsettled):
+            cause = "is held" if item in held else "cannot be read"
+            await blockers.block_needs(entries[item], PruneBlockReason.WAITING, state=cause)
     return blockers
 
 
@@ -246,41 +256,63 @@ async def remove_unlisted(
     Raises:
         BlockedError: the manager lost leadership.
     """
+    # Ask the server about the objects that no informer shows.
+    entries = tuple(candidates)
     denied: dict[ObjectId, str] = {}
-    await _read_unobserved(removal, entries := tuple(candidates), sync_state=sync_state, denied=denied)
+    await _read_unobserved(removal, entries, sync_state=sync_state, denied=denied)
     removal = await _confirm_missing(removal, entries, denied=denied)
+
     plan = await plan_removal(removal, entries, sync_state=sync_state)
     classified = plan.classified
     prune_result = PruneResult(
         kept=dict(classified.kept), blocked=plan.blocked, blocked_digest=plan.blocked_digest, unknown=classified.unknown
     )
+
+    # The deletions of an earlier reconcile may still wait for finalizers.
     begun = frozenset(classified.terminating)
     views = {entry.id: removal.inputs.observe(entry) for entry in entries if entry.id in begun}
     result = DeletionResult(terminating={item: view for item, view in views.items() if isinstance(view, LiveView)})
-    if not plan.size.message and (left_s := _get_remaining_delay(removal, classified.to_delete, sync_state)) > 0:
-        prune_result.pending_s = left_s
-        prune_result.kept |= {
-            item.entry.id: "its removal is pending (spec.prune.delay)" for item in classified.to_delete
-        }
-    elif not plan.size.message and classified.to_delete:
-        _remember_permission(removal, plan, sync_state)
-        await _delete(removal, plan, result, sync_state=sync_state)
-        _record_blocked(prune_result, plan)
-        prune_result.report = _build_report(removal, plan, result)
+
+    # Delete, unless the set is too large or `spec.prune.delay` has not passed.
+    if classified.to_delete and not plan.size.message:
+        left_s = _get_remaining_delay(removal, classified.to_delete, sync_state)
+        if left_s > 0:
+            prune_result.pending_s = left_s
+            for deletion in classified.to_delete:
+                prune_result.kept[deletion.entry.id] = "its removal is pending (spec.prune.delay)"
+        else:
+            _remember_permission(removal, plan, sync_state)
+            await _delete_in_order(removal, plan, result, sync_state=sync_state)
+            _record_blocked(prune_result, plan)
+            prune_result.report = _build_report(removal, plan, result)
+
+    prune_result.dropped = (*classified.released, *result.gone)
     prune_result.has_users = not plan.blockers.blocked.keys().isdisjoint(classified.kept)
+    _record_unfinished(prune_result, removal, result, denied=denied)
+
+    # The permission ends with the prune that it was given for.
+    if not (classified.to_delete or classified.terminating or classified.unknown):
+        sync_state.permitted = frozenset()
+        sync_state.consented = frozenset()
+    return prune_result
+
+
+def _record_unfinished(
+    prune_result: PruneResult, removal: RemovalInputs, result: DeletionResult, *, denied: Mapping[ObjectId, str]
+) -> None:
+    """Add to `prune_result` the objects that are terminating, or that could not be read or deleted."""
     prune_result.terminating = {item: _describe_wait(view) for item, view in result.terminating.items()}
     prune_result.stuck = frozenset(item for item, view in result.terminating.items() if removal.is_overdue(view))
-    # Without permission to read these objects, their state will never be known.
-    unreadable = {item: denied[item] for item in classified.unknown if item in denied}
-    prune_result.draining |= {
-        item: "it cannot be read at the moment" for item in classified.unknown if item not in unreadable
-    }
+
+    unreadable = {}
+    for item in prune_result.unknown:
+        if item in denied:
+            unreadable[item] = denied[item]  # without the permission, its state will never be known
+        else:
+            prune_result.draining[item] = "it cannot be read at the moment"
+
     prune_result.failed = {**result.failed, **unreadable}
     prune_result.forbidden = frozenset({*result.forbidden, *unreadable})
-    prune_result.dropped = (*classified.released, *result.gone)
-    if not (classified.to_delete or classified.terminating or classified.unknown):
-        sync_state.permitted = sync_state.consented = frozenset()
-    return prune_result
 
 
 def _remember_permission(removal: RemovalInputs, plan: RemovalPlan, sync_state: SyncState) -> None:
@@ -296,7 +328,9 @@ def _remember_permission(removal: RemovalInputs, plan: RemovalPlan, sync_state: 
         sync_state.consented = frozenset(pair for pair in to_delete if pair[0] in plan.losses)
 
 
-async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionResult, *, sync_state: SyncState) -> None:
+async def _delete_in_order(
+    removal: RemovalInputs, plan: RemovalPlan, result: DeletionResult, *, sync_state: SyncState
+) -> None:
     """Delete the plan's unblocked objects wave by wave, and add the outcomes to `result`.
 
     An object that fails or is still terminating postpones only what it may need, and the RBAC objects of the Sync's own
@@ -308,7 +342,9 @@ async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
     followed: set[ObjectId] = set()
     release = removal.release
     own_rbac = find_own_rbac(to_delete, account=removal.service_account)
+
     for wave in order_deletions(to_delete, account=removal.service_account):
+        # Keep what an unfinished deletion may need, such as the controller that has to finalize it.
         for item in sorted({*result.terminating, *result.failed} - followed):
             followed.add(item)
             view = result.terminating.get(item)
@@ -316,15 +352,21 @@ async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
             await blockers.block_needs(entry, PruneBlockReason.WAITING, state="is not gone yet")
             later = {other for other, at_s in since.items() if at_s > since.get(item, 0.0)}
             await blockers.block_controllers(entry, later=later, is_stuck=view is not None and removal.is_overdue(view))
-        if (ids := [item.entry.id for item in wave])[0] in own_rbac:
-            if left := followed | (blockers.blocked.keys() - plan.classified.kept.keys() - own_rbac):
+
+        # The Sync gives up its own permissions only when it has no more use for them.
+        ids = [item.entry.id for item in wave]
+        if ids[0] in own_rbac:
+            left = followed | (blockers.blocked.keys() - plan.classified.kept.keys() - own_rbac)
+            if left:
                 await blockers.block(
                     ids, PruneBlocker(PruneBlockReason.WAITING, f"the Sync needs it to delete {min(left)}")
                 )
             elif release is not None:
                 await release(plan.classified.kept)
                 release = None
-        if due := [item for item in wave if item.entry.id not in blockers.blocked]:
+
+        due = [item for item in wave if item.entry.id not in blockers.blocked]
+        if due:
             blockers.forget(item.entry.id for item in due)
             await removal.remover.delete(due, result)
 
@@ -332,16 +374,19 @@ async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
 def _record_blocked(prune_result: PruneResult, plan: RemovalPlan) -> None:
     prune_result.lacks_data_consent = bool(plan.data.message)
     for item, blocker in plan.blockers.blocked.items():
-        if item not in prune_result.kept and not (plan.data.message and item in plan.losses):
-            (prune_result.deferred if blocker.delay is PruneBlockReason.WAITING else prune_result.draining)[item] = (
-                blocker.reason
-            )
+        if item in prune_result.kept or (plan.data.message and item in plan.losses):
+            continue
+        if blocker.delay is PruneBlockReason.WAITING:
+            prune_result.deferred[item] = blocker.reason
+        else:
+            prune_result.draining[item] = blocker.reason
 
 
 def _build_report(removal: RemovalInputs, plan: RemovalPlan, result: DeletionResult) -> PruneReport | None:
     deleted = {*result.gone, *result.terminating}.difference(plan.classified.terminating)
     if not deleted:
         return None
+
     if plan.size.consented or (plan.data.consented and not deleted.isdisjoint(plan.losses)):
         digest = removal.spec.consent
         commit = removal.consent_commit
@@ -352,12 +397,9 @@ def _build_report(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
 
 
 def _describe_wait(view: LiveView) -> str:
-    finalizers = view.lifecycle.finalizers
-    return (
-        f"it is being deleted and waits for the finalizers {format_list(finalizers)}"
-        if finalizers
-        else "it is being deleted; `kubectl describe` shows what it waits for"
-    )
+    if finalizers := view.lifecycle.finalizers:
+        return f"it is being deleted and waits for the finalizers {format_list(finalizers)}"
+    return "it is being deleted; `kubectl describe` shows what it waits for"
 
 
 def _get_remaining_delay(removal: RemovalInputs, to_delete: tuple[Deletion, ...], sync_state: SyncState) -> float:
@@ -365,11 +407,13 @@ def _get_remaining_delay(removal: RemovalInputs, to_delete: tuple[Deletion, ...]
 
     The set waits as a whole, or a Namespace could take newer objects with it.
     """
-    since = (sync_state.undeclared_since_s.get(item.entry.id, removal.now_s) for item in to_delete)
-    return max(since) + removal.delay_s - removal.now_s if to_delete and removal.delay_s else 0.0
+    if not removal.delay_s:
+        return 0.0
+    newest_s = max(sync_state.undeclared_since_s.get(item.entry.id, removal.now_s) for item in to_delete)
+    return newest_s + removal.delay_s - removal.now_s
 
 
-def _check_guards(
+def _check_size(
     removal: RemovalInputs,
     classified: PruneClassification,
     *,
@@ -390,14 +434,15 @@ def _check_guards(
         spec=removal.spec,
         ends_sync=removal.inputs.ends_sync,
     )
+
     if classified.to_delete and _to_id_uid_pairs(classified.to_delete) <= sync_state.permitted:
         return GuardDecision(decision.digest, consented=decision.consented)
+
     if decision.message and removal.spec.consent:
         terminating = frozenset(classified.terminating)
         begun = [entry for entry in entries if entry.id in terminating or removal.inputs.observe(entry) is None]
-        if removal.spec.consent == compute_set_digest(
-            (*classified.to_delete, *(Deletion(entry, None) for entry in begun))
-        ):
+        whole_set = (*classified.to_delete, *(Deletion(entry, None) for entry in begun))
+        if removal.spec.consent == compute_set_digest(whole_set):
             return GuardDecision(removal.spec.consent, consented=True)
     return decision
 
@@ -431,13 +476,16 @@ async def _confirm_missing(
     missing = [entry for entry in entries if removal.inputs.observe(entry) is None]
     if not missing:
         return removal
+
     views = await removal.remover.read(missing, denied=denied)
     observed: dict[ObjectId, LiveObservation] = {entry.id: views.get(entry.id, UNSEEN) for entry in missing}
-    observe = removal.inputs.observe
-    inputs = replace(
-        removal.inputs, observe=lambda entry: observed[entry.id] if entry.id in observed else observe(entry)
-    )
-    return replace(removal, inputs=inputs)
+
+    def observe(entry: InventoryEntry) -> LiveObservation:
+        if entry.id in observed:
+            return observed[entry.id]
+        return removal.inputs.observe(entry)
+
+    return replace(removal, inputs=replace(removal.inputs, observe=observe))
 
 
 async def find_data_loss(

@@ -9,6 +9,7 @@ from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.discovery import Discovery
 from gitops_ctl.sync.apply.stages import ApplyContext
 from gitops_ctl.sync.dependencies import SyncDependencies
@@ -81,9 +82,10 @@ async def prepare_removal(
     sync = context.sync
     index = context.index
     discovery = context.discovery
-    limits = resolve_prune_limits(
-        sync, await index.find_own_document(sync, discovery=discovery), is_from_git=index.is_from_git(sync)
-    )
+    own_document = await index.find_own_document(sync, discovery=discovery)
+    limits = resolve_prune_limits(sync, own_document, is_from_git=index.is_from_git(sync))
+
+    # Collect the objects that stay, of this Sync and of others. They keep their Namespaces and CRDs.
     recorded = await index.collect_other_inventories(sync, candidates=candidates)
     is_local = get_kubeconfig_secret(sync) is None
     candidate_ids = {entry.id for entry in candidates}
@@ -93,9 +95,16 @@ async def prepare_removal(
     )
     live_uids = frozenset(entries[item].uid for item in state.objects if item in entries) - {""}
     inputs = await _build_prune_inputs(context, candidates, limits=limits, declared=declared, live_uids=live_uids)
+
+    # Collect what may use or replace a candidate outside this Sync.
     users = {item: other.spec.to_dict() for item, other in syncs.items() if not other.metadata.deletion_timestamp}
-    is_usable = any(item.group_kind in REFERABLE for item in candidate_ids)
-    others = await index.collect_other_manifests(sync, discovery=discovery, exclude=candidate_ids) if is_usable else {}
+    others: Mapping[ObjectId, JsonObject] = {}
+    if any(item.group_kind in REFERABLE for item in candidate_ids):
+        others = await index.collect_other_manifests(sync, discovery=discovery, exclude=candidate_ids)
+    moved = {}
+    if "InUse" not in limits.spec.skipped:
+        moved = await _find_moved(context, candidate_ids)
+
     clock = context.remover.cluster.client.clock
     return RemovalInputs(
         inputs,
@@ -107,7 +116,7 @@ async def prepare_removal(
         entries=entries,
         held=held,
         users={**others, **users},
-        moved={} if "InUse" in limits.spec.skipped else await _find_moved(context, candidate_ids),
+        moved=moved,
         consent_commit=limits.consent_commit,
         delay_s=limits.delay_s,
         now_s=clock.boot_s() if now_s is None else now_s,
@@ -148,6 +157,7 @@ async def _find_moved(context: PruneContext, candidate_ids: Collection[ObjectId]
     workloads = [item for item in candidate_ids if item.group_kind in WORKLOADS]
     if not workloads or context.sync.metadata.deletion_timestamp:
         return {}
+
     namespaces = {item.namespace for item in workloads}
     successors = [
         InventoryEntry(item, desired.gvk.version)
@@ -156,6 +166,7 @@ async def _find_moved(context: PruneContext, candidate_ids: Collection[ObjectId]
         if item.group_kind in WORKLOADS and item.namespace in namespaces
         if desired.mode is not ApplyMode.IGNORE and not has_ttl(desired)
     ]
+
     views = await context.remover.read(
         entry for entry in successors if not isinstance(context.observe(entry), LiveView)
     )
@@ -173,51 +184,67 @@ async def prune(deps: SyncDependencies, context: PruneContext, apply_context: Ap
     state = apply_context.state
     now_s = apply_context.now_s
     candidates = find_candidates(state, apply_context.entries.values())
-    stop = explain_stop(state, held=apply_context.held.values()) if candidates else ""
-    stop = stop or ("nothing is pruned until the hooks have succeeded" if context.awaits_hooks else "")
-    sync_state.undeclared_since_s = (
-        {} if stop else {entry.id: sync_state.undeclared_since_s.get(entry.id, now_s) for entry in candidates}
-    )
-    prune_result = PruneResult()
-    if stop and context.sync.spec.prune.enabled:
-        prune_result.deferred = {entry.id: stop for entry in candidates}
-    elif candidates and not stop and (reason := context.explain_wait()):
-        prune_result.deferred = {entry.id: reason for entry in candidates}
-        prune_result.pending_s = RECHECK_S
-    elif candidates and not stop and not apply_context.interrupted:
-        try:
-            prune_result = await _remove(deps, context, apply_context, candidates)
-        except RenderPending as pending:
-            prune_result.deferred = {entry.id: f"{pending}, and may declare it" for entry in candidates}
-            prune_result.pending_s = RECHECK_RENDER_S
-    prune_result.kept.update(dict.fromkeys(list_hidden(state, apply_context.entries), ErrorCode.HIDDEN_IN_GIT.reason))
-    prune_result.kept.update(dict.fromkeys(list_ignored(state, apply_context.entries), "its mode is Ignore"))
-    return prune_result
+
+    # A broken document may still declare a candidate, and a hook may still need one.
+    stop = ""
+    if candidates:
+        stop = explain_stop(state, held=apply_context.held.values())
+    if not stop and context.awaits_hooks:
+        stop = "nothing is pruned until the hooks have succeeded"
+
+    result = PruneResult()
+    if stop:
+        sync_state.undeclared_since_s = {}  # `spec.prune.delay` starts again afterwards
+        if context.sync.spec.prune.enabled:
+            result = _defer(candidates, stop)
+    else:
+        since_s = sync_state.undeclared_since_s
+        sync_state.undeclared_since_s = {entry.id: since_s.get(entry.id, now_s) for entry in candidates}
+        if candidates:
+            result = await _remove_candidates(deps, context, apply_context, candidates)
+
+    # Ignored objects are no candidates, but the status lists them as kept.
+    result.kept.update(dict.fromkeys(list_hidden(state, apply_context.entries), ErrorCode.HIDDEN_IN_GIT.reason))
+    result.kept.update(dict.fromkeys(list_ignored(state, apply_context.entries), "its mode is Ignore"))
+    return result
 
 
-async def _remove(
+async def _remove_candidates(
     deps: SyncDependencies, context: PruneContext, apply_context: ApplyContext, candidates: Collection[InventoryEntry]
 ) -> PruneResult:
+    """Delete the candidates that pass the safeguards, once it is known what the other Syncs declare."""
+    if reason := context.explain_wait():
+        return _defer(candidates, reason, pending_s=RECHECK_S)
+    if apply_context.interrupted:
+        return PruneResult()
+
     sync_state = apply_context.sync_state
-    state = apply_context.state
     now_s = apply_context.now_s
-    removal = await prepare_removal(
-        context,
-        candidates,
-        state=state,
-        entries=apply_context.entries,
-        held=apply_context.held.values(),
-        now_s=now_s,
-    )
-    prune_result = await remove_unlisted(removal, candidates, sync_state=sync_state)
-    await _drop_entries(deps, apply_context, prune_result.dropped)
-    if prune_result.dropped and apply_context.held:
+    try:
+        removal = await prepare_removal(
+            context,
+            candidates,
+            state=apply_context.state,
+            entries=apply_context.entries,
+            held=apply_context.held.values(),
+            now_s=now_s,
+        )
+        result = await remove_unlisted(removal, candidates, sync_state=sync_state)
+        await _drop_entries(deps, apply_context, result.dropped)
+    except RenderPending as pending:
+        return _defer(candidates, f"{pending}, and may declare it", pending_s=RECHECK_RENDER_S)
+
+    if result.dropped and apply_context.held:
         # A rejected object may have needed a port, name or quota that the prune freed.
         sync_state.retry_held(now_s=now_s)
-        prune_result.pending_s = 0.0
-    elif prune_result.pending_s is None:
-        prune_result.pending_s = _get_recheck_delay(prune_result)
-    return prune_result
+        result.pending_s = 0.0
+    elif result.pending_s is None:
+        result.pending_s = _get_recheck_delay(result)
+    return result
+
+
+def _defer(candidates: Iterable[InventoryEntry], reason: str, *, pending_s: float | None = None) -> PruneResult:
+    return PruneResult(deferred={entry.id: reason for entry in candidates}, pending_s=pending_s)
 
 
 def _get_recheck_delay(prune_result: PruneResult) -> float | None:
@@ -228,17 +255,18 @@ def _get_recheck_delay(prune_result: PruneResult) -> float | None:
 
 async def _drop_entries(deps: SyncDependencies, apply_context: ApplyContext, dropped: Iterable[ObjectId]) -> None:
     sync_state = apply_context.sync_state
-    gone = [item for item in dropped if apply_context.entries.pop(item, None) is not None]
+    gone = apply_context.entries.keys() & dropped
+    if not gone:
+        return
+
     for item in gone:
+        del apply_context.entries[item]
         sync_state.unwatched.pop(item, None)
         sync_state.last_applied.pop(item, None)
-    if gone:
-        await apply_context.save_inventory()
-        deps.on_objects_released(sync_state.key)
-        for key, other in deps.states.items():
-            if (
-                key != sync_state.key
-                and other.desired is not None
-                and not other.desired.objects.keys().isdisjoint(gone)
-            ):
-                deps.enqueue(key)  # it may be waiting to adopt one of these objects
+    await apply_context.save_inventory()
+
+    # Another Sync may be waiting to adopt one of these objects.
+    deps.on_objects_released(sync_state.key)
+    for key, other in deps.states.items():
+        if key != sync_state.key and other.desired is not None and not other.desired.objects.keys().isdisjoint(gone):
+            deps.enqueue(key)

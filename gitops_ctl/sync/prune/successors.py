@@ -73,22 +73,29 @@ async def find_replaced(
     by_kind: dict[GroupKind, list[InventoryEntry]] = {}
     for old in candidates:
         by_kind.setdefault(old.id.group_kind, []).append(old)
+
     undecided = list(candidates)
     absent: set[ObjectId] = set()
     for held_object in sorted(held, key=lambda item: item.id):
         alike = by_kind.get(held_object.id.group_kind, [])
-        if rivals := await _find_conflicting_objects(
-            held_object, alike, desired=state.objects.get(held_object.id), remover=remover
-        ):
+        desired = state.objects.get(held_object.id)
+
+        # An old object that has the new one's port, host or quota must go first.
+        rivals = await _find_conflicting_objects(held_object, alike, desired=desired, remover=remover)
+        if rivals:
             conflicting |= rivals
-        elif not (lacks_only_quota(held_object) and any(old.id.namespace == held_object.id.namespace for old in alike)):
-            is_new = held_object.id not in entries or not entries[held_object.id].uid
-            name = held_object.file if held_object.code is ErrorCode.ENCRYPTED else held_object.id
-            reason = f"{name} is held and may replace it"
-            waiting |= {old.id: reason for old in undecided if may_replace(held_object, old, is_new=is_new)}
-            undecided = [old for old in undecided if old.id not in waiting]
-            if is_new and held_object.code not in _MAY_EXIST:
-                absent.add(held_object.id)
+            continue
+        if lacks_only_quota(held_object) and any(old.id.namespace == held_object.id.namespace for old in alike):
+            continue
+
+        is_new = held_object.id not in entries or not entries[held_object.id].uid
+        name = held_object.file if held_object.code is ErrorCode.ENCRYPTED else held_object.id
+        reason = f"{name} is held and may replace it"
+        waiting |= {old.id: reason for old in undecided if may_replace(held_object, old, is_new=is_new)}
+        undecided = [old for old in undecided if old.id not in waiting]
+        if is_new and held_object.code not in _MAY_EXIST:
+            absent.add(held_object.id)
+
     waiting |= _find_replaced_by_users(undecided, absent=absent, state=state)
     return {item: reason for item, reason in waiting.items() if item not in conflicting}
 
@@ -100,8 +107,11 @@ def _find_replaced_by_users(
 
     Those are new objects that could not be created.
     """
+    if not candidates or not absent:
+        return {}
+
     waiting: dict[ObjectId, str] = {}
-    for item, desired in state.objects.items() if candidates and absent else ():
+    for item, desired in state.objects.items():
         if lacking := absent & find_references(item, desired.manifest, strict=True):
             reason = f"{item} may replace it and needs {min(lacking)}, which is held"
             waiting |= {old.id: reason for old in candidates if _is_alike(item, old.id)}
@@ -133,11 +143,13 @@ async def _find_conflicting_objects(
         or not _CONFLICT_WORDS.search(held.message)
     ):
         return set()
+
     if held.id.group_kind == SERVICE:
         try:
             return await _find_conflicting_services(desired, alike, remover)
         except GitopsError:
             return set()
+
     # Admission errors name the current holder of, for example, an Ingress host or the default PriorityClass.
     words = {word.rstrip(".") for word in re.findall(r"[\w./-]+", held.message)}
     return {old.id for old in alike if f"{old.id.namespace}/{old.id.name}".lstrip("/") in words}
@@ -151,12 +163,18 @@ async def _find_conflicting_services(
     The server allocates ports and IPs before it validates, so a dry run without them reveals any other error.
     """
     requested = _read_allocations(desired.manifest)
+    if not requested:
+        return set()
+
     taken = set[JsonValue]()
     rivals = set[ObjectId]()
-    for old in alike if requested else ():
-        if shared := requested & _read_allocations(await remover.fetch(old) or {}):
+    for old in alike:
+        live = await remover.fetch(old)
+        shared = requested & _read_allocations(live or {})
+        if shared:
             taken |= shared
             rivals.add(old.id)
+
     if rivals:
         cluster = remover.cluster
         item = desired.id
