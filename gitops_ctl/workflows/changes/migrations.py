@@ -2,14 +2,15 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from pathlib import Path
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange
-from gitops_ctl.documents.files.selection import is_document_name
+from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.documents.tree_documents import load_documents
+from gitops_ctl.kube.resources import TALOS_CLUSTER
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,17 +26,18 @@ def read_migration_settings(path: str, data: bytes) -> dict[NamespacedName, Migr
     """Return the settings of each TalosCluster in a file."""
     if b"TalosCluster" not in data:
         return {}
+    documents = load(data, file=path).documents
+    return _collect_settings(item for item in documents if item.id.group_kind == TALOS_CLUSTER.gvk.group_kind)
 
-    from gitops_ctl.documents.edit.location import list_documents  # noqa: PLC0415 - few commits need the YAML editor
 
+def _collect_settings(clusters: Iterable[Document]) -> dict[NamespacedName, MigrationSettings]:
     return {
         NamespacedName(document.id.namespace, document.id.name): MigrationSettings(
-            mode=get_str(document.obj, "spec", "cni", "kubeProxy", default="enabled"),
-            consent=get_str(document.obj, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH),
-            controls=get_object(document.obj, "spec", "cni", "operation"),
+            mode=get_str(document.tree, "spec", "cni", "kubeProxy", default="enabled"),
+            consent=get_str(document.tree, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH),
+            controls=get_object(document.tree, "spec", "cni", "operation"),
         )
-        for document in list_documents(Path(path), data)
-        if document.id.kind == "TalosCluster"
+        for document in clusters
     }
 
 
@@ -46,9 +48,8 @@ def find_changed_migrations(
     old: dict[NamespacedName, MigrationSettings] = {}
     new: dict[NamespacedName, MigrationSettings] = {}
     for change in changes:
-        for found, entry in ((old, change.old), (new, change.new)):
-            if entry and entry.is_file and is_document_name(change.path):
-                found.update(read_migration_settings(change.path, store.blob(entry.id)))
+        old |= _collect_settings(load_documents(store, change.path, change.old, (TALOS_CLUSTER,)))
+        new |= _collect_settings(load_documents(store, change.path, change.new, (TALOS_CLUSTER,)))
 
     return {key: settings for key, settings in new.items() if settings != old.get(key)}
 

@@ -1,6 +1,6 @@
 """Load the device configurations that differ between two commits. Only the files that differ are parsed."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from gitops_ctl.core.ids import ObjectId
@@ -8,10 +8,10 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees
 from gitops_ctl.core.repository.tree_entries import TreeEntry
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
-from gitops_ctl.documents.files.selection import is_document_name
-from gitops_ctl.documents.loader import Document, LoadLimits, load
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, ROLLOUT, SYNC, UPGRADE, Resource
+from gitops_ctl.documents.tree_documents import load_documents, read_if_named
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, ROLLOUT, SYNC, UPGRADE
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,10 +51,10 @@ def load_changed_specs(
             (path, entry.id, data)
             for side in sides
             for path, entry in side
-            if entry and (data := _read_if_named(store, path, entry, resources))
+            if entry and (data := read_if_named(store, path, entry, resources))
         )
     before, after = (
-        [document for path, entry in side for document in _load_documents(store, path, entry, resources, cache)]
+        [document for path, entry in side for document in load_documents(store, path, entry, resources, cache)]
         for side in sides
     )
     trees = {document.id: document.tree for document in before}
@@ -67,44 +67,21 @@ def load_changed_specs(
     return ChangedSpecs(files, read(before), read(after), frozenset(kept - same), store.links(new).tree)
 
 
-def _load_documents(
-    store: ObjectStore,
-    path: str,
-    entry: TreeEntry | None,
-    resources: Collection[Resource],
-    cache: DocumentCache | None = None,
-) -> Iterator[Document]:
-    if entry is None or not (data := _read_if_named(store, path, entry, resources)):
-        return
-    kinds = {item.gvk.group_kind for item in resources}
-    if cache is None:
-        loaded = load(data, file=path, blob=entry.id)
-    else:
-        loaded = cache.load(file=path, blob=entry.id, read=lambda: data, limits=LoadLimits())
-    yield from (document for document in loaded.documents if document.id.group_kind in kinds)
-
-
-def _read_if_named(store: ObjectStore, path: str, entry: TreeEntry, resources: Collection[Resource]) -> bytes:
-    """Return the content of a manifest file if it mentions the kind of one of `resources`; otherwise empty bytes."""
-    data = store.blob(entry.id) if entry.is_file and is_document_name(path) else b""
-    return data if any(item.gvk.kind.encode() in data for item in resources) else b""
-
-
 def load_configs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
     """Yield the device configurations in one version of a file; none if `entry` is None."""
-    return _load_documents(store, path, entry, DEVICE_CONFIGS.values())
+    return load_documents(store, path, entry, DEVICE_CONFIGS.values())
 
 
 def load_syncs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
     """Yield the Sync documents in one version of a file; none if `entry` is None."""
-    return _load_documents(store, path, entry, (SYNC,))
+    return load_documents(store, path, entry, (SYNC,))
 
 
 def load_rollouts(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
     """Yield the rollouts in one version of a file. The loader reads an IOSXESoftwareUpgrade as one."""
-    return _load_documents(store, path, entry, (ROLLOUT, UPGRADE))
+    return load_documents(store, path, entry, (ROLLOUT, UPGRADE))
 
 
 def load_devices(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
     """Yield the CiscoDevice documents in one version of a file; none if `entry` is None."""
-    return _load_documents(store, path, entry, (DEVICE,))
+    return load_documents(store, path, entry, (DEVICE,))
