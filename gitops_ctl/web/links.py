@@ -54,12 +54,12 @@ class Links:
 
     prefix: str
 
-    def format_path(self, *segments: str, **query: object) -> Markup:
+    def format_path(self, *segments: str, **query: str | int | None) -> Markup:
         path = "/".join(quote(segment, safe="") for segment in segments)
         options = urlencode({name: value for name, value in query.items() if value})
         return escape(f"{self.prefix}/{path}{'?' if options else ''}{options}")
 
-    def format_query(self, **query: object) -> Markup:
+    def format_query(self, **query: str | int | None) -> Markup:
         """Return the address of the current page with another query."""
         return escape(f"?{urlencode({name: value for name, value in query.items() if value})}")
 

@@ -8,7 +8,7 @@ import re
 import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -66,9 +66,9 @@ def run_git_push(*arguments: str, directory: Path, hint: str = "") -> str:
 
 def run_git_unattended(*arguments: str, directory: Path, hint: str = "") -> str:
     """Run `git` without stdin or prompts, and return its stripped output. Raise Refused on failure or after 30 s."""
-    options = {"stdin": subprocess.DEVNULL, "start_new_session": True, "timeout": _TIMEOUT_S}
+    environment = {**os.environ, "GIT_TERMINAL_PROMPT": "0"}
     try:
-        process = _run_git(arguments, directory, hint, env={**os.environ, "GIT_TERMINAL_PROMPT": "0"}, **options)
+        process = _run_git(arguments, directory, hint, environment=environment, is_unattended=True)
     except subprocess.TimeoutExpired:
         raise Refused(f"git {arguments[0]} took over {_TIMEOUT_S} s", code=ErrorCode.USAGE, hint=hint) from None
     return process.stdout.decode(errors="replace").strip()
@@ -76,14 +76,31 @@ def run_git_unattended(*arguments: str, directory: Path, hint: str = "") -> str:
 
 def run_git_on_index(*arguments: str, directory: Path, index: Path, data: bytes = b"") -> bytes:
     """Run `git` with the index file `index` and `data` on stdin. Return its raw output, or raise Refused."""
-    return _run_git(arguments, directory, "", env={**os.environ, "GIT_INDEX_FILE": str(index)}, input=data).stdout
+    environment = {**os.environ, "GIT_INDEX_FILE": str(index)}
+    return _run_git(arguments, directory, "", environment=environment, data=data).stdout
 
 
 def _run_git(
-    arguments: Sequence[str], directory: Path, hint: str, **options: Any
+    arguments: Sequence[str],
+    directory: Path,
+    hint: str,
+    *,
+    environment: Mapping[str, str] | None = None,
+    data: bytes | None = None,
+    is_unattended: bool = False,
 ) -> subprocess.CompletedProcess[bytes]:
     try:
-        process = subprocess.run(("git", *arguments), cwd=directory, capture_output=True, check=False, **options)
+        process = subprocess.run(
+            ("git", *arguments),
+            cwd=directory,
+            capture_output=True,
+            check=False,
+            env=environment,
+            input=data,
+            stdin=subprocess.DEVNULL if is_unattended else None,
+            start_new_session=is_unattended,
+            timeout=_TIMEOUT_S if is_unattended else None,
+        )
     except OSError as error:
         raise Refused(f"cannot run git: {error.strerror}", code=ErrorCode.USAGE, hint="install Git") from error
     if process.returncode:

@@ -10,7 +10,7 @@ Our drains leave a record Bound. One with drain data belongs to another program 
 
 import dataclasses
 from dataclasses import dataclass
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypedDict, Unpack
 
 from gitops_ctl.devices.model.ledger.codec import Ledger, ReleaseFence, Reservation, ReservationState
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
@@ -258,8 +258,14 @@ def _get_for_grant(
     return record
 
 
-def _update(ledger: Ledger, record: Reservation, **changes: object) -> Ledger:
-    changed = dataclasses.replace(record, **changes)  # type: ignore[arg-type]  # members of one frozen record
+class _ReservationChanges(TypedDict, total=False):
+    state: ReservationState
+    child_uid: str
+    control_revision: int
+
+
+def _update(ledger: Ledger, record: Reservation, **changes: Unpack[_ReservationChanges]) -> Ledger:
+    changed = dataclasses.replace(record, **changes)
     records = tuple(changed if reservation.id == record.id else reservation for reservation in ledger.reservations)
     return ledger if changed == record else dataclasses.replace(ledger, reservations=records)
 

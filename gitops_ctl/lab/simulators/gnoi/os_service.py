@@ -111,12 +111,14 @@ class _InstallStream:
         elif outcome == "ready":
             await self._transfer()
         else:
-            await self._send(validated=os_pb2.Validated(version=outcome))
+            await self._context.write(os_pb2.InstallResponse(validated=os_pb2.Validated(version=outcome)))
 
     async def _sync(self) -> None:
         """Copy the package from the other supervisor. The client sends no content."""
         for percent in (0, 50, 100):
-            await self._send(sync_progress=os_pb2.SyncProgress(percentage_transferred=percent))
+            await self._context.write(
+                os_pb2.InstallResponse(sync_progress=os_pb2.SyncProgress(percentage_transferred=percent))
+            )
         standby = self._request.standby_supervisor
         version = switch.match_version(
             switch.list_installed(self._file.read(), standby=not standby), self._request.version
@@ -129,7 +131,7 @@ class _InstallStream:
         await asyncio.wait({reading}, timeout=self._file.read()["gnoi"]["readyAfterS"])
         if reading.done():
             await _abort_invalid(self._context, self._file, "content came before transfer_ready")
-        await self._send(transfer_ready=os_pb2.TransferReady())
+        await self._context.write(os_pb2.InstallResponse(transfer_ready=os_pb2.TransferReady()))
         if not await self._receive(reading):
             return
         waits = self._file.read()["gnoi"]["waitsForHalfClose"]
@@ -171,7 +173,9 @@ class _InstallStream:
                     return False
             if self._received.size - reported >= interval:
                 reported = self._received.size
-                await self._send(transfer_progress=os_pb2.TransferProgress(bytes_received=reported))
+                await self._context.write(
+                    os_pb2.InstallResponse(transfer_progress=os_pb2.TransferProgress(bytes_received=reported))
+                )
             reading = asyncio.ensure_future(self._context.read())
 
     async def _inject_content_fault(self, fault: dict[str, Any]) -> bool:
@@ -182,7 +186,9 @@ class _InstallStream:
         if fault["kind"] == "progress":
             size = self._received.size
             for bytes_received in (size, size if fault["mode"] == "duplicate" else size // 2, 2**60):
-                await self._send(transfer_progress=os_pb2.TransferProgress(bytes_received=bytes_received))
+                await self._context.write(
+                    os_pb2.InstallResponse(transfer_progress=os_pb2.TransferProgress(bytes_received=bytes_received))
+                )
             return False
         if fault["kind"] == "drop":
             await self._faults.drop()
@@ -194,7 +200,9 @@ class _InstallStream:
             switch.store(device, version, standby=standby, size=size, failing=failing, now=time.time())
             device["operation"] = None
         if not await self._inject_fault("Install:stored"):
-            await self._send(validated=os_pb2.Validated(version=version, description="checked"))
+            await self._context.write(
+                os_pb2.InstallResponse(validated=os_pb2.Validated(version=version, description="checked"))
+            )
 
     async def _inject_fault(self, point: str) -> bool:
         """Apply the fault that is pending at `point`, if any. Return True if it ended the stream."""
@@ -208,7 +216,7 @@ class _InstallStream:
                 if "code" in fault:
                     await self._context.abort(grpc.StatusCode[fault["code"]], "injected status after the install error")
             case "validated":
-                await self._send(validated=os_pb2.Validated(version=fault["version"]))
+                await self._context.write(os_pb2.InstallResponse(validated=os_pb2.Validated(version=fault["version"])))
             case "silent-end":
                 pass
             case "store":
@@ -222,10 +230,7 @@ class _InstallStream:
 
     async def _send_error(self, kind: str, detail: str) -> None:
         error = os_pb2.InstallError(type=kind, detail=detail)
-        await self._send(install_error=error)
-
-    async def _send(self, **fields: Any) -> None:
-        await self._context.write(os_pb2.InstallResponse(**fields))
+        await self._context.write(os_pb2.InstallResponse(install_error=error))
 
 
 async def _abort_invalid(context: Any, file: DeviceFile, message: str) -> None:

@@ -8,7 +8,7 @@ import json
 import struct
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict, Unpack
 
 MAGIC = b"PEER-PACKAGE "
 _MAX_HEADER_BYTES = 4096
@@ -28,6 +28,16 @@ class Package:
     sha256: str
 
 
+class HeaderOverrides(TypedDict, total=False):
+    """Values for the header of a package. They may be wrong on purpose, so that a switch refuses it."""
+
+    platform: str
+    size: int
+    sha256: str
+    incompatible: bool
+    fail_activation: bool
+
+
 class PackageError(Exception):
     """A package is invalid. It carries the type and the detail of the InstallError to send."""
 
@@ -36,7 +46,9 @@ class PackageError(Exception):
         self.kind = kind
 
 
-def write_package(path: Path, version: str, *, filler: int = 1000, prefix: bytes = b"", **fields: Any) -> Package:
+def write_package(
+    path: Path, version: str, *, filler: int = 1000, prefix: bytes = b"", **fields: Unpack[HeaderOverrides]
+) -> Package:
     """Write a simulated software image, which is a header line followed by zeros, and return its description.
 
     Args:
@@ -44,7 +56,7 @@ def write_package(path: Path, version: str, *, filler: int = 1000, prefix: bytes
         version: the version that it installs.
         filler: number of bytes after the header.
         prefix: the bytes before the header.
-        fields: header overrides, which may be invalid: platform, size, sha256, incompatible, fail_activation.
+        fields: values that replace or extend those of the header.
     """
     digest = hashlib.sha256()
     for begin in range(0, filler, _BLOCK):
@@ -60,7 +72,7 @@ def write_package(path: Path, version: str, *, filler: int = 1000, prefix: bytes
     return Package(path, version, len(header) + filler, whole.hexdigest())
 
 
-def write_image(directory: Path, version: str, *, filler: int = 2**18, **fields: Any) -> Package:
+def write_image(directory: Path, version: str, *, filler: int = 2**18, **fields: Unpack[HeaderOverrides]) -> Package:
     """Write a package with the file name and the text fields of a Catalyst 9000 image. No real device boots it.
 
     `version` is a full one, such as 17.15.04.0.6839.1754000000. Each field has a type, a length and a padded value, as

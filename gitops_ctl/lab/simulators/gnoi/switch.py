@@ -5,7 +5,7 @@ future, and neither gNOI nor NETCONF responds.
 """
 
 from copy import deepcopy
-from typing import Any
+from typing import Any, TypedDict, Unpack
 
 from gitops_ctl.lab.simulators.iosxe import state
 
@@ -45,6 +45,30 @@ FLASH_PER_IMAGE_BYTE = 2
 """An install keeps the image and the packages unpacked from it (testdata/swim/install.json of cisco-open/cisco-virtual-kubelet)."""
 
 
+class GnoiSettings(TypedDict, total=False):
+    """The keys of `SETTINGS` that describe a switch. The others record what has happened to it."""
+
+    layout: str
+    standby: str
+    copies: bool
+    standbyVersions: list[str]
+    failing: list[str]
+    bootsInstead: dict[str, str]
+    losesUplinkOn: str
+    bootFails: str
+    rebootS: float
+    ignoreNoReboot: bool
+    effectAfterS: float
+    listedAfterS: float
+    quirks: bool
+    clockOffsetS: float
+    inactiveS: float
+    waitsForHalfClose: bool
+    readyAfterS: float
+    progressBytes: int
+    identity: str
+
+
 class RefusedError(Exception):
     """The switch refuses a request. It carries the type and the detail of the InstallError or ActivateError to send."""
 
@@ -54,7 +78,7 @@ class RefusedError(Exception):
         self.detail = detail
 
 
-def add_gnoi_state(device: dict[str, Any], **settings: Any) -> dict[str, Any]:
+def add_gnoi_state(device: dict[str, Any], **settings: Unpack[GnoiSettings]) -> dict[str, Any]:
     """Return a copy of a simulated switch's state with the key `gnoi` filled in.
 
     `settings` override the values that it already has, which override the defaults in `SETTINGS`.

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict, Unpack
 
 import msgspec
 
@@ -129,7 +129,17 @@ def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supe
     }
 
 
-def new_member(serial: str, *, number: int, **settings: Any) -> dict[str, Any]:
+class MemberSettings(TypedDict, total=False):
+    """The values in which a stack member can differ from the defaults of `new_member`."""
+
+    flashTotal: int
+    flashFree: int
+    rejoinS: float
+    joinsAt: float | None
+    staysOn: str
+
+
+def new_member(serial: str, *, number: int, **settings: Unpack[MemberSettings]) -> dict[str, Any]:
     """Return the state of an additional stack member. By default it runs the same version as the active member."""
     return {
         "serial": serial,

@@ -18,7 +18,7 @@ class _CredentialType(ObjectType):
         return get_member({"response": {**reply["response"]}}, self.resource.options["id_from_query_path"]) or []
 
 
-def _build_type(name: str, keys: str, **defaults: Any) -> ObjectType:
+def _build_type(name: str, keys: str, **defaults: str | int) -> ObjectType:
     rows = build_rows(f"name=description {keys}")
     return _CredentialType(
         name=f"{name}_credentials",

@@ -3,7 +3,7 @@
 import itertools
 from collections.abc import Callable
 from functools import partial
-from typing import Any, Final
+from typing import Final
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record, Rejection, require
 from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import (
@@ -210,14 +210,11 @@ def _prepare_channel(store: SimulatedObjects, channel: Record, old: Record | Non
     channel.setdefault("protocol", "LACP" if channel["connectedDeviceType"] == "TRUNK" else "PAGP")
 
 
-def _define_table(path: str, **facts: Any) -> ObjectTable:
-    facts.setdefault("style", TableStyle.LIST)
-    return ObjectTable(name=facts.pop("name", path.rpartition("/")[2]), path=f"{_SDA}/{path}", **facts)
-
-
 TABLES: Final = (
-    _define_table(
-        "fabricSites",
+    ObjectTable(
+        name="fabricSites",
+        path=f"{_SDA}/fabricSites",
+        style=TableStyle.LIST,
         shape=define("siteId", flags="isPubSubEnabled", authenticationProfileName=_AUTHENTICATION),
         key="siteId",
         required="siteId authenticationProfileName isPubSubEnabled",
@@ -226,8 +223,10 @@ TABLES: Final = (
         prepare=_prepare_fabric,
         release=_release_fabric,
     ),
-    _define_table(
-        "fabricZones",
+    ObjectTable(
+        name="fabricZones",
+        path=f"{_SDA}/fabricZones",
+        style=TableStyle.LIST,
         shape=define("siteId", authenticationProfileName=_AUTHENTICATION),
         key="siteId",
         required="siteId authenticationProfileName",
@@ -236,8 +235,9 @@ TABLES: Final = (
         prepare=_prepare_zone,
         release=_release_fabric,
     ),
-    _define_table(
-        "authenticationProfiles",
+    ObjectTable(
+        name="authenticationProfiles",
+        path=f"{_SDA}/authenticationProfiles",
         style=TableStyle.CUSTOM,
         shape=define(
             "id fabricId",
@@ -261,8 +261,10 @@ TABLES: Final = (
         defaults=_PROFILE_DEFAULTS,
         built_in=tuple({"authenticationProfileName": name} for name in _PROFILES),
     ),
-    _define_table(
-        "transitNetworks",
+    ObjectTable(
+        name="transitNetworks",
+        path=f"{_SDA}/transitNetworks",
+        style=TableStyle.LIST,
         shape=define(
             "name siteId",
             type=("IP_BASED_TRANSIT", "SDA_LISP_PUB_SUB_TRANSIT", "SDA_LISP_BGP_TRANSIT"),
@@ -274,8 +276,10 @@ TABLES: Final = (
         fixed="type",
         refers={"sdaTransitSettings.controlPlaneNetworkDeviceIds": "provisionDevices.networkDeviceId"},
     ),
-    _define_table(
-        "layer3VirtualNetworks",
+    ObjectTable(
+        name="layer3VirtualNetworks",
+        path=f"{_SDA}/layer3VirtualNetworks",
+        style=TableStyle.LIST,
         shape=define("virtualNetworkName anchoredSiteId", lists="fabricIds"),
         key="virtualNetworkName",
         required="virtualNetworkName",
@@ -285,8 +289,10 @@ TABLES: Final = (
         prepare=_prepare_network,
         release=_release_network,
     ),
-    _define_table(
-        "layer2VirtualNetworks",
+    ObjectTable(
+        name="layer2VirtualNetworks",
+        path=f"{_SDA}/layer2VirtualNetworks",
+        style=TableStyle.LIST,
         shape=define(
             "fabricId vlanName associatedLayer3VirtualNetworkName",
             numbers="vlanId",
@@ -302,8 +308,10 @@ TABLES: Final = (
         release=_release_vlan,
         list_targets=_list_members,
     ),
-    _define_table(
-        "anycastGateways",
+    ObjectTable(
+        name="anycastGateways",
+        path=f"{_SDA}/anycastGateways",
+        style=TableStyle.LIST,
         shape=define(
             "fabricId virtualNetworkName ipPoolName vlanName securityGroupName",
             numbers="vlanId tcpMssAdjustment",
@@ -320,8 +328,10 @@ TABLES: Final = (
         release=_release_vlan,
         list_targets=_list_members,
     ),
-    _define_table(
-        "fabricDevices",
+    ObjectTable(
+        name="fabricDevices",
+        path=f"{_SDA}/fabricDevices",
+        style=TableStyle.LIST,
         shape=define(
             "fabricId networkDeviceId",
             deviceRoles=[_ROLES],
@@ -344,8 +354,10 @@ TABLES: Final = (
         release=_release_device,
         list_targets=_list_device,
     ),
-    _define_table(
-        "fabricDevices/layer3Handoffs/ipTransits",
+    ObjectTable(
+        name="ipTransits",
+        path=f"{_SDA}/fabricDevices/layer3Handoffs/ipTransits",
+        style=TableStyle.LIST,
         shape=define(
             "fabricId networkDeviceId transitNetworkId interfaceName virtualNetworkName externalConnectivityIpPoolName "
             "localIpAddress remoteIpAddress localIpv6Address remoteIpv6Address",
@@ -360,8 +372,9 @@ TABLES: Final = (
         prepare=_prepare_handoff,
         list_targets=_list_device,
     ),
-    _define_table(
-        "fabricDevices/layer3Handoffs/sdaTransits",
+    ObjectTable(
+        name="sdaTransits",
+        path=f"{_SDA}/fabricDevices/layer3Handoffs/sdaTransits",
         style=TableStyle.CUSTOM,
         shape=define(
             "fabricId networkDeviceId transitNetworkId",
@@ -377,8 +390,10 @@ TABLES: Final = (
         prepare=partial(_require_border, "LAYER_3"),
         list_targets=_list_device,
     ),
-    _define_table(
-        "fabricDevices/layer2Handoffs",
+    ObjectTable(
+        name="layer2Handoffs",
+        path=f"{_SDA}/fabricDevices/layer2Handoffs",
+        style=TableStyle.LIST,
         shape=define("fabricId networkDeviceId interfaceName", numbers="internalVlanId externalVlanId"),
         key="networkDeviceId interfaceName internalVlanId",
         required="fabricId networkDeviceId interfaceName internalVlanId externalVlanId",
@@ -388,8 +403,10 @@ TABLES: Final = (
         prepare=partial(_require_border, "LAYER_2"),
         list_targets=_list_device,
     ),
-    _define_table(
-        "portAssignments",
+    ObjectTable(
+        name="portAssignments",
+        path=f"{_SDA}/portAssignments",
+        style=TableStyle.LIST,
         shape=define(
             "fabricId networkDeviceId interfaceName interfaceDescription dataVlanName voiceVlanName securityGroupName "
             "scalableGroupName allowedVlanRanges",
@@ -412,8 +429,10 @@ TABLES: Final = (
         prepare=_prepare_port,
         list_targets=_list_device,
     ),
-    _define_table(
-        "portChannels",
+    ObjectTable(
+        name="portChannels",
+        path=f"{_SDA}/portChannels",
+        style=TableStyle.LIST,
         shape=define(
             "fabricId networkDeviceId description portChannelName allowedVlanRanges",
             numbers="nativeVlanId",
@@ -428,8 +447,10 @@ TABLES: Final = (
         prepare=_prepare_channel,
         list_targets=_list_device,
     ),
-    _define_table(
-        "extranetPolicies",
+    ObjectTable(
+        name="extranetPolicies",
+        path=f"{_SDA}/extranetPolicies",
+        style=TableStyle.LIST,
         shape=define("extranetPolicyName providerVirtualNetworkName", lists="fabricIds subscriberVirtualNetworkNames"),
         key="extranetPolicyName",
         required="extranetPolicyName providerVirtualNetworkName subscriberVirtualNetworkNames",

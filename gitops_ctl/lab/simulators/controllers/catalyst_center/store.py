@@ -4,7 +4,7 @@ import enum
 from collections.abc import Callable, Iterable, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, field
-from typing import Any, Final
+from typing import Final
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import NetworkDesign, Record, Rejection, require
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import Shape, drop_members, list_values
@@ -87,8 +87,8 @@ class SimulatedObjects:
                 self._built_in.add(identifier := design.create_id())
                 self.rows[table.name][identifier] = deepcopy({"id": identifier, **table.defaults, **record})
 
-    def add_device(self, hostname: str, address: str, **members: Any) -> Record:
-        """Add a switch to the inventory, as a discovery does, and return its record. `members` override defaults."""
+    def add_device(self, hostname: str, address: str) -> Record:
+        """Add a switch to the inventory, as a discovery does, and return its record."""
         identifier = self.design.create_id()
         device = {
             "id": identifier,
@@ -104,7 +104,6 @@ class SimulatedObjects:
             "reachabilityStatus": "Reachable",
             "collectionStatus": "Managed",
             "managementState": "Managed",
-            **members,
         }
         self.design.devices.append(device)
         return device

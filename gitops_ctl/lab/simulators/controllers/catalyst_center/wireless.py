@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any, Final
+from typing import Final
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record, require
 from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, Route, select_page, wrap
@@ -95,44 +95,53 @@ def _prepare_profile(store: SimulatedObjects, profile: Record, old: Record | Non
     profile["ssidDetails"].reverse()
 
 
-def _define_table(name: str, key: str, **facts: Any) -> ObjectTable:
-    facts = {"path": f"{V1}/wirelessSettings/{name}", "required": key, **facts}
-    return ObjectTable(name=name, key=key, style=TableStyle.ID_IN_PATH, **facts)
-
-
 TABLES: Final = (
-    _define_table(
-        "ssids",
-        "ssid",
+    ObjectTable(
+        name="ssids",
         path=f"{V1}/sites/{{siteId}}/wirelessSettings/ssids",
-        shape=_SSID,
+        style=TableStyle.ID_IN_PATH,
+        key="ssid",
         required="ssid authType wlanType",
+        shape=_SSID,
         fixed="ssid wlanType",
         secrets="passphrase siteId",
         defaults={"isEnabled": True, "isBroadcastSSID": True, "sessionTimeOut": 1800, "clientExclusionTimeout": 180},
         prepare=_prepare_ssid,
     ),
-    _define_table(
-        "rfProfiles",
-        "rfProfileName",
-        shape=define("rfProfileName", flags=_RF_FLAGS) | _BANDS,
+    ObjectTable(
+        name="rfProfiles",
+        path=f"{V1}/wirelessSettings/rfProfiles",
+        style=TableStyle.ID_IN_PATH,
+        key="rfProfileName",
         required=f"rfProfileName {_RF_FLAGS}",
+        shape=define("rfProfileName", flags=_RF_FLAGS) | _BANDS,
         defaults={"enableCustom": True},
         built_in=tuple({"rfProfileName": name, "enableCustom": False} for name in ("HIGH", "TYPICAL", "LOW")),
     ),
-    _define_table(
-        "interfaces", "interfaceName", shape=define("interfaceName", numbers="vlanId"), required="interfaceName vlanId"
+    ObjectTable(
+        name="interfaces",
+        path=f"{V1}/wirelessSettings/interfaces",
+        style=TableStyle.ID_IN_PATH,
+        key="interfaceName",
+        required="interfaceName vlanId",
+        shape=define("interfaceName", numbers="vlanId"),
     ),
-    _define_table(
-        "dot11beProfiles",
-        "profileName",
+    ObjectTable(
+        name="dot11beProfiles",
+        path=f"{V1}/wirelessSettings/dot11beProfiles",
+        style=TableStyle.ID_IN_PATH,
+        key="profileName",
+        required="profileName",
         shape=define("profileName", flags=_DOT11BE_FLAGS),
         defaults={"default": False}
         | {flag: flag.endswith("Link") and "ofdma" in flag for flag in _DOT11BE_FLAGS.split()},
     ),
-    _define_table(
-        "powerProfiles",
-        "profileName",
+    ObjectTable(
+        name="powerProfiles",
+        path=f"{V1}/wirelessSettings/powerProfiles",
+        style=TableStyle.ID_IN_PATH,
+        key="profileName",
+        required="profileName",
         shape=define(
             "profileName description",
             rules=[
@@ -144,9 +153,12 @@ TABLES: Final = (
             ],
         ),
     ),
-    _define_table(
-        "apProfiles",
-        "apProfileName",
+    ObjectTable(
+        name="apProfiles",
+        path=f"{V1}/wirelessSettings/apProfiles",
+        style=TableStyle.ID_IN_PATH,
+        key="apProfileName",
+        required="apProfileName",
         shape=define(
             "apProfileName description apPowerProfileName countryCode",
             timeZone=("Not Configured", "Controller", "Delta from Controller"),
@@ -160,10 +172,12 @@ TABLES: Final = (
         secrets="dot1xPassword managementPassword managementEnablePassword",
         refers={"apPowerProfileName": "powerProfiles.profileName"},
     ),
-    _define_table(
-        "wirelessProfiles",
-        "wirelessProfileName",
+    ObjectTable(
+        name="wirelessProfiles",
         path=f"{V1}/wirelessProfiles",
+        style=TableStyle.ID_IN_PATH,
+        key="wirelessProfileName",
+        required="wirelessProfileName",
         shape=define(
             "wirelessProfileName",
             lists="additionalInterfaces",
