@@ -328,7 +328,7 @@ class _RangeVerification:
             self._reverify(policy)
 
     def _reverify(self, policy: TrustPolicy) -> None:
-        """Verify the history up to the accepted commit with the revocations of `policy`. Only success allows effects."""
+        """Verify the accepted history with the revocations of `policy`. Only success allows effects."""
         assert self._accepted is not None
         root = self._request.root.commit
         scope = self._build_scope(revoked=policy.revoked)

@@ -1,4 +1,4 @@
-"""Server-side apply of one object and of one wave of objects.
+"""Server-side apply of one object and of one batch of objects.
 
 The first request never forces, and the response determines what happens next:
 
@@ -118,14 +118,14 @@ _MANUAL_EDIT_PREFIX = "the document is incompatible with a manual edit; undo tha
 """An apply leaves other managers' fields alone, and a list item whose key was edited belongs to the editor."""
 
 
-async def apply_wave(
+async def apply_batch(
     actions: Sequence[ApplyAction],
     *,
     target: ApplyTarget,
     on_result: Callable[[ApplyResult], None],
     outage: OutageDetector,
 ) -> None:
-    """Apply a wave, several objects at a time, and pass each result to `on_result` as it completes.
+    """Apply a batch, several objects at a time, and pass each result to `on_result` as it completes.
 
     Once `target.should_continue` returns False, applies in flight finish and no more are started.
 
@@ -541,7 +541,7 @@ def _build_preview(action: ApplyAction, path: str, target: ApplyTarget) -> Apply
     return ApplyPreview(target.client, path, target.account, may_take=_may_take_all(action))
 
 
-async def dry_run_wave(
+async def dry_run_batch(
     actions: Iterable[ApplyAction], *, target: ApplyTarget, width: int = APPLY_CONCURRENCY
 ) -> tuple[ApplyResult, ...]:
     """Dry-run the applies and return a hold for each object that the server refuses, except for an immutable field."""

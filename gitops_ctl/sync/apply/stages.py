@@ -1,7 +1,7 @@
-"""Execute the applies of a plan: record them in the inventory, apply wave by wave, then save the results.
+"""Execute the applies of a plan: record them in the inventory, apply batch by batch, then save the results.
 
-A wave waits only for what it needs: CRDs to be established and dependencies to be healthy. An object with an unmet
-dependency is held, and the wave continues without it.
+A batch waits only for what it needs: CRDs to be established and dependencies to be healthy. An object with an unmet
+dependency is held, and the batch continues without it.
 """
 
 from collections.abc import Callable, Iterable, Sequence, Set
@@ -16,7 +16,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.sync.apply.outage import OutageDetector
-from gitops_ctl.sync.apply.ssa import ApplyTarget, apply_wave, dry_run_wave
+from gitops_ctl.sync.apply.ssa import ApplyTarget, apply_batch, dry_run_batch
 from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY
 from gitops_ctl.sync.desired.expiry import get_final_health, has_ttl
 from gitops_ctl.sync.desired.holds import evaluate_holds
@@ -134,12 +134,12 @@ async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction], *,
             # Within a sync wave, an object comes after what it needs, such as its Namespace or CRD.
             by_id = {action.id: action for action in ready}
             order = order_applies({item: action.desired for item, action in by_id.items()})
-            for wave in order.waves:
+            for batch in order.batches:
                 if not context.should_continue():
                     context.interrupted = True
                     return
-                await _check_and_apply(context, [by_id[desired.id] for desired in wave], outage)
-                if is_for_hooks and any(desired.id in context.held for desired in wave):
+                await _check_and_apply(context, [by_id[desired.id] for desired in batch], outage)
+                if is_for_hooks and any(desired.id in context.held for desired in batch):
                     return
     finally:
         _drop_uncreated_entries(context, applies)
@@ -279,12 +279,12 @@ async def _check_and_apply(context: ApplyContext, actions: Sequence[ApplyAction]
     checked = await evaluate_holds(ready, target=context.target)
     ready = _drop_rejected(context, checked.ready, checked.held)
     if context.dry_run:
-        rejected = await dry_run_wave(ready, target=context.target)
+        rejected = await dry_run_batch(ready, target=context.target)
         ready = _drop_rejected(context, ready, rejected)
 
     context.require_leader()
     tried = len(context.applied)
-    await apply_wave(ready, target=context.target, on_result=lambda item: _record_result(context, item), outage=outage)
+    await apply_batch(ready, target=context.target, on_result=lambda item: _record_result(context, item), outage=outage)
     if not context.should_continue():
         context.interrupted = True
 
@@ -297,7 +297,7 @@ async def _check_and_apply(context: ApplyContext, actions: Sequence[ApplyAction]
 def _drop_rejected(
     context: ApplyContext, actions: Sequence[ApplyAction], rejected: Iterable[ApplyResult]
 ) -> list[ApplyAction]:
-    """Record the rejected objects and return the rest of the wave."""
+    """Record the rejected objects and return the rest of the batch."""
     by_id = {item.id: item for item in rejected}
     for item in by_id.values():
         _record_result(context, item)

@@ -1,4 +1,4 @@
-"""How many objects of a wave are applied at once."""
+"""How many objects of a batch are applied at once."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -6,7 +6,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject
 
 APPLY_CONCURRENCY: Final = 32
-"""Concurrent applies per wave: half of the client's limit, so that one slow Sync cannot starve the others."""
+"""Concurrent applies per batch: half of the client's limit, so that one slow Sync cannot starve the others."""
 _MIN_CONCURRENCY: Final = 8
 _BYTES_IN_FLIGHT: Final = 64 * 1024
 _SIZE_SAMPLES: Final = 16

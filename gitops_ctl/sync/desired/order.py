@@ -86,9 +86,9 @@ def get_stage(kind: GroupKind) -> ApplyStage:
 
 @dataclass(frozen=True, slots=True)
 class ApplyOrder:
-    """Objects grouped into waves, and those that a dependency cycle holds."""
+    """Objects grouped into batches, and those that a dependency cycle holds."""
 
-    waves: tuple[tuple[DesiredManifest, ...], ...]
+    batches: tuple[tuple[DesiredManifest, ...], ...]
     cycles: tuple[HeldObject, ...] = ()
 
 
@@ -97,17 +97,17 @@ Rank = tuple[int, int, int]
 
 
 def order_applies(objects: Mapping[ObjectId, DesiredManifest]) -> ApplyOrder:
-    """Group objects into waves in apply order. Each wave is sorted by ID, so the order is deterministic.
+    """Group objects into batches in apply order. Each batch is sorted by ID, so the order is deterministic.
 
-    An object is in a later wave than all of its declared dependencies, whatever their stages. Each member of a cycle is
+    An object is in a later batch than all its declared dependencies, whatever their stages. Each member of a cycle is
     held with a message that lists the cycle.
     """
     ranks = _compute_ranks(objects)
-    waves: dict[Rank, list[DesiredManifest]] = {}
+    batches: dict[Rank, list[DesiredManifest]] = {}
     for item in sorted(ranks):
-        waves.setdefault(ranks[item], []).append(objects[item])
+        batches.setdefault(ranks[item], []).append(objects[item])
     pending = {item: desired for item, desired in objects.items() if item not in ranks}
-    return ApplyOrder(tuple(tuple(waves[rank]) for rank in sorted(waves)), _hold_cycles(pending))
+    return ApplyOrder(tuple(tuple(batches[rank]) for rank in sorted(batches)), _hold_cycles(pending))
 
 
 def _compute_ranks(objects: Mapping[ObjectId, DesiredManifest]) -> dict[ObjectId, Rank]:
@@ -196,7 +196,7 @@ class Deletion:
 def order_deletions(
     candidates: Iterable[Deletion], *, account: NamespacedName | None
 ) -> tuple[tuple[Deletion, ...], ...]:
-    """Group deletions into waves: in reverse apply order, but with RBAC objects and ServiceAccounts after the others.
+    """Group deletions into batches: in reverse apply order, but with RBAC objects and ServiceAccounts after the others.
 
     The namespace of the Sync's own ServiceAccount, that account, and its roles and bindings come last.
 
@@ -206,10 +206,10 @@ def order_deletions(
     """
     items = list(candidates)
     roles = _find_roles(items, account)
-    waves: dict[int, list[Deletion]] = {}
+    batches: dict[int, list[Deletion]] = {}
     for item in sorted(items, key=lambda deletion: deletion.entry.id):
-        waves.setdefault(_get_deletion_rank(item, account, roles), []).append(item)
-    return tuple(tuple(waves[rank]) for rank in sorted(waves))
+        batches.setdefault(_get_deletion_rank(item, account, roles), []).append(item)
+    return tuple(tuple(batches[rank]) for rank in sorted(batches))
 
 
 def find_own_rbac(candidates: Collection[Deletion], *, account: NamespacedName | None) -> set[ObjectId]:
@@ -234,7 +234,7 @@ def _get_deletion_rank(item: Deletion, account: NamespacedName | None, roles: se
             return _OWN_RBAC_RANK
         if kind == SERVICE_ACCOUNT and (identity.namespace, identity.name) == (account.namespace, account.name):
             return _OWN_RBAC_RANK + 1
-        # One wave, because deleting either one first revokes the permission to delete the other.
+        # One batch, because deleting either one first revokes the permission to delete the other.
         if _binds_account(item, account) or identity in roles:
             return _OWN_RBAC_RANK + 2
     if kind in BINDINGS:

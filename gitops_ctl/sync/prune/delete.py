@@ -51,10 +51,10 @@ class Remover:
     account: str | None
     require_leader: Callable[[], None]
 
-    async def delete(self, wave: Sequence[Deletion], result: DeletionResult) -> None:
+    async def delete(self, batch: Sequence[Deletion], result: DeletionResult) -> None:
         """Delete objects concurrently and add each outcome to `result`."""
         self.require_leader()
-        await _run_concurrently(wave, lambda item: self._delete_one(item, result))
+        await _run_concurrently(batch, lambda item: self._delete_one(item, result))
 
     async def _delete_one(self, item: Deletion, result: DeletionResult) -> None:
         entry = item.entry

@@ -331,7 +331,7 @@ def _remember_permission(removal: RemovalInputs, plan: RemovalPlan, sync_state: 
 async def _delete_in_order(
     removal: RemovalInputs, plan: RemovalPlan, result: DeletionResult, *, sync_state: SyncState
 ) -> None:
-    """Delete the plan's unblocked objects wave by wave, and add the outcomes to `result`.
+    """Delete the plan's unblocked objects batch by batch, and add the outcomes to `result`.
 
     An object that fails or is still terminating postpones only what it may need, and the RBAC objects of the Sync's own
     ServiceAccount.
@@ -343,7 +343,7 @@ async def _delete_in_order(
     release = removal.release
     own_rbac = find_own_rbac(to_delete, account=removal.service_account)
 
-    for wave in order_deletions(to_delete, account=removal.service_account):
+    for batch in order_deletions(to_delete, account=removal.service_account):
         # Keep what an unfinished deletion may need, such as the controller that has to finalize it.
         for item in sorted({*result.terminating, *result.failed} - followed):
             followed.add(item)
@@ -354,7 +354,7 @@ async def _delete_in_order(
             await blockers.block_controllers(entry, later=later, is_stuck=view is not None and removal.is_overdue(view))
 
         # The Sync gives up its own permissions only when it has no more use for them.
-        ids = [item.entry.id for item in wave]
+        ids = [item.entry.id for item in batch]
         if ids[0] in own_rbac:
             left = followed | (blockers.blocked.keys() - plan.classified.kept.keys() - own_rbac)
             if left:
@@ -365,7 +365,7 @@ async def _delete_in_order(
                 await release(plan.classified.kept)
                 release = None
 
-        due = [item for item in wave if item.entry.id not in blockers.blocked]
+        due = [item for item in batch if item.entry.id not in blockers.blocked]
         if due:
             blockers.forget(item.entry.id for item in due)
             await removal.remover.delete(due, result)

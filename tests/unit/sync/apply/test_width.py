@@ -1,4 +1,4 @@
-"""How many objects of a wave are applied at once."""
+"""How many objects of a batch are applied at once."""
 
 import pytest
 
@@ -11,5 +11,5 @@ SMALL, LARGE = {"data": "x" * 500}, {"data": "x" * 20_000}
     ("manifests", "width"),
     [([], APPLY_CONCURRENCY), ([LARGE, *[SMALL] * 99], APPLY_CONCURRENCY), ([SMALL, *[LARGE] * 99], 8)],
 )
-def test_a_wave_of_mostly_large_objects_is_applied_fewer_at_a_time(manifests, width):
+def test_a_batch_of_mostly_large_objects_is_applied_fewer_at_a_time(manifests, width):
     assert compute_width(manifests) == width

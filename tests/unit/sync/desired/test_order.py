@@ -43,8 +43,8 @@ def test_stages_come_in_order_and_roles_before_bindings() -> None:
         "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: d, namespace: lab}}\n"
         "---\n{apiVersion: v1, kind: Namespace, metadata: {name: lab}}\n" + config_map()
     )
-    waves = order_applies(state_of(text).objects).waves
-    assert [[item.id.kind for item in wave] for wave in waves] == [
+    batches = order_applies(state_of(text).objects).batches
+    assert [[item.id.kind for item in batch] for batch in batches] == [
         ["Namespace"],
         ["Role"],
         ["RoleBinding"],
@@ -60,8 +60,8 @@ def test_an_object_comes_after_what_it_depends_on_also_across_stages() -> None:
         + config_map("late", annotations=after)
         + ("---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: d, namespace: lab}}\n")
     )
-    waves = order_applies(state_of(text).objects).waves
-    assert [[item.id.name for item in wave] for wave in waves] == [["early"], ["d"], ["late"]]
+    batches = order_applies(state_of(text).objects).batches
+    assert [[item.id.name for item in batch] for batch in batches] == [["early"], ["d"], ["late"]]
 
 
 def test_a_cycle_holds_its_members_by_name_and_those_that_wait_for_it() -> None:
@@ -95,8 +95,8 @@ def test_thousands_of_objects_in_a_cycle_or_in_a_chain_are_ordered_at_once(many:
     assert len(held) == many
     first = ", ".join(f"ConfigMap/lab/round-{place}" for place in (many - 1, 0, 1, 2, 3, 4, 5, 6, 7, 8))
     assert held[f"round-{many - 1}"].message == f"depends on itself: {first} and {many - 9} more"
-    waves = order_applies(state.objects).waves
-    assert [item.id.name for wave in waves for item in wave] == [f"chain-{place}" for place in range(many, -1, -1)]
+    batches = order_applies(state.objects).batches
+    assert [item.id.name for batch in batches for item in batch] == [f"chain-{place}" for place in range(many, -1, -1)]
 
 
 def _doomed(group: str, kind: str, name: str, *, namespace: str = "team", view: LiveView | None = None) -> Deletion:
@@ -107,7 +107,7 @@ def test_R08_the_account_and_what_gives_it_rights_are_deleted_last() -> None:
     role = ObjectId(RBAC_GROUP, "Role", "team", "applier")
     own = LiveView("u1", "1", "", binds=("team/applier",), role=role)
     foreign = LiveView("u2", "1", "", binds=("team/somebody",))
-    waves = order_deletions(
+    batches = order_deletions(
         [
             _doomed(RBAC_GROUP, "RoleBinding", "own", view=own),
             _doomed(RBAC_GROUP, "RoleBinding", "foreign", view=foreign),
@@ -122,7 +122,7 @@ def test_R08_the_account_and_what_gives_it_rights_are_deleted_last() -> None:
         ],
         account=ACCOUNT,
     )
-    assert [[item.entry.id.kind + "/" + item.entry.id.name for item in wave] for wave in waves] == [
+    assert [[item.entry.id.kind + "/" + item.entry.id.name for item in batch] for batch in batches] == [
         ["Deployment/web"],
         ["ConfigMap/config"],
         ["Namespace/lab"],

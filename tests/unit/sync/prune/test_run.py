@@ -30,9 +30,9 @@ class Refusing:
     def __init__(self) -> None:
         self.tried: list[list[str]] = []
 
-    async def delete(self, wave: Sequence[Deletion], result: DeletionResult) -> None:
-        self.tried.append([item.entry.id.name for item in wave])
-        result.failed |= {item.entry.id: "forbidden" for item in wave}
+    async def delete(self, batch: Sequence[Deletion], result: DeletionResult) -> None:
+        self.tried.append([item.entry.id.name for item in batch])
+        result.failed |= {item.entry.id: "forbidden" for item in batch}
 
 
 def entries(*numbers: int) -> list[InventoryEntry]:
