@@ -7,6 +7,7 @@ The manager and a worker share the work, and talk only through one IOSXESoftware
 3. `worker` claims each request before it sends it, so that none is sent twice.
 4. `steps` releases the device only when the outcome is proven and the device has stayed healthy.
 
-Time alone never frees a device, because a silent switch may still be reloading. Start with `pipeline`, which is one
-reconcile. `evaluate` has its pure decisions, which `explain` repeats for the command line.
+Time alone never frees a device, because a silent switch may still be reloading. Start with `RolloutPipeline.run` in
+`pipeline`, which is one reconcile. `evaluate` has its pure decisions, which `explain` repeats for the command line.
+`plan_action` in `worker.plan` has the steps of one device.
 """

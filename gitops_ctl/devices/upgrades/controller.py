@@ -102,36 +102,32 @@ class RolloutController(ManagedController):
         self._client = client
         self._options = options
         self._fleet_source = fleet_source
+        self._needed = asyncio.Event()
+
         self.rollouts: Informer[CachedRollout] = Informer(client, ROLLOUT, trim=trim_rollout, timing=options.timing)
         self.rollouts.cache.add_index(BY_DEVICE, _index_by_device)
         self.rollouts.cache.add_index(BY_SECRET, _index_by_secret)
         self.upgrades: Informer[NamespacedName] = Informer(
             client, UPGRADE, trim=get_owning_rollout, selector=names.CAMPAIGN_UID, timing=options.timing
         )
-        builder = ControllerBuilder("iosxesoftwarerollout", client, workers=options.workers, intervals=options.retry)
-        self.queue = builder.queue
-        self.fleet = FleetView(
-            fleet_source, clock=client.clock, on_ready=self._enqueue_open, list_busy=options.list_busy
-        )
-        declared = DeclarationReader(client, revisions=revisions, read=read)
-        self.reconciler = RolloutReconciler(
-            RolloutDependencies(
-                steps=self._build_step_deps(),
-                planning=self._build_planning_deps(),
-                authorize=GitAuthorizer(declared, withdrawn=withdrawn).authorize,
-                emit=options.emit,
-                require_leader=options.require_leader,
-                intervals=options.intervals,
-            )
-        )
         self.proposals: Informer[JsonObject] = Informer(
             client, PROPOSAL, trim=strip_managed_fields, timing=options.timing
         )
+        self.fleet = FleetView(
+            fleet_source, clock=client.clock, on_ready=self._enqueue_open, list_busy=options.list_busy
+        )
+
+        declared = DeclarationReader(client, revisions=revisions, read=read)
+        authorizer = GitAuthorizer(declared, withdrawn=withdrawn)
+        self.reconciler = RolloutReconciler(self._build_reconciler_deps(authorizer))
         self.proposal_writer = ProposalWriter(self._build_writer_deps(declared, read_file))
-        self._needed = asyncio.Event()
+
+        builder = ControllerBuilder("iosxesoftwarerollout", client, workers=options.workers, intervals=options.retry)
+        self.queue = builder.queue
         builder.reconciles(self.rollouts, self._on_rollout)
         builder.runs(self._run_lazy_informers)
         super().__init__(builder.build(self._reconcile))
+
         self.upgrades.add_handler(self._on_upgrade)
         self.proposals.add_handler(self._on_proposal)
         fleet_source.subscribe(
@@ -181,6 +177,16 @@ class RolloutController(ManagedController):
         return False
 
     # ---- dependencies ----
+
+    def _build_reconciler_deps(self, authorizer: GitAuthorizer) -> RolloutDependencies:
+        return RolloutDependencies(
+            steps=self._build_step_deps(),
+            planning=self._build_planning_deps(),
+            authorize=authorizer.authorize,
+            emit=self._options.emit,
+            require_leader=self._options.require_leader,
+            intervals=self._options.intervals,
+        )
 
     def _build_step_deps(self) -> StepDependencies:
         return StepDependencies(
@@ -292,9 +298,11 @@ def _index_by_device(key: NamespacedName, cached: CachedRollout) -> Iterable[str
     An ended rollout stays indexed by its targets, so that a lock that is taken late is noticed. One that ended without
     a plan has no keys.
     """
-    if cached.is_ended and not cached.is_planned:
+    if cached.is_planned:
+        return (f"{key.namespace}/{name}" for name in cached.devices)
+    if cached.is_ended:
         return ()
-    return (f"{key.namespace}/{name}" for name in cached.devices) if cached.is_planned else (key.namespace,)
+    return (key.namespace,)
 
 
 def _index_by_secret(key: NamespacedName, cached: CachedRollout) -> Iterable[str]:

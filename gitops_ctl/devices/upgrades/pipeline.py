@@ -52,7 +52,6 @@ from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
 from gitops_ctl.devices.upgrades.plan.epochs import (
     BeginEpoch,
     Epoch,
-    EpochDecision,
     FenceRollout,
     ObservedFleetPolicy,
     PublishEpoch,
@@ -104,43 +103,68 @@ class RolloutPipeline:
         self._stage = PREPARATION
         self._status_fields: dict[str, JsonValue] = {}
         self._unfenced: Mapping[str, str] = {}
-        self._policy: ObservedFleetPolicy | None = None
         # Evaluate this before any write, which would lose the revision at which the canaries passed.
         self._resumes = is_resume(rollout.obj, self._control.control)
 
-    async def run(self) -> ReconcileResult:
+    async def run(self) -> ReconcileResult:  # noqa: PLR0911  one return for each reason to stop
         """Take one step, such as a cancellation, a policy change or one admission, and return the status to write.
 
         Raises:
             TransientError, Conflict: the next reconcile repeats the same steps.
             Refused: the ledger is not the one that the plan was frozen with.
         """
+        # Each admitted device has an upgrade. The stage says whether prepared images are being activated by now.
         self._upgrades = await self._list_upgrades()
+        self._select_stage()
+
+        # Pauses, cancellations and recoveries must take effect even if the fleet policy cannot be read.
+        await self._propagate_control()
+        await self._apply_recoveries()
+        policy = await self._deps.read_policy(self._rollout)
+        self._account = self._get_worker_username(policy)
+
+        # The first reason to start nothing decides the status.
+        if self._rollout.control.cancel:
+            return await self._cancel()
+        if stopped := await self._keep_permanent_stop():
+            return stopped
+        if stopped := await self._stop_if_policy_changed(policy):
+            return stopped
+        if stopped := await self._stop_until_approval_is_stored():
+            return stopped
+        if stopped := await self._stop_if_halted_or_paused():
+            return stopped
+        if stopped := await self._stop_if_failed_or_unplanned():
+            return stopped
+        if stopped := await self._stop_if_image_source_changed(policy):
+            return stopped
+        if stopped := await self._stop_if_activation_waits():
+            return stopped
+
+        # Drain, grant, soak or release the devices that have an upgrade. Then admit at most one more, canaries first.
+        results = await self._advance_targets(self._build_steps())
+        return await self._finish_or_admit_next(results)
+
+    def _select_stage(self) -> None:
         self._stage = select_stage(self._rollout, self._auth.activation, self._upgrades, now=self._deps.clock.wall())
-        self._status_fields |= {} if self._stage.record is None else {"activation": self._stage.record}
+        if self._stage.record is not None:
+            self._status_fields["activation"] = self._stage.record
+
+    async def _propagate_control(self) -> None:
+        """Copy a pause, a cancellation or a halt to the upgrades, where the workers read it. A deletion cancels."""
         if self._rollout.deleting:
             control = deletion_control(self._rollout.live_control, self._upgrades.values())
             self._rollout = self._rollout.with_control(control)
-        if await propagate_control(
+
+        wrote = await propagate_control(
             self._deps,
             self._upgrades.values(),
             control=self._rollout.control,
             halted=self._should_halt(),
             is_held=bool(self._hold),
-        ):
+        )
+        if wrote:
             self._upgrades = await self._list_upgrades()
-        await self._recover()
-        policy = self._policy = await self._deps.read_policy(self._rollout)
-        self._account = self._get_username(policy.record.policy.network_management_account if policy.record else "")
-        if self._rollout.control.cancel:
-            return await self._cancel()
-        if get_stored_phase(self._rollout.obj) is RolloutPhase.FAILED and (failed := self._find_failure()) is not None:
-            return await self._fail(failed)
-        fence = get_recorded_fence(self._rollout.obj)
-        if fence is not None:
-            await self._fence_all(RevocationCause.SOURCE if fence.kind == SOURCE_CHANGED else RevocationCause.POLICY)
-            return await self._report_fence(fence)
-        return await self._handle_policy(self._rollout.decide_epoch(policy))
 
     def _find_hold(self) -> WriteHold | None:
         """Return the write hold, such as a pause, on any target that has not succeeded yet, or None.
@@ -165,27 +189,8 @@ class RolloutPipeline:
             or self._approval.state is not ApprovalState.APPROVED
         )
 
-    async def _handle_policy(self, decision: EpochDecision) -> ReconcileResult:
-        """Stop the rollout or renew its policy epoch if the fleet policy changed; else go on to the approval."""
-        match decision:
-            case FenceRollout(reason, message):
-                await self._fence_all(RevocationCause.POLICY)
-                return await self._report_fence(RolloutFence(POLICY_CHANGED, str(reason), message))
-            case BeginEpoch(epoch):
-                self._status_fields["policyTransition"] = self._epoch_to_json(epoch, "startedAt")
-                message = f"the policy changed; unclaimed upgrades are fenced before epoch {epoch.number} starts"
-                return self._pause("", message, transition=True, requeue=True)
-            case PublishEpoch(epoch):
-                return await self._publish_epoch(epoch)
-            case RecordVersion(policy):
-                effective = Epoch(self._rollout.effective.number, policy)
-                self._status_fields["effectivePolicy"] = self._epoch_to_json(effective, "updatedAt")
-                return self._pause("", "the policy was rewritten without changes", requeue=True, keep_phase=True)
-            case _:
-                return await self._handle_approval()
-
-    async def _recover(self) -> None:
-        """Apply the upgrade outcomes attested in `spec.recovery`. Runs before the policy is read, as it may be gone."""
+    async def _apply_recoveries(self) -> None:
+        """Apply the upgrade outcomes attested in `spec.recovery`."""
         entries = await reconcile_recovery(self._deps, self._rollout, self._auth.recovery, self._upgrades)
         if entries is not None:
             self._status_fields["recoveries"] = entries
@@ -197,27 +202,32 @@ class RolloutPipeline:
         """Revoke each target's admission, and report `Cancelling` until started work has a proven, healthy outcome."""
         await self._fence_all(RevocationCause.CANCELLED)
         self._upgrades = await self._list_upgrades()
+
         steps = self._build_steps(may_start=False)
         results = [await self._cancel_target(steps, target) for target in self._rollout.targets]
-        ended = all(result.progress.phase is TargetPhase.CANCELLED for result in results)
-        phase = RolloutPhase.CANCELLED if ended else RolloutPhase.CANCELLING
-        message = "" if ended else "waiting for the outcome of claimed work; nothing new starts"
-        if ended and (self._rollout.plan.activation_window or get_stored_phase(self._rollout.obj) is phase):
-            message = await invalidate(self._deps, self._rollout, self._auth.invalidation, self._upgrades)
-        return self._build_result(
-            RolloutProgress(phase, [result.progress for result in results], message, approved=self._rollout.approved),
-            results,
-        )
+        targets = [result.progress for result in results]
+
+        if all(target.phase is TargetPhase.CANCELLED for target in targets):
+            phase = RolloutPhase.CANCELLED
+            message = ""
+            if self._rollout.plan.activation_window or get_stored_phase(self._rollout.obj) is phase:
+                message = await invalidate(self._deps, self._rollout, self._auth.invalidation, self._upgrades)
+        else:
+            phase = RolloutPhase.CANCELLING
+            message = "waiting for the outcome of claimed work; nothing new starts"
+        return self._build_result(RolloutProgress(phase, targets, message, approved=self._rollout.approved), results)
 
     async def _cancel_target(self, steps: TargetSteps, target: FrozenTarget) -> TargetStepResult:
         upgrade = self._upgrades.get(self._stage.upgrade_name(target))
         unfenced = self._unfenced.get(target.device_uid)
         if upgrade is None:
-            phase = TargetPhase.CANCELLING if unfenced is None or unfenced else TargetPhase.CANCELLED
+            is_fenced = unfenced == ""
+            phase = TargetPhase.CANCELLED if is_fenced else TargetPhase.CANCELLING
             return TargetStepResult(build_target_progress(target, phase, "CancelledBeforeAdmission", unfenced or ""))
         if upgrade.is_released:
             reason = "CancelledAfterOutcome" if upgrade.claims else "CancelledBeforeMutation"
             return TargetStepResult(build_target_progress(target, TargetPhase.CANCELLED, reason, upgrade=upgrade))
+
         step = await steps.settle_cancelled(target, upgrade)
         if step.progress.phase in {TargetPhase.SUCCEEDED, TargetPhase.FAILED}:
             return TargetStepResult(
@@ -227,13 +237,49 @@ class RolloutPipeline:
             return replace(step, progress=replace(step.progress, message=unfenced))
         return step
 
+    async def _keep_permanent_stop(self) -> ReconcileResult | None:
+        """Repeat the failure or the fence that an earlier reconcile stored. None if there is neither."""
+        if get_stored_phase(self._rollout.obj) is RolloutPhase.FAILED:
+            failed = self._find_failure()
+            if failed is not None:
+                return await self._fail(failed)
+
+        fence = get_recorded_fence(self._rollout.obj)
+        if fence is None:
+            return None
+        cause = RevocationCause.SOURCE if fence.kind == SOURCE_CHANGED else RevocationCause.POLICY
+        await self._fence_all(cause)
+        return await self._report_fence(fence)
+
     # ---- policy ----
 
+    async def _stop_if_policy_changed(self, policy: ObservedFleetPolicy) -> ReconcileResult | None:
+        """Stop the rollout or renew its policy epoch if the fleet policy changed. None to continue."""
+        match self._rollout.decide_epoch(policy):
+            case FenceRollout(reason, message):
+                await self._fence_all(RevocationCause.POLICY)
+                return await self._report_fence(RolloutFence(POLICY_CHANGED, str(reason), message))
+            case BeginEpoch(epoch):
+                self._status_fields["policyTransition"] = self._epoch_to_json(epoch, "startedAt")
+                message = f"the policy changed; unclaimed upgrades are fenced before epoch {epoch.number} starts"
+                return self._pause("", message, transition=True, requeue=True)
+            case PublishEpoch(epoch):
+                return await self._publish_epoch(epoch)
+            case RecordVersion(rewritten):
+                effective = Epoch(self._rollout.effective.number, rewritten)
+                self._status_fields["effectivePolicy"] = self._epoch_to_json(effective, "updatedAt")
+                return self._pause("", "the policy was rewritten without changes", requeue=True, keep_phase=True)
+            case _:
+                return None
+
     async def _publish_epoch(self, epoch: Epoch) -> ReconcileResult:
-        if not await self._fence_all(RevocationCause.EPOCH):
-            message = f"fencing the epoch before {epoch.number}"
-            return self._pause("", message, transition=True, results=await self._observe_upgrades())
-        self._status_fields |= {"effectivePolicy": self._epoch_to_json(epoch, "updatedAt"), "policyTransition": None}
+        is_fenced = await self._fence_all(RevocationCause.EPOCH)
+        if not is_fenced:
+            results = await self._observe_upgrades()
+            return self._pause("", f"fencing the epoch before {epoch.number}", transition=True, results=results)
+
+        self._status_fields["effectivePolicy"] = self._epoch_to_json(epoch, "updatedAt")
+        self._status_fields["policyTransition"] = None
         return self._pause("", f"epoch {epoch.number} is in effect", transition=False, requeue=True)
 
     def _epoch_to_json(self, epoch: Epoch, time: str) -> JsonObject:
@@ -253,41 +299,49 @@ class RolloutPipeline:
 
     # ---- approval ----
 
-    async def _handle_approval(self) -> ReconcileResult:
+    async def _stop_until_approval_is_stored(self) -> ReconcileResult | None:
+        """Wait for the approval, store a new one, or fail if it names another plan. None to continue."""
         decision = self._approval
         if decision.is_new:
             self._status_fields["approval"] = decision.to_json(now=self._deps.clock.wall())
+
         if decision.state is ApprovalState.MISMATCH:
-            return self._build_result(
-                RolloutProgress(
-                    RolloutPhase.FAILED, self._stored_targets(), decision.message, decision.reason, approved=False
-                )
-            )
+            targets = self._list_stored_targets()
+            progress = RolloutProgress(RolloutPhase.FAILED, targets, decision.message, decision.reason, approved=False)
+            return self._build_result(progress)
         if decision.state is not ApprovalState.APPROVED:
             return await self._await_approval(decision)
         if decision.is_new:
-            progress = RolloutProgress(RolloutPhase.EXECUTING, self._stored_targets(), decision.message, approved=True)
+            targets = self._list_stored_targets()
+            progress = RolloutProgress(RolloutPhase.EXECUTING, targets, decision.message, approved=True)
             return self._build_result(progress, requeue=True)
-        return await self._handle_control()
+        return None
 
-    async def _handle_control(self) -> ReconcileResult:
-        if self._auth.halt_message and self._stage.rejection.reason != REVOKED:  # a revoked activation is fenced later
-            ended = await self._check_upgrades()
-            return ended or self._pause(HALTED, self._auth.halt_message, results=await self._observe_upgrades())
-        if self._hold is not None and self._stage.rejection.reason != REVOKED:
-            ended = await self._check_upgrades()
-            return ended or self._pause(*self._hold, results=await self._observe_upgrades())
+    async def _stop_if_halted_or_paused(self) -> ReconcileResult | None:
+        """Start nothing during a halt, a write hold or a user's pause, or before Git is read. None to continue."""
+        # A revoked activation goes on to `_stop_if_activation_waits`, which fences it.
+        if self._stage.rejection.reason != REVOKED:
+            if self._auth.halt_message:
+                return await self._pause_unless_failed(HALTED, self._auth.halt_message)
+            if self._hold is not None:
+                return await self._pause_unless_failed(*self._hold)
+
         if self._rollout.control.pause:
-            message = "a user paused the rollout; accepted work continues"
-            return self._pause(
-                self._control.rejection, self._control.message or message, results=await self._observe_upgrades()
-            )
-        if not self._auth.approval.known:  # after a restart: start nothing and keep the status
-            return ReconcileResult(
-                self._status_fields,
-                RolloutProgress(get_stored_phase(self._rollout.obj), self._stored_targets(), approved=True),
-            )
-        return await self._execute()
+            message = self._control.message or "a user paused the rollout; accepted work continues"
+            results = await self._observe_upgrades()
+            return self._pause(self._control.rejection, message, results=results)
+
+        # After a restart, the status stays until Git is read again.
+        if not self._auth.approval.known:
+            progress = RolloutProgress(get_stored_phase(self._rollout.obj), self._list_stored_targets(), approved=True)
+            return ReconcileResult(self._status_fields, progress)
+        return None
+
+    async def _pause_unless_failed(self, reason: str, message: str) -> ReconcileResult:
+        if stopped := await self._stop_if_failed_or_unplanned():
+            return stopped
+        results = await self._observe_upgrades()
+        return self._pause(reason, message, results=results)
 
     async def _await_approval(self, decision: ApprovalDecision) -> ReconcileResult:
         """Report `AwaitingApproval` with the preflight results, and revoke admissions whose approval is gone."""
@@ -296,6 +350,7 @@ class RolloutPipeline:
             if decision.reason == REVOKED or not self._auth.halt_message:  # a fence is permanent, a halt is not
                 await self._fence_all(RevocationCause.APPROVAL)
             results = await self._observe_upgrades()
+
         reason = REVOKED if decision.reason == REVOKED else ""
         rollout = self._rollout
         get_device = self._deps.get_cached_device
@@ -309,41 +364,55 @@ class RolloutPipeline:
     async def _observe_upgrades(self) -> dict[str, TargetStepResult]:
         """Follow, settle and release the existing upgrades without starting any. Return the results by device UID."""
         self._upgrades = await self._list_upgrades()
-        return await self._step_targets(self._build_steps(may_start=False))
+        return await self._advance_targets(self._build_steps(may_start=False))
 
-    async def _step_targets(self, steps: TargetSteps) -> dict[str, TargetStepResult]:
+    async def _advance_targets(self, steps: TargetSteps) -> dict[str, TargetStepResult]:
         results: dict[str, TargetStepResult] = {}
         for target in self._rollout.targets:
             upgrade = self._upgrades.get(self._stage.upgrade_name(target))
             if upgrade is not None:
-                results[target.device_uid] = await steps.step(target, upgrade)
+                results[target.device_uid] = await steps.advance(target, upgrade)
         return results
 
     # ---- execution ----
 
-    async def _check_waits(self) -> ReconcileResult | None:
-        """Return the status to stop with if an image source changed or the activation must wait; None to continue."""
-        changed = await self._check_sources()
-        if changed is not None:
-            return await self._stop(changed, {})
-        waits = self._stage.check_wait(self._rollout, self._before, now=self._deps.clock.wall())
-        if waits is None:
+    async def _stop_if_image_source_changed(self, policy: ObservedFleetPolicy) -> ReconcileResult | None:
+        """Stop if the image sources are no longer those of the frozen plan, even while nothing is being admitted."""
+        if policy.record is None:
             return None
-        if not (self._stage.rejection.reason and self._stage.activations):
-            return replace(self._build_result(waits.progress, requeue=waits.requeue), soak_ends=waits.until)
-        await self._fence_all(RevocationCause.APPROVAL)
-        results = await self._observe_upgrades()
-        return self._build_result(replace(waits.progress, targets=self._merge_stored(results)), results.values())
+        secrets = await self._deps.secrets(self._rollout)
+        sources = check_sources(self._rollout, policy.record, secrets)
+        if isinstance(sources, Blocker):
+            return await self._stop_for_blocker(sources, {})
+        return None
+
+    async def _stop_if_activation_waits(self) -> ReconcileResult | None:
+        """Wait for the approval or the window in which prepared images are activated. None to continue."""
+        wait = self._stage.check_wait(self._rollout, self._before, now=self._deps.clock.wall())
+        if wait is None:
+            return None
+
+        has_lost_approval = self._stage.rejection.reason and self._stage.activations
+        if has_lost_approval:
+            await self._fence_all(RevocationCause.APPROVAL)
+            results = await self._observe_upgrades()
+            return self._build_result(replace(wait.progress, targets=self._merge_stored(results)), results.values())
+
+        result = self._build_result(wait.progress, requeue=wait.requeue)
+        return replace(result, soak_ends=wait.until)
 
     def _find_failure(self) -> Upgrade | None:
-        return next(
-            (upgrade for upgrade in self._upgrades.values() if upgrade.is_failed or upgrade.recovery is not None), None
-        )
+        for upgrade in self._upgrades.values():
+            if upgrade.is_failed or upgrade.recovery is not None:
+                return upgrade
+        return None
 
-    async def _check_upgrades(self) -> ReconcileResult | None:
+    async def _stop_if_failed_or_unplanned(self) -> ReconcileResult | None:
         """Fail the rollout for a failed or recovered upgrade, or pause it for an unplanned one. None to continue."""
-        if (failed := self._find_failure()) is not None:
+        failed = self._find_failure()
+        if failed is not None:
             return await self._fail(failed)
+
         unplanned = find_unplanned(self._rollout, self._upgrades)
         if not unplanned:
             return None
@@ -351,22 +420,23 @@ class RolloutPipeline:
             f"{format_list(unplanned)}: labeled with this rollout but not part of its plan; nothing starts until "
             "it is removed"
         )
-        return self._pause(self._stage.conflict_reason, message, results=await self._observe_upgrades())
+        results = await self._observe_upgrades()
+        return self._pause(self._stage.conflict_reason, message, results=results)
 
-    async def _execute(self) -> ReconcileResult:
-        stopped = await self._check_upgrades() or await self._check_waits()
-        if stopped is not None:
-            return stopped
-        results = await self._step_targets(self._build_steps())
-        blocker = next((result.blocker for result in results.values() if result.blocker is not None), None)
-        if blocker is not None:
-            return await self._stop(blocker, results)
+    async def _finish_or_admit_next(self, results: dict[str, TargetStepResult]) -> ReconcileResult:
+        """Report success, pause after the canaries, or admit the next device, unless a target blocks the rollout."""
+        for result in results.values():
+            if result.blocker is not None:
+                return await self._stop_for_blocker(result.blocker, results)
+
+        # With an activation window, a device that has succeeded in the first stage still has to reload.
         settled = {uid for uid, item in results.items() if item.progress.phase is TargetPhase.SUCCEEDED}
         reloads_follow = bool(self._rollout.plan.activation_window) and not self._stage.activations
         if len(settled) == len(self._rollout.targets) and not reloads_follow:
             targets = merge_waiting(self._rollout, results)
             message = "every device succeeded"
             return self._build_result(RolloutProgress(RolloutPhase.SUCCEEDED, targets, message, approved=True))
+
         resume = evaluate_canary_pause(
             self._rollout.obj,
             self._rollout.control,
@@ -380,21 +450,11 @@ class RolloutPipeline:
                 RolloutPhase.PAUSED, merge_waiting(self._rollout, results), message, approved=True, canary_resume=resume
             )
             return self._build_result(progress, results.values())
+
         outcome = await admit_next(self._build_steps(), self._upgrades, results)
         if isinstance(outcome, Blocker):
-            return await self._stop(outcome, results)
+            return await self._stop_for_blocker(outcome, results)
         return self._build_result(replace(outcome, canary_resume=resume), results.values())
-
-    async def _check_sources(self) -> Blocker | None:
-        """Return a blocker if the image sources are no longer those of the frozen plan, or None.
-
-        This runs even while nothing is being admitted.
-        """
-        record = self._policy.record if self._policy is not None else None
-        if record is None:
-            return None
-        sources = check_sources(self._rollout, record, await self._deps.secrets(self._rollout))
-        return sources if isinstance(sources, Blocker) else None
 
     async def _fail(self, failed: Upgrade) -> ReconcileResult:
         """Fail the rollout after a failed upgrade: revoke the other targets' admissions, then watch started work.
@@ -402,8 +462,10 @@ class RolloutPipeline:
         The revocation comes first, so that nothing is granted or admitted again after a failure.
         """
         # A recovery may have ended an upgrade that was never admitted. Fencing gives it an admission to settle.
-        await self._fence_all(RevocationCause.SIBLING, skip_uid=failed.binding.device_uid if failed.admission else "")
+        skip_uid = failed.binding.device_uid if failed.admission else ""
+        await self._fence_all(RevocationCause.SIBLING, skip_uid=skip_uid)
         results = await self._observe_upgrades()
+
         ended = failed.recovery.outcome if failed.recovery is not None else failed.phase
         message = (
             f"{failed.device_name} ended {ended}, so nothing else starts; inspect the device, then create a new rollout"
@@ -415,11 +477,12 @@ class RolloutPipeline:
             results.values(),
         )
 
-    async def _stop(self, blocker: Blocker, results: Mapping[str, TargetStepResult]) -> ReconcileResult:
+    async def _stop_for_blocker(self, blocker: Blocker, results: Mapping[str, TargetStepResult]) -> ReconcileResult:
         """Pause the whole rollout for a blocker. If an image source changed, also revoke all admissions for good."""
         if blocker.reason is RolloutBlockReason.SOURCE_CHANGED:
             await self._fence_all(RevocationCause.SOURCE)
             return await self._report_fence(RolloutFence(SOURCE_CHANGED, "SourceIdentityChanged", blocker.message))
+
         reasons = {
             RolloutBlockReason.POLICY_CHANGED: "PolicyChangedIncompatibly",
             RolloutBlockReason.CHILD_CONFLICT: self._stage.conflict_reason,
@@ -437,20 +500,24 @@ class RolloutPipeline:
         )
         return {upgrade.name: upgrade for upgrade in map(decode_upgrade, page.items)}
 
-    def _get_username(self, service_account: str) -> str:
-        """Return the network worker's user name: that of an existing upgrade, else that of `service_account`, or ""."""
+    def _get_worker_username(self, policy: ObservedFleetPolicy) -> str:
+        """Return the network worker's user name: that of an existing upgrade, else that of the fleet policy, or ""."""
         for target in self._rollout.targets:
             if target.child_name in self._upgrades:
                 return self._upgrades[target.child_name].binding.network_worker_username
-        return service_account_username(self._rollout.namespace, service_account) if service_account else ""
 
-    def _stored_targets(self) -> list[TargetProgress]:
+        if policy.record is None or not policy.record.policy.network_management_account:
+            return ""
+        return service_account_username(self._rollout.namespace, policy.record.policy.network_management_account)
+
+    def _list_stored_targets(self) -> list[TargetProgress]:
         return [self._before.get(target.device_uid, initial_progress(target)) for target in self._rollout.targets]
 
     def _merge_stored(self, results: Mapping[str, TargetStepResult]) -> list[TargetProgress]:
         """Return this reconcile's results, using the stored progress for all other targets."""
         return [
-            results[item.device_uid].progress if item.device_uid in results else item for item in self._stored_targets()
+            results[item.device_uid].progress if item.device_uid in results else item
+            for item in self._list_stored_targets()
         ]
 
     def _pause(
@@ -477,6 +544,7 @@ class RolloutPipeline:
             self._status_fields["approval"] = self._approval.to_json(now=self._deps.clock.wall())
         if REVOKED in (self._approval.reason, self._stage.rejection.reason):  # other fences let claimed work continue
             await self._fence_all(RevocationCause.APPROVAL)
+
         results = await self._observe_upgrades()
         targets = self._merge_stored(results)
         progress = RolloutProgress(
@@ -493,6 +561,7 @@ class RolloutPipeline:
             progress = replace(progress, message=f"{progress.message}{NOT_FENCED}{unfenced}".removeprefix("; "))
         if self._resumes and progress.canary_resume is None:
             progress = replace(progress, canary_resume=RESUMED)
+
         status = {
             **build_status(self._rollout.obj, progress, now=now),
             "control": control_status(self._rollout.control, self._upgrades.values()),

@@ -131,17 +131,23 @@ class RolloutReconciler:
         if obj is None:
             await self._release_upgrades(name.namespace, ending=name.name)
             return None
+
         await self._release_late_locks(obj)
         if is_terminating(obj):
             return await self._finalize(obj)
+
+        # The finalizer comes first, so that a deleted rollout stays until its devices are released.
         if ROLLOUT_FINALIZER not in get_list(obj, "metadata", "finalizers"):
             await self._set_finalizers(obj, [*get_list(obj, "metadata", "finalizers"), ROLLOUT_FINALIZER])
             return _IMMEDIATELY_S
+
         phase = get_str(obj, "status", "phase")
         if (phase in ENDED and not has_work_after_prepare(obj)) or _is_mismatched(obj):
             return None
+
+        # The plan is frozen once. Every later reconcile works from that plan.
         if not get_object(obj, "status", "frozenPlan"):
-            return await self._plan(obj)
+            return await self._freeze_plan(obj)
         return await self._run_pipeline(obj)
 
     async def _release_late_locks(self, obj: JsonObject) -> None:
@@ -152,16 +158,21 @@ class RolloutReconciler:
         steps = self._deps.steps
         namespace = get_str(obj, "metadata", "namespace")
         uid = get_str(obj, "metadata", "uid")
-        for target in (item for item in parse_target_progress(obj).values() if item.phase in _TARGET_ENDED):
+        for target in parse_target_progress(obj).values():
+            if target.phase not in _TARGET_ENDED:
+                continue
             device = steps.get_cached_device(NamespacedName(namespace, target.device_name))
-            is_locked = device is not None and device.lock is not None and device.lock.campaign_uid == uid
-            if is_locked and (rollout := parse_frozen_rollout(obj)) is not None:
+            if device is None or device.lock is None or device.lock.campaign_uid != uid:
+                continue
+
+            rollout = parse_frozen_rollout(obj)
+            if rollout is not None:
                 plan = UpgradePlan(rollout, rollout.by_device[target.device_uid], "")
                 await release_target(steps, plan, is_attested=False)
 
     # ---- planning ----
 
-    async def _plan(self, obj: JsonObject) -> float | None:
+    async def _freeze_plan(self, obj: JsonObject) -> float | None:
         uid = get_str(obj, "metadata", "uid")
         try:
             result = await plan_rollout(self._deps.planning, obj, failed_digest=self._failed.get(uid, ""))
@@ -171,19 +182,22 @@ class RolloutReconciler:
                 obj, {"message": truncate(f"not planned yet: {error.subject}: {error.message}", limit=512)}
             )
             return self._deps.intervals.resync_s
-        if result is None:
+        if result is None:  # the informers have not synced yet
             return self._deps.intervals.planning_retry_s
+
         if result.frozen is not None:
             self._failed.pop(uid, None)
             await self._patch_status(obj, result.status)
             self._deps.emit(obj, "Normal", "PlanFrozen", f"{len(result.frozen.targets)} targets, {result.frozen.hash}")
             self._deps.emit(obj, "Normal", _EVENTS[RolloutPhase.AWAITING_APPROVAL], get_str(result.status, "message"))
             return _IMMEDIATELY_S
-        if result.problem is None:
+
+        if result.problem is None:  # nothing has changed since the last failure
             return self._deps.intervals.resync_s
         if result.problem.is_deferred:
             self._deps.emit(obj, "Normal", "PlanningDeferred", result.problem.message)
             return self._deps.intervals.planning_retry_s
+
         self._failed[uid] = result.digest
         if await self._patch_status(obj, result.status):
             self._deps.emit(obj, "Warning", PLANNING_FAILED, result.problem.message)
@@ -192,26 +206,36 @@ class RolloutReconciler:
     # ---- frozen rollouts ----
 
     async def _run_pipeline(self, obj: JsonObject) -> float | None:
+        """Take the next step of a frozen rollout and write its status. Return the seconds until the next reconcile."""
         rollout = parse_frozen_rollout(obj)
         assert rollout is not None
         authorization = await self._authorize(obj)
         result = await RolloutPipeline(self._deps.steps, rollout, authorization).run()
+
         wrote = await self._patch_status(obj, result.status)
-        phase = result.progress.phase
         self.counts.add(obj, result.progress, wrote=wrote)
-        if wrote and result.progress.approved and not rollout.approved:
-            self._deps.emit(obj, "Normal", "RolloutApproved", result.progress.message)
-        if wrote and phase.value != get_str(obj, "status", "phase"):
-            kind: EventKind = "Warning" if phase is RolloutPhase.FAILED else "Normal"
-            self._deps.emit(obj, kind, _EVENTS[phase], result.progress.message or phase.value)
-        reason = result.progress.ready_reason
-        if wrote and reason in _WARNING_REASONS and reason != _get_ready_reason(obj):
-            self._deps.emit(obj, "Warning", reason, result.progress.message)
+        if wrote:
+            self._emit_changes(obj, result.progress, was_approved=rollout.approved)
+
         if result.requeue and wrote:
             return _IMMEDIATELY_S
-        if phase.value in ENDED:
+        if result.progress.phase.value in ENDED:
             return _IMMEDIATELY_S if rollout.deleting else None
         return self._get_requeue_delay(result)
+
+    def _emit_changes(self, obj: JsonObject, progress: RolloutProgress, *, was_approved: bool) -> None:
+        """Emit an Event for a new approval, a new phase, and a new reason that needs a user's action."""
+        if progress.approved and not was_approved:
+            self._deps.emit(obj, "Normal", "RolloutApproved", progress.message)
+
+        phase = progress.phase
+        if phase.value != get_str(obj, "status", "phase"):
+            kind: EventKind = "Warning" if phase is RolloutPhase.FAILED else "Normal"
+            self._deps.emit(obj, kind, _EVENTS[phase], progress.message or phase.value)
+
+        reason = progress.ready_reason
+        if reason in _WARNING_REASONS and reason != _get_ready_reason(obj):
+            self._deps.emit(obj, "Warning", reason, progress.message)
 
     async def _authorize(self, obj: JsonObject) -> RolloutAuthorization:
         """Read a rollout's approvals and controls from Git.
@@ -255,13 +279,18 @@ class RolloutReconciler:
         """Cancel a deleted rollout, and remove its finalizer once everything is settled."""
         if ROLLOUT_FINALIZER not in get_list(obj, "metadata", "finalizers"):
             return None
+
+        # The pipeline treats a deletion as a cancellation.
         ended = get_str(obj, "status", "phase") in ENDED or not get_object(obj, "status", "frozenPlan")
         if not ended:
             return await self._run_pipeline(obj)
+
+        # Only this rollout can invalidate the images that it prepared.
         if await self._has_retained_receipts(obj):
             if has_work_after_prepare(obj):
                 await self._run_pipeline(obj)
             return self._deps.intervals.resync_s
+
         await self._release_upgrades(get_str(obj, "metadata", "namespace"), ending=get_str(obj, "metadata", "name"))
         rest = [name for name in get_list(obj, "metadata", "finalizers") if name != ROLLOUT_FINALIZER]
         await self._set_finalizers(obj, rest)

@@ -65,8 +65,21 @@ class _AdmissionContext:
 
     async def observe(self) -> tuple[TargetInputs, ValidTarget | Blocker]:
         inputs = await self.deps.read_inputs(self.rollout, self.target)
-        closed = self.activation.check_window(inputs.now) if self.activation is not None else None
-        return inputs, closed or validate_admission(inputs, initial=self.rollout, target=self.target)
+        if self.activation is not None:
+            closed = self.activation.check_window(inputs.now)
+            if closed is not None:
+                return inputs, closed
+        return inputs, validate_admission(inputs, initial=self.rollout, target=self.target)
+
+    async def check_before_lock(self, valid: ValidTarget, budgets: BudgetPrecheck | None) -> Blocker | None:
+        """Return a blocker if an unlocked device has no budget left or cannot be drained. This writes nothing."""
+        if valid.device.lock is not None:
+            return None
+        if budgets is not None:
+            ledger = await self.deps.ledger(self.rollout).read()
+            if blocker := budgets.check(ledger, valid):
+                return blocker
+        return await self.check_drainable()
 
     async def check_drainable(self) -> Blocker | None:
         """Return a blocker if the plan drains, and a Pod on the Node cannot be evicted.
@@ -74,8 +87,12 @@ class _AdmissionContext:
         Such a device must not take a reservation that another one could use.
         """
         limits = self.rollout.plan.drain
-        pods = [] if limits is None else await NodeWorkloads(self.deps.client, self.target).select_all(limits)
-        return Blocker(RolloutBlockReason.DRAIN, pods) if isinstance(pods, str) else None
+        if limits is None:
+            return None
+        pods = await NodeWorkloads(self.deps.client, self.target).select_all(limits)
+        if isinstance(pods, str):
+            return Blocker(RolloutBlockReason.DRAIN, pods)
+        return None
 
     def plan(self, valid: ValidTarget) -> UpgradePlan:
         return UpgradePlan(self.rollout, self.target, valid.account, self.activation)
@@ -107,12 +124,9 @@ async def admit(
     if isinstance(valid, Blocker):
         await _release_leftover(context, inputs)
         return valid
-    if budgets is not None and valid.device.lock is None:
-        full = budgets.check(await deps.ledger(rollout).read(), valid)
-        if full is not None:
-            return full
-    if valid.device.lock is None and (undrainable := await context.check_drainable()):
-        return undrainable
+    if blocker := await context.check_before_lock(valid, budgets):
+        return blocker
+
     locked = await deps.locks.acquire(build_lock_claim(rollout, target))
     if isinstance(locked, ReleaseFirst):
         await context.release(locked.acquisition)
@@ -122,8 +136,10 @@ async def admit(
         )
     if isinstance(locked, Blocker):
         return locked
+
+    # A failure releases the lock. After a transient error the outcome is unknown, so the lock stays.
     try:
-        result = await _admit_locked(context, valid, locked)
+        result = await _reserve_and_create_upgrade(context, valid, locked)
     except TransientError:
         raise
     except GitopsError:
@@ -145,16 +161,18 @@ async def _release_leftover(context: _AdmissionContext, inputs: TargetInputs) ->
     claim = build_lock_claim(context.rollout, context.target)
     if lock is not None and (lock.campaign_uid, lock.reservation_id) != (claim.campaign_uid, claim.reservation_id):
         return
+
     own = [upgrade for upgrade in inputs.upgrades if upgrade.binding.reservation_id == claim.reservation_id]
     # A recovery cannot end an upgrade without an admission, or the settled one that prepared the device.
     is_unnamed = all(upgrade.admission is None or upgrade.is_released for upgrade in own)
     if is_unnamed and inputs.device is not None and inputs.device.is_journal_lost:
-        if (
-            lock is not None
-            or (await context.deps.ledger(context.rollout).read()).get(claim.reservation_id) is not None
-        ):
-            await _create_tombstone(context, inputs)
+        if lock is None:
+            ledger = await context.deps.ledger(context.rollout).read()
+            if ledger.get(claim.reservation_id) is None:
+                return
+        await _create_tombstone(context, inputs)
         return
+
     if lock is None:
         return
     if not any(upgrade.is_admitted or (upgrade.claims and not upgrade.is_released) for upgrade in own):
@@ -175,17 +193,20 @@ async def _create_tombstone(context: _AdmissionContext, inputs: TargetInputs) ->
     await fence(context.deps, plan, RevocationCause.TARGET, control=context.rollout.control)
 
 
-async def _admit_locked(
+async def _reserve_and_create_upgrade(
     context: _AdmissionContext, valid: ValidTarget, acquisition: Acquisition
 ) -> AdmittedTarget | Blocker:
-    blocker = await _reserve(context, acquisition) or await _recheck(context, acquisition)
-    if blocker is not None:
+    if blocker := await _reserve(context, acquisition):
         return blocker
+    if blocker := await _recheck(context, acquisition):
+        return blocker
+
     plan = context.plan(valid)
     upgrade = await _ensure_upgrade(context, plan, valid, acquisition)
     if isinstance(upgrade, Blocker):
         return upgrade
 
+    # The reservation names the upgrade before the worker can see an admission.
     async def bind(ledger: Ledger) -> Ledger | Blocker:
         return bind_child(ledger, acquisition, child_uid=upgrade.uid)
 
@@ -202,24 +223,28 @@ async def _reserve(context: _AdmissionContext, acquisition: Acquisition) -> Bloc
     """
     claim = build_lock_claim(context.rollout, context.target)
 
-    async def on(ledger: Ledger) -> Ledger | Blocker:
+    async def add_reservation(ledger: Ledger) -> Ledger | Blocker:
         inputs, valid = await context.observe()
         if isinstance(valid, Blocker):
             return valid
         assert inputs.device is not None
-        name = context.plan(valid).name
-        return check_held(inputs.device, claim, acquisition) or reserve(
-            ledger, valid.policy, valid.fleet, build_reserve_request(valid, acquisition, child_name=name)
-        )
+        if blocker := check_held(inputs.device, claim, acquisition):
+            return blocker
 
-    result = await context.deps.ledger(context.rollout).update(on)
+        request = build_reserve_request(valid, acquisition, child_name=context.plan(valid).name)
+        return reserve(ledger, valid.policy, valid.fleet, request)
+
+    result = await context.deps.ledger(context.rollout).update(add_reservation)
     return result if isinstance(result, Blocker) else None
 
 
 async def _recheck(context: _AdmissionContext, acquisition: Acquisition) -> Blocker | None:
     """Return a blocker if the device lock was lost or the rollout changed while the reservation was written."""
-    blocker = await context.deps.locks.check(build_lock_claim(context.rollout, context.target), acquisition)
-    return blocker or check_rollout_unchanged(await context.deps.read_rollout(context.rollout), context.rollout)
+    claim = build_lock_claim(context.rollout, context.target)
+    if blocker := await context.deps.locks.check(claim, acquisition):
+        return blocker
+    latest = await context.deps.read_rollout(context.rollout)
+    return check_rollout_unchanged(latest, context.rollout)
 
 
 async def _ensure_upgrade(
@@ -232,10 +257,13 @@ async def _ensure_upgrade(
     obj = await context.deps.create_upgrade(plan, plan.to_manifest(device=valid.device, node=valid.node))
     if conflict := plan.check_stored(obj):
         return replace(conflict, holders=(get_str(obj, "metadata", "uid"),))
+
     upgrade = decode_upgrade(obj)
     if upgrade.deleting:
         return Blocker(RolloutBlockReason.CHILD_CONFLICT, f"upgrade {plan.name} is being deleted")
-    return _check_not_admitted(upgrade, acquisition) or upgrade
+    if blocker := _check_not_admitted(upgrade, acquisition):
+        return blocker
+    return upgrade
 
 
 async def set_admission_pending(

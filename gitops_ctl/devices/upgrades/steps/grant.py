@@ -74,12 +74,14 @@ def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout)
         return Blocker(
             RolloutBlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} was admitted for another rollout or plan"
         )
+
     control = upgrade.manager_control
     if control is None or control.pause or control.cancel or control.revision != rollout.control.revision:
         return Blocker(
             RolloutBlockReason.NOT_ACKNOWLEDGED,
             f"the control of upgrade {upgrade.name} is paused, cancelled or not the rollout's current one",
         )
+
     if worker is None:
         return Blocker(
             RolloutBlockReason.NOT_ACKNOWLEDGED, f"the worker has not acknowledged upgrade {upgrade.name} yet"
@@ -111,6 +113,7 @@ def authorize_network(device: Device, rollout: FrozenRollout, now: datetime) -> 
     """
     if not rollout.plan.has_network_gate or rollout.plan.network is None:
         return None
+
     accepted = device.health.accepted if device.health is not None else None
     reason = check_accepted_sample(
         device, rules=NetworkRules.from_json(rollout.plan.network), now=now, freshness_s=rollout.freshness_s
@@ -119,6 +122,7 @@ def authorize_network(device: Device, rollout: FrozenRollout, now: datetime) -> 
         return Blocker(
             RolloutBlockReason.EVIDENCE_INVALID, f"the network evidence of {device.name} fails: {reason}", check=reason
         )
+
     authorization = build_network_authorization(accepted, freshness_s=rollout.freshness_s)
     if authorization is None or not is_authorization_current(authorization, accepted, now=now):
         return Blocker(
@@ -146,11 +150,13 @@ async def grant(
     """
     context = _GrantContext(deps, rollout, target, upgrade_name, activation)
 
-    async def on(ledger: Ledger) -> Ledger | Blocker:
+    async def grant_in_ledger(ledger: Ledger) -> Ledger | Blocker:
         checked = await context.check()
         if isinstance(checked, Blocker):
             return checked
-        return await context.check_budget(ledger, checked) or grant_record(
+        if blocker := await context.check_budget(ledger, checked):
+            return blocker
+        return grant_record(
             ledger,
             checked.acquisition,
             ledger_uid=rollout.frozen.ledger_uid,
@@ -158,8 +164,10 @@ async def grant(
             revision=rollout.control.revision,
         )
 
-    result = await deps.ledger(rollout).update(on)
-    return result if isinstance(result, Blocker) else await retry_on_conflict(deps.client, context.write)
+    result = await deps.ledger(rollout).update(grant_in_ledger)
+    if isinstance(result, Blocker):
+        return result
+    return await retry_on_conflict(deps.client, context.grant_in_status)
 
 
 async def check_grantable_if_drained(
@@ -217,22 +225,32 @@ class _GrantContext:
     def _evaluate(self, inputs: TargetInputs, valid: ValidTarget, obj: JsonObject) -> _Grantable | Blocker:
         if conflict := UpgradePlan(self.rollout, self.target, valid.account, self.activation).check_stored(obj):
             return conflict
+
         upgrade = decode_upgrade(obj)
         acquisition = check_acknowledged(upgrade, valid.device, valid.rollout)
         if isinstance(acquisition, Blocker):
             return acquisition
-        closed = self.activation.check_window(inputs.now) if self.activation is not None else None
-        blocker = (
-            closed
-            or (None if self.ignores_pods else check_workloads(inputs, self.target) or self._check_drained(upgrade))
-            or check_held(valid.device, build_lock_claim(self.rollout, self.target), acquisition)
-        )
-        if blocker is not None:
+        if blocker := self._check_window_and_pods(inputs, upgrade):
             return blocker
+        if blocker := check_held(valid.device, build_lock_claim(self.rollout, self.target), acquisition):
+            return blocker
+
         authorization = authorize_network(valid.device, valid.rollout, inputs.now)
         if isinstance(authorization, Blocker):
             return authorization
         return _Grantable(upgrade, obj, acquisition, authorization, inputs.now, valid)
+
+    def _check_window_and_pods(self, inputs: TargetInputs, upgrade: Upgrade) -> Blocker | None:
+        if self.activation is not None:
+            closed = self.activation.check_window(inputs.now)
+            if closed is not None:
+                return closed
+
+        if self.ignores_pods:
+            return None
+        if blocker := check_workloads(inputs, self.target):
+            return blocker
+        return self._check_drained(upgrade)
 
     def _check_drained(self, upgrade: Upgrade) -> Blocker | None:
         drain = get_drain(upgrade)
@@ -256,7 +274,7 @@ class _GrantContext:
         valid = checked.valid
         return await check_unavailable_budget(self.deps, ledger, valid.policy, valid.fleet, checked.upgrade)
 
-    async def write(self) -> GrantResult | Blocker:
+    async def grant_in_status(self) -> GrantResult | Blocker:
         """Set the upgrade's admission to Granted if the checks still pass and the ledger has the grant.
 
         The patch is conditional on the version that was checked. An upgrade that is already Granted is not written.
@@ -264,6 +282,7 @@ class _GrantContext:
         checked = await self.check()
         if isinstance(checked, Blocker):
             return checked
+
         ledger = await self.deps.ledger(self.rollout).read()
         record = ledger.get(checked.acquisition.reservation_id)
         if record is None or record.state != "Granted" or not checked.acquisition.owns(record):
@@ -272,8 +291,9 @@ class _GrantContext:
             )
         if checked.upgrade.admission is not None and checked.upgrade.admission.state == "Granted":
             return GrantResult(checked.acquisition, checked.upgrade.admission.network)
-        if (full := await self.check_budget(ledger, checked)) is not None:
-            return full
+        if blocker := await self.check_budget(ledger, checked):
+            return blocker
+
         admission: dict[str, JsonValue] = {
             **get_object(checked.obj, "status", "managerAdmission"),
             "state": "Granted",
@@ -285,6 +305,7 @@ class _GrantContext:
         status: dict[str, JsonValue] = {"managerAdmission": admission}
         if self.rollout.plan.drain is not None:
             status["managerDrain"] = {"state": "Promoted", "updatedAt": to_rfc3339(checked.now)}
+
         path = UPGRADE.path(self.rollout.namespace, self.upgrade_name)
         await patch_status(self.deps.client, path, checked.obj, status, manager=FIELD_MANAGER)
         return GrantResult(checked.acquisition, checked.authorization)
@@ -304,10 +325,12 @@ async def renew_network_authorization(
         admission = decode_upgrade(obj).admission
         if admission is None or admission.state != "Granted" or admission.network is None:
             return False
+
         device = decode_device(await deps.client.get(DEVICE.path(rollout.namespace, target.device_name)))
         authorization = authorize_network(device, rollout, deps.clock.wall())
         if not isinstance(authorization, NetworkAuthorization) or not _expires_later(authorization, admission.network):
             return False
+
         renewed: dict[str, JsonValue] = {
             **get_object(obj, "status", "managerAdmission"),
             **authorization_to_json(authorization),

@@ -20,7 +20,7 @@ from gitops_ctl.devices.upgrades.evaluate.status import (
 )
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
-from gitops_ctl.devices.upgrades.steps.admission import admit
+from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
 from gitops_ctl.devices.upgrades.steps.spacing import check_spacing, list_reloading
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, TargetStepResult, TargetSteps
@@ -44,25 +44,26 @@ async def admit_next(
     budgets = BudgetPrecheck()
     if message := _describe_stop(upgrades, results):
         return _build_progress(rollout, results, message)
+
     waiting = _list_waiting(rollout, results)
     wait_message = ""
     # Such a device may be about to reload without a reservation, so no budget counts it (ADR 0017).
-    if lost := [target for target in waiting if _has_lost_journal(steps, target)]:
+    lost = [target for target in waiting if _has_lost_journal(steps, target)]
+    if lost:
         waiting = lost
         wait_message = f"waiting for {lost[0].device_name}: {HISTORY_LOST}"
+
     reloading = await _list_kept_apart(steps)
     for target in waiting:
-        outcome = (
-            check_spacing(steps.deps, NamespacedName(rollout.namespace, target.device_name), reloading)
-            or _recheck_budget(steps, target, budgets)
-            or await admit(steps.deps, rollout, target, activation=steps.stage.activation(target), budgets=budgets)
-        )
+        outcome = await _try_to_admit(steps, target, reloading, budgets)
         upgrade = upgrades.get(steps.stage.upgrade_name(target))
         if not isinstance(outcome, Blocker):
             reason = "ReservationGranted" if upgrade is None else "PolicyEpochRearmed"
             progress = build_target_progress(target, TargetPhase.ADMITTED, reason, upgrade=upgrade)
             results[target.device_uid] = TargetStepResult(progress)
             break
+
+        # A blocker stops the rollout, makes every target wait, or concerns this target alone.
         if outcome.reason in {RolloutBlockReason.SOURCE_CHANGED, RolloutBlockReason.CHILD_CONFLICT}:
             return outcome
         if not outcome.blocks_target:
@@ -71,6 +72,18 @@ async def admit_next(
         progress = build_target_progress(target, TargetPhase.BLOCKED, reason, outcome.message, upgrade)
         results[target.device_uid] = TargetStepResult(progress)
     return _build_progress(rollout, results, wait_message)
+
+
+async def _try_to_admit(
+    steps: TargetSteps, target: FrozenTarget, reloading: set[NamespacedName], budgets: BudgetPrecheck
+) -> AdmittedTarget | Blocker:
+    """Admit a target, unless it must stay apart from a reloading device or its budget is still used up."""
+    device = NamespacedName(steps.rollout.namespace, target.device_name)
+    if blocker := check_spacing(steps.deps, device, reloading):
+        return blocker
+    if blocker := _recheck_budget(steps, target, budgets):
+        return blocker
+    return await admit(steps.deps, steps.rollout, target, activation=steps.stage.activation(target), budgets=budgets)
 
 
 def _describe_stop(upgrades: Mapping[str, Upgrade], results: Mapping[str, TargetStepResult]) -> str:
@@ -100,15 +113,16 @@ def merge_waiting(
 
     Every Waiting target gets `reason` and `message`.
     """
-    targets = (
-        results[target.device_uid].progress
-        if target.device_uid in results
-        else build_target_progress(target, TargetPhase.WAITING)
-        for target in rollout.targets
-    )
-    return [
-        replace(item, reason=reason, message=message) if item.phase is TargetPhase.WAITING else item for item in targets
-    ]
+    targets = []
+    for target in rollout.targets:
+        if target.device_uid in results:
+            progress = results[target.device_uid].progress
+        else:
+            progress = build_target_progress(target, TargetPhase.WAITING)
+        if progress.phase is TargetPhase.WAITING:
+            progress = replace(progress, reason=reason, message=message)
+        targets.append(progress)
+    return targets
 
 
 def _build_progress(
@@ -144,5 +158,6 @@ def _recheck_budget(steps: TargetSteps, target: FrozenTarget, budgets: BudgetPre
     A locked device is never skipped: an interrupted reconcile may have left the lock, and `admit` releases it.
     """
     device = _get_device(steps, target)
-    is_free = device is not None and device.lock is None
-    return budgets.recheck(target, steps.before.get(target.device_uid)) if is_free else None
+    if device is None or device.lock is not None:
+        return None
+    return budgets.recheck(target, steps.before.get(target.device_uid))

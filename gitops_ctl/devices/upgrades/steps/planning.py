@@ -99,10 +99,12 @@ async def plan_rollout(
     cached = await deps.fleet(bound.record.policy, rollout)
     if cached is None:
         return None
+
     inputs = await _read_inputs(deps, rollout, bound, cached)
     digest = planning_digest(inputs)
     if digest == failed_digest:
         return PlanningResult({}, digest)
+
     result = freeze(inputs)
     if isinstance(result, FreezeProblem):
         return PlanningResult(_build_failed_status(rollout, result, deps), digest, problem=result)
@@ -115,6 +117,8 @@ async def _read_inputs(
     namespace = get_str(rollout, "metadata", "namespace")
     devices = {device.name: device for device in cached.devices if device.namespace == namespace}
     nodes = dict(cached.nodes)
+
+    # Replace the selected devices and their Nodes by fresh copies, so that nothing stale is frozen.
     limit = asyncio.Semaphore(_CONCURRENT_READS)
     chosen = _select_for_reread(rollout, tuple(devices.values()), bound, namespace)
     for former, device, node in await asyncio.gather(*(_reread(deps.client, item, limit) for item in chosen)):
@@ -124,6 +128,7 @@ async def _read_inputs(
         nodes.pop(former.node_name, None)
         if node is not None:
             nodes[node.name] = node
+
     page = await deps.client.list_all(UPGRADE.path(namespace))
     return FreezeInput(
         rollout=rollout,
@@ -160,7 +165,9 @@ async def _reread(
     async with limit:
         obj = await client.find(DEVICE.path(device.namespace, device.name))
         node = await client.find(NODE.path(name=device.node_name))
-    return device, None if obj is None else decode_device(obj), None if node is None else decode_node(node)
+    live_device = None if obj is None else decode_device(obj)
+    live_node = None if node is None else decode_node(node)
+    return device, live_device, live_node
 
 
 def _build_frozen_status(rollout: JsonObject, result: FrozenPlan, deps: PlanningDependencies) -> JsonObject:

@@ -7,6 +7,7 @@ Time alone settles nothing. A soak counts only while every check is healthy, and
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import partial
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -99,12 +100,16 @@ def evaluate_settlement(
         return Unsettled(
             HISTORY_LOST, f"upgrade {upgrade.name} ended {upgrade.phase}, and {NO_JOURNAL.format(inputs.device.name)}"
         )
+
     problem = next(_check_health(inputs, upgrade.completion_time, rollout, target), "")
     if problem:
         return Unsettled("PostMutationHealthGate", problem)
+
     # The Node's transition time reveals an outage between two checks, such as while no manager was running.
-    ready = inputs.node.ready.transition if inputs.node is not None and inputs.node.ready is not None else None
-    since = max(soaking_since or inputs.now, upgrade.completion_time, ready or upgrade.completion_time)
+    since = max(soaking_since or inputs.now, upgrade.completion_time)
+    if inputs.node is not None and inputs.node.ready is not None and inputs.node.ready.transition is not None:
+        since = max(since, inputs.node.ready.transition)
+
     # If the plan reloads the device later, its soak follows that reload.
     reloads_later = upgrade.phase == "Prepared" and rollout.plan.activation_window
     until = since if reloads_later else since + timedelta(seconds=soak_s(rollout, target))
@@ -142,11 +147,13 @@ def _check_health(
     if device is None or policy is None:
         yield "the device or the fleet policy cannot be read"
         return
+
     health = evaluate_health(device, inputs.node, policy)
     if isinstance(health, HealthProblem):
         yield health.message
         return
     yield from _check_identity(device, health, target)
+
     if health.health_time is None:
         yield health.problem.message if health.problem is not None else "its health is not proven"
         return
@@ -158,6 +165,7 @@ def _check_health(
     if (inputs.now - health_time).total_seconds() > rollout.freshness_s:
         age = int((inputs.now - health_time).total_seconds())
         yield f"its health was proven {age} s ago; the limit is {rollout.freshness_s} s"
+
     yield from _check_network(device, inputs.now, completed, rollout)
 
 
@@ -212,24 +220,19 @@ async def settle_target(
 
     Return the settled upgrade, or what is still missing. `soaking_since` is when the soak began, or None if it has not.
     """
-
-    async def evaluate() -> tuple[Upgrade, Unsettled | SoakInProgress | SoakComplete] | Blocker:
-        upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
-        if upgrade is None:
-            return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
-        inputs = await read_settlement_inputs(deps, rollout, target)
-        return upgrade, evaluate_settlement(
-            upgrade, inputs, rollout=rollout, target=target, soaking_since=soaking_since
-        )
-
+    evaluate = partial(_read_and_evaluate, deps, rollout, target, upgrade_name, soaking_since)
     result = await evaluate()
     if isinstance(result, Blocker):
         return result
     upgrade, decision = result
     if upgrade.is_released:
         return upgrade
-    if upgrade.is_outcome_resolved and (waiting := await recover_drain(deps, rollout, target, upgrade)):
-        return Unsettled(RECOVERING, waiting)
+
+    # The drain is undone as soon as the outcome is known, without waiting for the soak.
+    if upgrade.is_outcome_resolved:
+        waiting = await recover_drain(deps, rollout, target, upgrade)
+        if waiting:
+            return Unsettled(RECOVERING, waiting)
     if not isinstance(decision, SoakComplete):
         return decision
 
@@ -237,11 +240,28 @@ async def settle_target(
         latest = await evaluate()
         if isinstance(latest, Blocker):
             return latest
-        if not isinstance(latest[1], SoakComplete):
+        latest_upgrade, latest_decision = latest
+        if not isinstance(latest_decision, SoakComplete):
             return Blocker(RolloutBlockReason.NOT_PROVEN, f"{target.device_name} no longer passes its health gate")
-        return _remove_record(ledger, record, SettledProof(latest[1].child_uid), latest[0])
+        return _remove_record(ledger, record, SettledProof(latest_decision.child_uid), latest_upgrade)
 
     return await _release_and_settle(deps, rollout, target, upgrade, remove)
+
+
+async def _read_and_evaluate(
+    deps: StepDependencies,
+    rollout: FrozenRollout,
+    target: FrozenTarget,
+    upgrade_name: str,
+    soaking_since: datetime | None,
+) -> tuple[Upgrade, Unsettled | SoakInProgress | SoakComplete] | Blocker:
+    upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
+    if upgrade is None:
+        return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
+
+    inputs = await read_settlement_inputs(deps, rollout, target)
+    decision = evaluate_settlement(upgrade, inputs, rollout=rollout, target=target, soaking_since=soaking_since)
+    return upgrade, decision
 
 
 async def settle_retired(
@@ -268,7 +288,9 @@ async def settle_retired(
         if latest is None:
             return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
         proof = prove_attested(latest)
-        return proof if isinstance(proof, Blocker) else _remove_record(ledger, record, proof, latest)
+        if isinstance(proof, Blocker):
+            return proof
+        return _remove_record(ledger, record, proof, latest)
 
     return await _release_and_settle(deps, rollout, target, upgrade, remove)
 
@@ -282,6 +304,7 @@ def _remove_record(
     last = ledger.last_release_fence
     if record is None and last is not None and last.topology_lock_id == acquisition.lock_id:
         return ledger
+
     is_ungranted = record is not None and record.state in {ReservationState.RESERVED, ReservationState.BOUND}
     if record is not None and is_ungranted and upgrade.recovery is not None:
         # After a restore, a recovery may cover an upgrade that this ledger never granted. Revoke the record like the
@@ -290,6 +313,7 @@ def _remove_record(
         if isinstance(revoked, Blocker):
             return revoked
         ledger = revoked
+
     if isinstance(proof, SettledProof):
         return settle(ledger, acquisition, proof=proof)
     return settle_by_attestation(ledger, acquisition, proof=proof)
@@ -311,6 +335,7 @@ async def _release_and_settle(
         )
     if blocker is not None:
         return blocker
+
     if upgrade.recovery is not None and upgrade.recovery.outcome == RETIRED:
         await _end_session(deps, rollout, target, upgrade)
     return await settle_admission(deps, rollout.namespace, upgrade.name)

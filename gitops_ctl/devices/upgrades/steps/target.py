@@ -79,7 +79,7 @@ class TargetSteps:
     stage: RolloutStage = PREPARATION
     may_start: bool = True
 
-    async def step(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
+    async def advance(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Advance one device's upgrade according to its state, and return the target's progress.
 
         An upgrade is drained and granted while Pending, kept up to date while Granted, and settled once it has ended.
@@ -90,22 +90,29 @@ class TargetSteps:
             return TargetStepResult(
                 _build_progress(target, upgrade, TargetPhase.BLOCKED, difference.reason), difference
             )
+
         state = upgrade.admission_state
         if state == "Settled":
-            return TargetStepResult(self._settled_progress(target, upgrade))
+            return TargetStepResult(self._build_settled_progress(target, upgrade))
+
         await renew_binding(self.deps, upgrade)
         if upgrade.is_terminal:
             return await self._settle(target, upgrade)
         if state in {"", "Pending"}:
-            return await self._step_pending(target, upgrade)
+            return await self._drain_and_grant(target, upgrade)
         if state == "Granted":
-            return await self._step_running(target, upgrade)
-        return await self._step_revoked(target, upgrade)
+            return await self._renew_grant(target, upgrade)
+        return await self._report_revoked(target, upgrade)
 
-    async def _step_pending(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
-        if upgrade.admission is not None and (draining := await self._drain(target, upgrade)):
-            return draining
-        return await self._grant(target, upgrade) if self.may_start else self._keep_waiting(target, upgrade)
+    async def _drain_and_grant(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
+        if upgrade.admission is not None:
+            draining = await self._drain(target, upgrade)
+            if draining is not None:
+                return draining
+
+        if not self.may_start:
+            return self._keep_waiting(target, upgrade)
+        return await self._grant(target, upgrade)
 
     async def _drain(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult | None:
         """Advance the drain of the device's Node, and return the target's progress while it is unfinished.
@@ -133,22 +140,24 @@ class TargetSteps:
         progress = _build_progress(target, upgrade, TargetPhase.RUNNING, stop.reason, stop.message)
         return TargetStepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL)
 
-    async def _step_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
+    async def _report_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         reason = upgrade.admission.revocation_reason if upgrade.admission is not None else ""
-        # The tombstone that an admission creates for a device with a lost journal.
-        if reason == RevocationCause.TARGET and (
-            lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
-        ):
-            return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
-        # A re-armed target waits like one without an upgrade: for the canaries, their pause and any soak.
-        waits = may_rearm(upgrade, epoch=self.rollout.effective.number)
-        return TargetStepResult(
-            _build_progress(target, upgrade, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason)
-        )
 
-    async def _step_running(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
+        # An admission creates such an upgrade for a device with a lost journal.
+        if reason == RevocationCause.TARGET:
+            lost = await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
+            if lost is not None:
+                return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
+
+        # A re-armed target waits like one without an upgrade: for the canaries, their pause and any soak.
+        if may_rearm(upgrade, epoch=self.rollout.effective.number):
+            return TargetStepResult(_build_progress(target, upgrade, TargetPhase.WAITING, reason))
+        return TargetStepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, reason))
+
+    async def _renew_grant(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         await renew_network_authorization(self.deps, self.rollout, target, upgrade_name=upgrade.name)
         full = await hold_reload(self.deps, self.rollout, upgrade)
+
         lost = await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
         if lost is not None:
             return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
@@ -157,7 +166,7 @@ class TargetSteps:
             return TargetStepResult(
                 _build_progress(target, upgrade, TargetPhase.RUNNING, RolloutBlockReason.UNAVAILABLE_BUDGET, full)
             )
-        return TargetStepResult(self._running_progress(target, upgrade))
+        return TargetStepResult(self._build_running_progress(target, upgrade))
 
     def check_conflict(self, plan: UpgradePlan, upgrade: Upgrade) -> Blocker | None:
         """Return a blocker if the upgrade differs from the plan."""
@@ -178,11 +187,12 @@ class TargetSteps:
             if isinstance(result, Blocker):
                 return self._block(target, upgrade, TargetPhase.BLOCKED, result.target_reason, result)
             return TargetStepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
+
         activation = self.stage.activation(target)
         granted = await grant(self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=activation)
         if isinstance(granted, Blocker):
             return self._block_grant(target, upgrade, granted)
-        return TargetStepResult(self._running_progress(target, upgrade))
+        return TargetStepResult(self._build_running_progress(target, upgrade))
 
     def _block_grant(self, target: FrozenTarget, upgrade: Upgrade, blocker: Blocker) -> TargetStepResult:
         if blocker.check in SURFACED_CHECKS or blocker.reason is RolloutBlockReason.DRAIN:
@@ -192,6 +202,7 @@ class TargetSteps:
     async def _settle(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         since = get_soak_start(self.before.get(target.device_uid))
         result = await settle_target(self.deps, self.rollout, target, upgrade_name=upgrade.name, soaking_since=since)
+
         if isinstance(result, Blocker):
             return self._block(target, upgrade, TargetPhase.BLOCKED, result.reason, result)
         if isinstance(result, SoakInProgress):
@@ -199,11 +210,10 @@ class TargetSteps:
             progress = _build_progress(target, upgrade, TargetPhase.SOAKING, "HealthyPostMutationSoak", message)
             return TargetStepResult(progress, until=result.until)
         if isinstance(result, Unsettled):
-            phase = (
-                TargetPhase.BLOCKED if result.reason in {HEALTH_GATE, HISTORY_LOST, RECOVERING} else TargetPhase.RUNNING
-            )
+            is_blocked = result.reason in {HEALTH_GATE, HISTORY_LOST, RECOVERING}
+            phase = TargetPhase.BLOCKED if is_blocked else TargetPhase.RUNNING
             return TargetStepResult(_build_progress(target, upgrade, phase, result.reason, result.message))
-        return TargetStepResult(self._settled_progress(target, result))
+        return TargetStepResult(self._build_settled_progress(target, result))
 
     async def settle_cancelled(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Advance an upgrade of a cancelled rollout: wait for it to end, then watch the device's health and release it.
@@ -212,10 +222,8 @@ class TargetSteps:
         """
         await renew_binding(self.deps, upgrade)
         if not upgrade.is_terminal:
-            if not upgrade.claims and (lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)):
-                return self._block(target, upgrade, TargetPhase.CANCELLING, lost.check, lost)
-            new_reason = "AcceptedMutationConverging" if upgrade.claims else "CancelledBeforeMutation"
-            return TargetStepResult(_build_progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
+            return await self._report_cancelling(target, upgrade)
+
         result = await self._settle(target, upgrade)
         phase = result.progress.phase
         reason = result.progress.reason
@@ -223,6 +231,17 @@ class TargetSteps:
             new_reason = "CancellationHealthGate" if reason == HEALTH_GATE else reason
             return replace(result, progress=replace(result.progress, phase=TargetPhase.CANCELLING, reason=new_reason))
         return result
+
+    async def _report_cancelling(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
+        phase = TargetPhase.CANCELLING
+        if upgrade.claims:
+            return TargetStepResult(_build_progress(target, upgrade, phase, "AcceptedMutationConverging"))
+
+        # Without the journal, the absence of claims does not prove that nothing was sent.
+        lost = await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
+        if lost is not None:
+            return self._block(target, upgrade, phase, lost.check, lost)
+        return TargetStepResult(_build_progress(target, upgrade, phase, "CancelledBeforeMutation"))
 
     def _keep_waiting(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Return the progress of an ungranted upgrade while the rollout may start nothing.
@@ -234,7 +253,7 @@ class TargetSteps:
             return TargetStepResult(replace(before, leaf_name=upgrade.name, leaf_uid=upgrade.uid))
         return TargetStepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, ""))
 
-    def _settled_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
+    def _build_settled_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
         if upgrade.recovery is not None:
             # A recovery ends a target, but never as a success.
             return _build_progress(target, upgrade, TargetPhase.FAILED, upgrade.recovery.outcome)
@@ -246,7 +265,7 @@ class TargetSteps:
         message = get_str(upgrade.status, "message") if upgrade.phase == "StagedForNextBoot" else ""
         return _build_progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed", message)
 
-    def _running_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
+    def _build_running_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
         message = get_str(upgrade.status, "message")
         return _build_progress(target, upgrade, TargetPhase.RUNNING, upgrade.phase or "Granted", message)
 

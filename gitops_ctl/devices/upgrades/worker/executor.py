@@ -63,6 +63,8 @@ class UpgradeExecutor:
     async def _build_access(self, context: DeviceContext, upgrade: Upgrade) -> UpgradeAccess:
         credentials, error = await context.reload_or_keep()
         open_download, source_problem = await self._resolve_source(upgrade)
+
+        # The upgrade gets the device's address and login only if they are of the version that it is bound to.
         uid, generation = credentials.device_version
         is_bound = uid == upgrade.binding.device_uid and upgrade.accepts_generation(generation)
         identity = self._deps.identity
@@ -98,6 +100,7 @@ class UpgradeExecutor:
         url = get_str(get_object(upgrade.spec, "imageSource"), "url")
         if not url or is_stored_image(url):
             return None, ""
+
         name = get_str(upgrade.spec, "imageSource", "urlSecretRef", "name")
         login = None
         try:

@@ -41,34 +41,72 @@ _SETTLE_STEPS: Final = {
 }
 
 
-def plan_action(observed: UpgradeObservation, journal: JournalObservation) -> UpgradeAction:
-    """Return the next action for an upgrade that was just observed."""
+def plan_action(  # noqa: C901, PLR0911  one return for each step
+    observed: UpgradeObservation, journal: JournalObservation
+) -> UpgradeAction:
+    """Return the next action of one device's upgrade.
+
+    A stage is one request that changes the device. The worker claims it, which means storing it before it is sent.
+    """
     upgrade = observed.upgrade
     gate = observed.gate
+
+    # A cluster that was restored from a backup may lack claims that the worker's journal has.
     if journal.lost_claims or journal.lost_commit is not None:
         return UpgradeAction(UpgradeStep.RESTORE_CLAIMS, journal=journal)
     if journal.lost_follow_up is not None:
         return UpgradeAction(UpgradeStep.RESTORE_FOLLOW_UP, journal=journal)
+
+    # No stage starts if people have attested the outcome, the upgrade has ended, or the gate is closed.
     is_attested = upgrade.recovery is not None and upgrade.recovery.outcome == VERIFIED_BY_HAND
     if is_attested and (upgrade.has_unresolved_claim or not upgrade.is_terminal):
         return UpgradeAction(UpgradeStep.ACCEPT_RECOVERY)
     if upgrade.is_terminal or upgrade.is_abandoned:
         return _plan_ended(upgrade)
     if not gate.may_progress:
-        # Only the journal adds claims to a released upgrade: a restored cluster cancelled it without knowing of them.
-        is_restored = upgrade.is_released and upgrade.has_unresolved_claim and upgrade.recovery is None
-        return _give_up("CampaignCancelled") if is_restored else UpgradeAction(UpgradeStep.WAIT)
-    return _plan_running(upgrade, gate, journal)
+        return _plan_stopped(upgrade)
+
+    # Learn the outcome of the last request before the next one. Settling the activation ends the upgrade: the
+    # device is compared with its state before the reload, and then committed, aborted or rolled back.
+    last_stage = get_last_stage(upgrade)
+    if last_stage and not _has_succeeded(upgrade, last_stage):
+        return _plan_unsettled_stage(upgrade, gate, journal, last_stage)
+
+    # Before the first request, check the device and pin the image's digest.
+    if not upgrade.claims:
+        if not get_str(upgrade.status, "startTime"):
+            return _plan_if_granted(upgrade, gate, UpgradeAction(UpgradeStep.START))
+        if not get_str(upgrade.status, "previousVersion"):
+            return UpgradeAction(UpgradeStep.CHECK_DEVICE)
+        if not upgrade.is_preinstalled and not get_str(upgrade.status, "sourceDigest"):
+            return UpgradeAction(UpgradeStep.PIN_FILE if upgrade.local_path else UpgradeStep.PIN_IMAGE)
+
+    # Claim and send the install, and then the activation, which reloads the device.
+    if next_stage := _get_next_stage(upgrade):
+        return _plan_if_granted(upgrade, gate, UpgradeAction(UpgradeStep.CLAIM, next_stage))
+
+    # An upgrade that only prepares the device has no activation.
+    return _plan_end_of_preparation(upgrade)
 
 
-def _plan_running(upgrade: Upgrade, gate: ClaimGate, journal: JournalObservation) -> UpgradeAction:
-    stage = get_last_stage(upgrade)
-    if not stage or get_bool(upgrade.status, SUCCESS_FIELDS.get(stage, "")):
-        return _plan_next_stage(upgrade, gate)
+def _has_succeeded(upgrade: Upgrade, stage: str) -> bool:
+    return get_bool(upgrade.status, SUCCESS_FIELDS.get(stage, ""))
+
+
+def _plan_stopped(upgrade: Upgrade) -> UpgradeAction:
+    # Only the journal adds claims to a released upgrade: a restored cluster cancelled it without knowing of them.
+    if upgrade.is_released and upgrade.has_unresolved_claim and upgrade.recovery is None:
+        return _give_up("CampaignCancelled")
+    return UpgradeAction(UpgradeStep.WAIT)
+
+
+def _plan_unsettled_stage(upgrade: Upgrade, gate: ClaimGate, journal: JournalObservation, stage: str) -> UpgradeAction:
+    """Send a claimed request if the device refused it or it was provably never sent. Otherwise observe the device."""
     if refusal := upgrade.find_open_refusal(stage):
-        resend = UpgradeAction(UpgradeStep.RESEND, stage, message=refusal.message)
-        return resend if gate.may_claim else _plan_closed_gate(upgrade, gate)
-    return _plan_claim(upgrade, gate, stage) if journal.is_unsent else UpgradeAction(_SETTLE_STEPS[stage], stage)
+        return _plan_if_granted(upgrade, gate, UpgradeAction(UpgradeStep.RESEND, stage, message=refusal.message))
+    if journal.is_unsent:
+        return _plan_if_granted(upgrade, gate, UpgradeAction(UpgradeStep.CLAIM, stage))
+    return UpgradeAction(_SETTLE_STEPS[stage], stage)
 
 
 def plan_follow_up(observed: UpgradeObservation, finding: StepFinding, *, now: datetime) -> UpgradeAction:
@@ -90,19 +128,12 @@ def _plan_ended(upgrade: Upgrade) -> UpgradeAction:
     if upgrade.has_unresolved_claim:
         return UpgradeAction(UpgradeStep.SETTLE_ENDED)
     is_requested = "managerInvalidation" in upgrade.status and "preparedInvalidation" not in upgrade.status
-    return UpgradeAction(UpgradeStep.INVALIDATE if upgrade.phase == "Prepared" and is_requested else UpgradeStep.DONE)
+    if upgrade.phase == "Prepared" and is_requested:
+        return UpgradeAction(UpgradeStep.INVALIDATE)
+    return UpgradeAction(UpgradeStep.DONE)
 
 
-def _plan_next_stage(upgrade: Upgrade, gate: ClaimGate) -> UpgradeAction:
-    if not upgrade.claims:
-        if not get_str(upgrade.status, "startTime"):
-            return UpgradeAction(UpgradeStep.START) if gate.may_claim else _plan_closed_gate(upgrade, gate)
-        if not get_str(upgrade.status, "previousVersion"):
-            return UpgradeAction(UpgradeStep.CHECK_DEVICE)
-        if not upgrade.is_preinstalled and not get_str(upgrade.status, "sourceDigest"):
-            return UpgradeAction(UpgradeStep.PIN_FILE if upgrade.local_path else UpgradeStep.PIN_IMAGE)
-    if stage := _get_next_stage(upgrade):
-        return _plan_claim(upgrade, gate, stage)
+def _plan_end_of_preparation(upgrade: Upgrade) -> UpgradeAction:
     if is_true(upgrade.status, "Transferred"):
         return UpgradeAction(UpgradeStep.FINISH_PREPARATION)
     # A receipt binds the plan's bytes to the device's package, so a package that was already there gets none.
@@ -125,26 +156,25 @@ def _get_next_stage(upgrade: Upgrade) -> str:
         "StandbyActivation": activates and individual,
         "PrimaryActivation": activates,
     }
-    later = STAGES[STAGES.index(last) + 1 :] if (last := get_last_stage(upgrade)) else STAGES
+
+    last = get_last_stage(upgrade)
+    later = STAGES[STAGES.index(last) + 1 :] if last else STAGES
     return next((stage for stage in later if needed.get(stage)), "")
 
 
-def _plan_claim(upgrade: Upgrade, gate: ClaimGate, stage: str) -> UpgradeAction:
-    return UpgradeAction(UpgradeStep.CLAIM, stage) if gate.may_claim else _plan_closed_gate(upgrade, gate)
-
-
-def _plan_closed_gate(upgrade: Upgrade, gate: ClaimGate) -> UpgradeAction:
-    """Choose the action for an upgrade that may not claim its next stage.
-
-    Give up if it has claims and its admission is revoked. If it is not paused or halted and the gate has a message,
-    report that as a denial. Otherwise wait.
-    """
+def _plan_if_granted(upgrade: Upgrade, gate: ClaimGate, action: UpgradeAction) -> UpgradeAction:
+    """Return `action` if the gate allows a claim. Otherwise give up, report the gate's denial, or wait."""
+    if gate.may_claim:
+        return action
     if upgrade.claims and upgrade.admission is not None and upgrade.admission.state == "Revoked":
         return _give_up(upgrade.admission.revocation_reason)
+
     # A pause or halt lasts until a user ends it. A binding that fails between two claims may never recover, so that
     # wait is reported as a denial, which has a deadline.
     is_paused = upgrade.is_halted or (upgrade.manager_control is not None and upgrade.manager_control.pause)
-    return UpgradeAction(UpgradeStep.EXPLAIN_GATE if gate.message and not is_paused else UpgradeStep.WAIT)
+    if gate.message and not is_paused:
+        return UpgradeAction(UpgradeStep.EXPLAIN_GATE)
+    return UpgradeAction(UpgradeStep.WAIT)
 
 
 def _plan_rollback(upgrade: Upgrade, gate: ClaimGate, message: str, *, now: datetime) -> UpgradeAction:

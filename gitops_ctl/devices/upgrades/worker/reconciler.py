@@ -98,33 +98,47 @@ class UpgradeReconciler:
         """
         for _ in range(_MAX_ITERATIONS):
             try:
-                requeue = await self._iterate(get_access, namespace, name)
-            except Conflict:
+                requeue = await self._take_next_step(get_access, namespace, name)
+            except Conflict:  # the upgrade changed since it was read
                 continue
-            if requeue is not Requeue.NOW:
-                return self._deps.poll_s if requeue is Requeue.AFTER_POLL else None
+            if requeue is Requeue.AFTER_POLL:
+                return self._deps.poll_s
+            if requeue is Requeue.ON_CHANGE:
+                return None
         return self._deps.poll_s
 
-    async def _iterate(self, get_access: AccessProvider, namespace: str, name: str) -> Requeue:
+    async def _take_next_step(self, get_access: AccessProvider, namespace: str, name: str) -> Requeue:
+        """Observe an upgrade, plan one action, execute it and record its result. `plan_action` orders the actions."""
+        # Read the upgrade, the credentials, the device and its Node again, since a grant can be revoked at any time.
         upgrade = await self._store.get_upgrade(namespace, name)
         if upgrade is None:
             return Requeue.ON_CHANGE
-        ctx = StepContext(self._deps, self._store, await get_access(upgrade), self._stability)
+        access = await get_access(upgrade)
+        ctx = StepContext(self._deps, self._store, access, self._stability)
         observed = await observe_upgrade(ctx, upgrade)
         if not observed.is_ours:
             await release.release_foreign(ctx, observed)
             return Requeue.AFTER_POLL
+
+        # A device runs one upgrade at a time.
         lock = self._device_locks.setdefault(f"{namespace}/{upgrade.device_name}", asyncio.Lock())
         if lock.locked() or not await is_first_in_queue(self._store, observed):
             return Requeue.AFTER_POLL
+
         async with lock:
-            if (response := self._unrecorded.get(upgrade.uid)) is not None:
+            # The planner reads the status, so a device's response that could not be stored there comes first.
+            response = self._unrecorded.get(upgrade.uid)
+            if response is not None:
                 await self._record(observed.upgrade, StepResult(response=response))
                 return Requeue.NOW
-            action = plan_action(observed, observe_journal(self._deps.journal, observed))
-            return await self._execute(ctx, observed, action)
 
-    async def _execute(self, ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> Requeue:
+            journal = observe_journal(self._deps.journal, observed)
+            action = plan_action(observed, journal)
+            return await self._execute_and_record(ctx, observed, action)
+
+    async def _execute_and_record(
+        self, ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction
+    ) -> Requeue:
         """Execute an action and record its result, then do the same for the action that its finding calls for."""
         try:
             result = await _STEPS[action.step](ctx, observed, action)
@@ -132,11 +146,17 @@ class UpgradeReconciler:
             patch = status.report_waiting(observed.upgrade, error.reason, error.message, now=ctx.now)
             await self._store.patch_status_with_retry(observed.upgrade, lambda _: patch)
             return Requeue.AFTER_POLL
-        latest = result.observed or observed
-        latest = replace(latest, upgrade=await self._record(latest.upgrade, result))
+
+        if result.observed is not None:
+            observed = result.observed
+        recorded = await self._record(observed.upgrade, result)
         if result.finding is None:
             return result.requeue
-        return await self._execute(ctx, latest, plan_follow_up(latest, result.finding, now=ctx.now))
+
+        # The step found that its claim is denied, or that the device needs a commit, an abort or a rollback.
+        observed = replace(observed, upgrade=recorded)
+        follow_up = plan_follow_up(observed, result.finding, now=ctx.now)
+        return await self._execute_and_record(ctx, observed, follow_up)
 
     async def _record(self, upgrade: Upgrade, result: StepResult) -> Upgrade:
         """Write a step's result to the status, and return the new version of the upgrade."""

@@ -131,16 +131,17 @@ async def observe_device(
         result, netconf_error = await _catch_error(lambda: _read_install(deps, access, with_history=with_history))
     if isinstance(netconf_error, ChassisMismatch):
         return DeviceObservation(None, DeviceReading(InstallState(), (netconf_error.message,)), netconf_error.message)
-    problems = [item.message for item in (gnoi_error, netconf_error) if item is not None]
-    install, history = result or (
-        DeviceReading(InstallState(), (netconf_error.message if netconf_error is not None else NOT_READ,)),
-        NO_HISTORY,
-    )
+
+    if result is None:
+        gap = netconf_error.message if netconf_error is not None else NOT_READ
+        result = (DeviceReading(InstallState(), (gap,)), NO_HISTORY)
+    install, history = result
+
+    messages = [error.message for error in (gnoi_error, netconf_error) if error is not None and error.message]
+    problem = "; ".join(dict.fromkeys(messages))
     no_answer = GnoiUnavailable if access.uses_gnoi else TransientError
     is_unreachable = isinstance(gnoi_error, no_answer) and isinstance(netconf_error, TransientError)
-    return DeviceObservation(
-        verified, install, "; ".join(dict.fromkeys(filter(None, problems))), history, is_unreachable
-    )
+    return DeviceObservation(verified, install, problem, history, is_unreachable)
 
 
 async def fetch_apps(deps: UpgradeDependencies, access: UpgradeAccess) -> DeviceReading[HostedApps]:
@@ -173,7 +174,10 @@ async def _read_install(
 ) -> tuple[DeviceReading[InstallState], DeviceReading[InstallHistory]]:
     async with connect_netconf(deps, access) as session:
         install = await access.state_reader.read_install_state(session)
-        return install, await access.state_reader.read_install_history(session) if with_history else NO_HISTORY
+        if not with_history:
+            return install, NO_HISTORY
+        history = await access.state_reader.read_install_history(session)
+        return install, history
 
 
 async def _catch_error(read: Callable[[], Awaitable[T]]) -> tuple[T | None, GitopsError | None]:

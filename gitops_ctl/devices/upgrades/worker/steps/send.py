@@ -54,10 +54,14 @@ async def send_stage(ctx: StepContext, observed: UpgradeObservation, action: Upg
     """Claim a stage and send its request, if all preconditions hold."""
     if denial := await check_early(ctx, observed, action.stage):
         return StepResult(finding=denial)
+
+    # An activation or a rollback. The device is compared with the baseline after its reload.
     if action.stage not in status.INSTALL_STAGES:
         if denial := await record_baseline(ctx, observed.upgrade):
             return StepResult(finding=denial)
         return await send_activation(ctx, observed, action.stage)
+
+    # An install. Without gNOI, the image is first copied to the flash, and a later step adds it from there.
     if get_flash_path(observed.upgrade):
         return await send_add(ctx, observed, action.stage)
     if ctx.access.uses_gnoi:
@@ -76,6 +80,7 @@ async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage:
     if not is_rollback and not matches_target(version, upgrade.target_version):
         message = f"the device validated {version or 'no version'}, but the plan has {upgrade.target_version}"
         return StepResult(finding=ClaimDenial("ValidatedVersionMismatch", message, is_final=True))
+
     no_reboot = upgrade.strategy == NO_REBOOT and not is_rollback
     is_claiming = False
     try:
@@ -83,9 +88,12 @@ async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage:
             observed, denial = await check_before_claim(ctx, observed, stage)
             if denial:
                 return StepResult(finding=denial, observed=observed)
+
             async with ctx.access.lock:
                 if denial := await check_unchanged(ctx, observed, session, stage):
                     return StepResult(finding=denial, observed=observed)
+
+                # After the claim, an error leaves the outcome unknown, and the request is not repeated.
                 is_claiming = True
                 upgrade = await claim_stage(ctx, observed.upgrade, stage)
                 try:
@@ -113,9 +121,14 @@ async def send_install(ctx: StepContext, observed: UpgradeObservation, stage: st
         async with AsyncExitStack() as stack:
             image = await _open_image(ctx, observed.upgrade, stack, timeout_s=timeout_s)
             session = await stack.enter_async_context(connect_gnoi(ctx.deps, ctx.access))
+
+            # Opening the image can take long, so the checks come after it.
             observed, denial = await check_before_claim(ctx, observed, stage)
-            if denial := denial or await check_unchanged(ctx, observed, session, stage):
+            if denial:
                 return StepResult(finding=denial, observed=observed)
+            if denial := await check_unchanged(ctx, observed, session, stage):
+                return StepResult(finding=denial, observed=observed)
+
             is_claiming = True
             upgrade = await claim_stage(ctx, observed.upgrade, stage)
             outcome = await _stream_image(ctx, upgrade, session, image, stage)
@@ -140,13 +153,17 @@ async def send_add(ctx: StepContext, observed: UpgradeObservation, stage: str) -
     observed, denial = await check_before_claim(ctx, observed, stage)
     if denial:
         return StepResult(finding=denial, observed=observed)
+
     upgrade = observed.upgrade
     is_claiming = False
     outcome = None
     try:
         async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
-            if denial := await check_file_unchanged(ctx, upgrade, session) or check_unexpired(ctx, observed, stage):
+            if denial := await check_file_unchanged(ctx, upgrade, session):
                 return StepResult(finding=denial, observed=observed)
+            if denial := check_unexpired(ctx, observed, stage):
+                return StepResult(finding=denial, observed=observed)
+
             driver = ctx.access.upgrade_driver
             is_claiming = True
             upgrade = await claim_stage(ctx, upgrade, stage)
@@ -172,12 +189,14 @@ async def send_install_commit(ctx: StepContext, observed: UpgradeObservation, _a
     upgrade = observed.upgrade
     if denial := check_commit(ctx, observed):
         return _postpone_commit(ctx, upgrade, denial)
+
     is_claiming = False
     outcome = None
     try:
         async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
             if denial := await _check_commit_needed(ctx, upgrade, session):
                 return _postpone_commit(ctx, upgrade, denial)
+
             driver = ctx.access.upgrade_driver
             is_claiming = True
             upgrade = await claim_commit(ctx, upgrade)
@@ -241,6 +260,7 @@ async def _stream_image(
     left_s = _get_install_time_left_s(ctx, upgrade, stage)
     reporter = ProgressReporter(ctx.store, upgrade, total=image.size, clock=clock)
     limits = InstallLimits(clock.boot_s() + left_s, ctx.create_limiter(upgrade), reporter.on_progress)
+
     background = (asyncio.create_task(reporter.run()), asyncio.create_task(watch_gate(ctx, upgrade)))
     try:
         return await session.install(parameters, image, limits=limits)

@@ -61,18 +61,24 @@ async def settle_install(ctx: StepContext, observed: UpgradeObservation, action:
     """
     upgrade = observed.upgrade
     is_standby = action.stage == "StandbyInstall"
-    device = _restrict_to_stage(upgrade, await _observe(ctx, upgrade), action.stage)
-    evaluate, phase = (
-        (evaluate_add, "Validating") if get_flash_path(upgrade) else (evaluate_install, "TransferInterrupted")
-    )
-    verdict = evaluate(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s)
+    device = await _observe(ctx, upgrade)
+    device = _restrict_to_stage(upgrade, device, action.stage)
+
+    if get_flash_path(upgrade):
+        verdict = evaluate_add(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s)
+        phase = "Validating"
+        reason = "AddedFromFlash"
+    else:
+        verdict = evaluate_install(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s)
+        phase = "TransferInterrupted"
+        reason = CORROBORATED
     if not isinstance(verdict, StageProven):
         return _build_result(upgrade, device, verdict, phase=phase, now=ctx.now)
+
     installed = "standbySupervisorInstalled" if is_standby else "primarySupervisorInstalled"
     version = device.install.value.list_matching(upgrade.target_version)[0].name
     was_present = is_standby and not is_true(upgrade.status, "Transferred")
     types = ("Validated",) if was_present else ("Transferred", "Validated")
-    reason = "AddedFromFlash" if get_flash_path(upgrade) else CORROBORATED
     conditions = [Condition(name, "True", reason, verdict.message) for name in types]
     patch: StatusPatch = {installed: True, "validatedVersion": version, "phase": "Validating"}
     return StepResult(patch | status.set_conditions(upgrade, *conditions, now=ctx.now))
@@ -85,6 +91,7 @@ async def settle_standby(ctx: StepContext, observed: UpgradeObservation, _action
     verdict = evaluate_standby(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s)
     if not isinstance(verdict, StageProven):
         return _build_result(upgrade, device, verdict, phase="AwaitingReachability", now=ctx.now)
+
     assert device.verified is not None
     # The next activation depends on these fields, and a restored cluster may have lost them.
     needed: StatusPatch = {"individualSupervisorInstall": True, "validatedVersion": device.verified.standby.version}
@@ -103,13 +110,14 @@ async def settle_activation(ctx: StepContext, observed: UpgradeObservation, _act
     device = await _observe(ctx, upgrade)
     if refusal := _record_failed_commit(upgrade, device, now=ctx.now):
         return StepResult(refusal)
-    verdict, comparison = await _verify(ctx, observed, device)
+
+    verdict, comparison = await _compare_and_evaluate(ctx, observed, device)
     phase = "RollingBack" if "installAbort" in upgrade.status else "AwaitingReachability"
     result = _build_result(upgrade, device, verdict, phase=phase, now=ctx.now)
     return replace(result, patch={**result.patch, **comparison})
 
 
-async def _verify(
+async def _compare_and_evaluate(
     ctx: StepContext, observed: UpgradeObservation, device: DeviceObservation
 ) -> tuple[StageVerdict, StatusPatch]:
     """Compare an activated device with its baseline if that is due. Return the verdict, and the comparison's patch."""
@@ -120,10 +128,11 @@ async def _verify(
 
     patch: StatusPatch = {}
     has_passed_for_good = upgrade.install_commit is not None and not upgrade.comparison.blocks_commit
-    is_due = not has_passed_for_good and is_ready_to_compare(upgrade, device)
-    if is_due and (comparison := await compare_with_baseline(ctx, upgrade)):
-        patch = _drop_unchanged(upgrade, {"comparison": comparison})
-        upgrade = replace(upgrade, status={**upgrade.status, **patch})
+    if not has_passed_for_good and is_ready_to_compare(upgrade, device):
+        comparison = await compare_with_baseline(ctx, upgrade)
+        if comparison:
+            patch = _drop_unchanged(upgrade, {"comparison": comparison})
+            upgrade = replace(upgrade, status={**upgrade.status, **patch})
 
     may_commit = _may_commit(ctx, observed)
     return evaluate_activation(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s, may_commit=may_commit), patch
@@ -155,14 +164,17 @@ async def settle_ended(ctx: StepContext, observed: UpgradeObservation, _action: 
     Until then, poll again. A device that is back after its deadline is still compared, and then committed or aborted.
     """
     upgrade = observed.upgrade
-    device = _restrict_to_stage(upgrade, await _observe(ctx, upgrade), get_last_stage(upgrade))
-    if (late := await _finish_late(ctx, observed, device)) is not None:
+    device = await _observe(ctx, upgrade)
+    device = _restrict_to_stage(upgrade, device, get_last_stage(upgrade))
+    late = await _finish_late(ctx, observed, device)
+    if late is not None:
         return late
 
     has_history = not find_history_problem(ctx.deps.journal, observed.device, upgrade)
     verdict = evaluate_ended(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s, has_history=has_history)
     if isinstance(verdict, KeepWaiting):
         return StepResult(_set_timer(upgrade, device, ctx.now), Requeue.AFTER_POLL)
+
     settled = status.build_settled_condition(verdict.message)
     patch = _set_versions(upgrade, device, ctx.now)
     if "installAbort" in upgrade.status:
@@ -183,7 +195,7 @@ async def _finish_late(ctx: StepContext, observed: UpgradeObservation, device: D
     if refusal := _record_failed_commit(upgrade, device, now=ctx.now):
         return StepResult(refusal)
 
-    verdict, patch = await _verify(ctx, observed, device)
+    verdict, patch = await _compare_and_evaluate(ctx, observed, device)
     patch |= _set_versions(upgrade, device, ctx.now)
     if isinstance(verdict, NeedsCommit | NeedsAbort):
         return StepResult(patch, finding=verdict)
@@ -207,10 +219,12 @@ async def give_up(ctx: StepContext, observed: UpgradeObservation, action: Upgrad
     reason = action.reason
     if not upgrade.claims:
         return StepResult(status.mark_ended(upgrade, "Failed", now=ctx.now, reason=reason, message=action.message))
+
     device = await _observe(ctx, upgrade)
     stage = get_last_stage(upgrade)
     may_still_act = stage in ACTIVATIONS and not is_unsent(ctx.deps.journal, observed, stage)
     verdict = evaluate_quiescence(device, stable_s=ctx.deps.stable_s if may_still_act else 0.0)
+
     is_proven = isinstance(verdict, StageProven)
     message = f"{action.message}; {verdict.message}"
     if not is_proven and not (device.quiescence_problem and has_passed(get_last_deadline(upgrade), ctx.now)):
@@ -270,11 +284,13 @@ def _build_result(
         return StepResult(
             _drop_unchanged(upgrade, patch) | _set_reachable(upgrade, is_unreachable=False, now=now), finding=verdict
         )
+
     if isinstance(verdict, KeepWaiting):
         shown = "Verifying" if phase == "AwaitingReachability" and device.verified is not None else phase
         patch = {"phase": shown, "message": truncate(verdict.message, limit=MESSAGE_LIMIT), **versions}
         reachable = _set_reachable(upgrade, is_unreachable=verdict.is_unreachable, now=now)
         return StepResult(_drop_unchanged(upgrade, patch) | reachable, Requeue.AFTER_POLL)
+
     assert isinstance(verdict, EndUpgrade)
     patch = versions | status.mark_ended(
         upgrade, verdict.phase, now=now, reason=verdict.reason, message=verdict.message, settled=verdict.settled

@@ -51,6 +51,7 @@ async def restore_claims(ctx: StepContext, observed: UpgradeObservation, action:
     if not upgrade.claims and any(claim.key.stage in ACTIVATIONS for claim in claims):
         # Until its first claim an upgrade may restart on another version, so the backup's is not safe to roll back to.
         patch["previousVersion"] = None
+
     if (
         not ctx.access.uses_gnoi
         and not upgrade.local_path
@@ -58,6 +59,7 @@ async def restore_claims(ctx: StepContext, observed: UpgradeObservation, action:
     ):
         copied = Condition(COPIED, "True", COPIED, "the install was claimed, which needs a finished copy")
         patch |= status.set_conditions(upgrade, copied, now=ctx.now)
+
     if commit is not None:
         patch["installCommit"] = {"state": "Requested", "requestedAt": commit.claimed_at}
     return StepResult(patch)
@@ -83,7 +85,7 @@ async def check_device(ctx: StepContext, observed: UpgradeObservation, _action: 
     if problem := _find_unsupported(upgrade):
         return fail_preflight(ctx, upgrade, *problem)
     try:
-        return await _check_device(ctx, upgrade)
+        return await _run_preflight(ctx, upgrade)
     except ChassisUnknown as error:
         return retry_until_deadline(ctx, upgrade, error)
     except (GnoiNotProvisioned, GnoiUnsupported, ChassisMismatch) as error:
@@ -106,6 +108,7 @@ async def _check_download(ctx: StepContext, upgrade: Upgrade, proceed: Callable[
     limit_s = get_install_timeout_s(upgrade)
     # A pinned image may be checked again long after the deadline, when the maintenance window opens.
     left_s = limit_s if spec.size else get_readiness_left_s(upgrade, ctx.now)
+
     try:
         size, checks = await run_while_allowed(ctx, upgrade, _fetch_image(ctx, upgrade, spec), seconds=left_s)
     except GateClosed:
@@ -116,6 +119,7 @@ async def _check_download(ctx: StepContext, upgrade: Upgrade, proceed: Callable[
         return fail_preflight(ctx, upgrade, error.reason, error.message)
     except GitopsError as error:
         return retry_until_deadline(ctx, upgrade, error)
+
     if failed := next((check for check in checks if check.is_blocking), None):
         return fail_preflight(ctx, upgrade, failed.reason, failed.message)
     return proceed(size)
@@ -148,7 +152,7 @@ def _find_unsupported(upgrade: Upgrade) -> tuple[str, str] | None:
     return None
 
 
-async def _check_device(ctx: StepContext, upgrade: Upgrade) -> StepResult:
+async def _run_preflight(ctx: StepContext, upgrade: Upgrade) -> StepResult:
     request = UpgradeRequest(
         target=upgrade.target_version,
         uses_gnoi=ctx.access.uses_gnoi,
@@ -172,6 +176,8 @@ async def _check_device(ctx: StepContext, upgrade: Upgrade) -> StepResult:
         checks.append(await _check_local_image(ctx, upgrade, device))
     if failed := next((check for check in checks if check.is_blocking), None):
         return fail_preflight(ctx, upgrade, failed.reason, failed.message)
+
+    # A device that already runs the target succeeds, but only with an image that passes its checks.
     if is_done and (upgrade.local_path or upgrade.is_preinstalled):
         return _succeed_without_change(ctx, upgrade, device.running)
     if is_done:
@@ -182,7 +188,8 @@ async def _check_device(ctx: StepContext, upgrade: Upgrade) -> StepResult:
         prepared = await find_preparation(ctx.store, upgrade)
         if message := find_preparation_problem(upgrade, prepared, device):
             return fail_preflight(ctx, upgrade, "PreparedReceiptInvalid", message)
-        patch["validatedVersion"] = get_str((prepared.receipt if prepared else None) or {}, "validatedVersion")
+        assert prepared is not None
+        patch["validatedVersion"] = get_str(prepared.receipt or {}, "validatedVersion")
     return StepResult(patch)
 
 
