@@ -9,7 +9,7 @@ from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, HOSTNAME, PROFIL
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import compute_profile, order_note
 from gitops_ctl.clusters.scheduling.queues.drain import dropped_flavors, is_approved, plan_digest, would_evict
-from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, drain_age_s, plan_migration
+from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, drain_age_s, plan_queue_write
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, flavor_quotas
 from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, flavor_counts, plan_queue, pool_nodes
 from gitops_ctl.clusters.scheduling.selectors import Labels
@@ -108,7 +108,7 @@ def explain_queue(
             "drain",
             f"{queue.managed.annotations[PHASE]}, age {'unknown' if age is None else format_duration(max(0, int(age)))}",
         )
-    decision = plan_migration(queue, desired, now=now, options=options)
+    decision = plan_queue_write(queue, desired, now=now, options=options)
     if decision.condition is not None:
         text = f"{decision.condition.status}/{decision.condition.reason}"
         yield ExplanationLine(

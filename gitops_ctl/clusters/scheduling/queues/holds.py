@@ -45,8 +45,9 @@ def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
             policy=queue.desired_policy,
             annotations=managed.annotations_with({APPLIED_POLICY: queue.desired_policy}),
         )
-    is_ours = managed.policy == HOLD and EMPTY_HOLD in managed.annotations
-    return replace(managed, annotations=managed.annotations_with({HOLD_RELEASE: _PENDING})) if is_ours else managed
+    if managed.policy == HOLD and EMPTY_HOLD in managed.annotations:
+        return replace(managed, annotations=managed.annotations_with({HOLD_RELEASE: _PENDING}))
+    return managed
 
 
 def release_hold(queue: ManagedQueue) -> ManagedFields:
@@ -61,6 +62,7 @@ def release_hold(queue: ManagedQueue) -> ManagedFields:
         # The groups were removed in between, so the queue is empty again and must not open.
         annotations = without if managed.policy == HOLD_AND_DRAIN else {**without, EMPTY_HOLD: _TRUE}
         return replace(managed, policy=HOLD if managed.is_open else managed.policy, annotations=annotations)
+
     if managed.policy != HOLD:
         return replace(managed, annotations=without)
     if not queue.usage.is_current:
@@ -77,17 +79,17 @@ def apply_git_policy(queue: ManagedQueue) -> ManagedFields | None:
     managed = queue.managed
     if queue.desired_policy == queue.applied_policy or HOLD_RELEASE in managed.annotations:
         return None
+
     is_applied = _normalize(managed.policy) == queue.applied_policy
     done = {APPLIED_POLICY: queue.desired_policy}
     if managed.groups:
         # If the queue was opened manually before Git followed, record that Git's hold has ended. Otherwise an
         # administrator's next hold would be mistaken for it.
         is_due = is_applied or (managed.is_open and queue.desired_policy == NONE)
-        return (
-            replace(managed, policy=queue.desired_policy, annotations=managed.annotations_with(done))
-            if is_due
-            else None
-        )
+        if not is_due:
+            return None
+        return replace(managed, policy=queue.desired_policy, annotations=managed.annotations_with(done))
+
     if not is_applied and EMPTY_HOLD not in managed.annotations:
         return None
     if queue.desired_policy == NONE:
@@ -140,15 +142,19 @@ def end_short_hold(managed: ManagedFields) -> ManagedFields:
     """
     if not is_short_hold(managed):
         return managed
-    saved = managed.annotations[SAVED_POLICY]
-    # Only an open queue gets a short hold, so any other saved value was not written by us.
-    policy = {UNSET: "", NONE: NONE}.get(saved, HOLD) if managed.policy == HOLD else managed.policy
+
+    policy = managed.policy
     annotations = managed.annotations_with({SAVED_POLICY: None})
-    if managed.groups:
-        return replace(managed, policy=policy, annotations=annotations)
-    return replace(
-        managed, policy=HOLD if managed.is_open else managed.policy, annotations={**annotations, EMPTY_HOLD: _TRUE}
-    )
+    if not managed.groups:
+        if managed.is_open:
+            policy = HOLD
+        return replace(managed, policy=policy, annotations={**annotations, EMPTY_HOLD: _TRUE})
+
+    if policy == HOLD:
+        # Only an open queue gets a short hold, so any other saved value was not written by us.
+        saved = managed.annotations[SAVED_POLICY]
+        policy = {UNSET: "", NONE: NONE}.get(saved, HOLD)
+    return replace(managed, policy=policy, annotations=annotations)
 
 
 def find_foreign_policy(managed: ManagedFields, queue: ManagedQueue) -> str:

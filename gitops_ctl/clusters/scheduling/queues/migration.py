@@ -145,7 +145,7 @@ class _QueueContext:
         return self.queue.managed
 
 
-def plan_migration(
+def plan_queue_write(
     queue: ManagedQueue, desired: DesiredQueue, *, now: datetime, options: SchedulingOptions
 ) -> QueueDecision:
     """Decide the next write, condition and Events that move a managed ClusterQueue towards `desired`. No I/O.
@@ -161,16 +161,30 @@ def plan_migration(
         # respected.
         if queue.is_deletion_handled:
             return QueueDecision()
-        return _decision(context, replace(queue.managed, policy=HOLD_AND_DRAIN), None, None)
+        return _build_decision(context, replace(queue.managed, policy=HOLD_AND_DRAIN), None, None)
+
     if PHASE in queue.managed.annotations:
-        decision = _warn_stuck_drain(context, _plan_migrating(context))
+        # A migration holds the queue until it is drained, writes the new flavors, and restores the stop policy.
+        decision = _plan_migrating(context)
+        decision = _warn_stuck_drain(context, decision)
     else:
-        decision = _warn_foreign_policy(context, _plan_steady(context))
-    if desired.notes and decision.condition == _ready_condition():
-        notes = "; ".join(desired.notes)
-        condition = _ready_condition(notes) if desired.is_usable else _condition("False", NO_USABLE_NODES, notes)
-        decision = replace(decision, condition=condition)
+        # Update the queue in place. If a flavor in use is dropped or loses Nodes, start a migration once it may drain.
+        decision = _plan_steady(context)
+        decision = _warn_foreign_policy(context, decision)
+
+    decision = _add_notes(desired, decision)
     return _warn_no_nodes(context, decision)
+
+
+def _add_notes(desired: DesiredQueue, decision: QueueDecision) -> QueueDecision:
+    """Put the plan's notes into a plain Ready condition. It becomes False if no Node can take an ordinary job."""
+    if not desired.notes or decision.condition != _build_ready_condition():
+        return decision
+
+    notes = "; ".join(desired.notes)
+    if desired.is_usable:
+        return replace(decision, condition=_build_ready_condition(notes))
+    return replace(decision, condition=_build_condition("False", NO_USABLE_NODES, notes))
 
 
 def _warn_foreign_policy(context: _QueueContext, decision: QueueDecision) -> QueueDecision:
@@ -219,20 +233,26 @@ def _plan_migrating(context: _QueueContext) -> QueueDecision:
     phase = context.managed.annotations[PHASE]
     saved = context.managed.annotations.get(SAVED_POLICY)
     is_known = phase in (DRAINING, SWITCHED) and saved in (*POLICIES, UNSET)
+
     # Editing the policy never bypasses the hold, even while there is no plan to switch to.
-    kept = save_git_policy(context.queue) if is_known else context.managed
-    held = replace(kept, policy=HOLD_AND_DRAIN) if is_known else kept
+    held = context.managed
+    if is_known:
+        held = replace(save_git_policy(context.queue), policy=HOLD_AND_DRAIN)
+
     if context.desired.unsettled is not None:
-        return _decision(context, held, _migrating_condition(context), POLL_S)
+        return _build_decision(context, held, _build_migrating_condition(context), POLL_S)
     if isinstance(context.desired.plan, PlanRejection):
-        return _decision(context, held, _refused_condition(context.desired.plan), RETRY_S)
+        return _build_decision(context, held, _build_refused_condition(context.desired.plan), RETRY_S)
     if not is_known:
         message = f"{PHASE} is {phase!r} and {SAVED_POLICY} is {saved!r}: correct the annotations"
-        return _decision(context, held, _condition("False", "InvalidMigrationState", message), RETRY_S)
+        return _build_decision(context, held, _build_condition("False", "InvalidMigrationState", message), RETRY_S)
+
     if context.managed.policy != HOLD_AND_DRAIN:
-        return _decision(context, replace(held, checks=context.desired.checks), _migrating_condition(context), POLL_S)
+        return _build_decision(
+            context, replace(held, checks=context.desired.checks), _build_migrating_condition(context), POLL_S
+        )
     if not context.queue.usage.is_drained:
-        return _decision(context, held, _migrating_condition(context), POLL_S)
+        return _build_decision(context, held, _build_migrating_condition(context), POLL_S)
     return _plan_drained(context, held, context.desired.plan)
 
 
@@ -243,37 +263,44 @@ def _plan_drained(context: _QueueContext, held: ManagedFields, plan: QueuePlan) 
     """
     if context.managed.annotations[PHASE] == DRAINING or context.managed.groups != plan.groups:
         switched = _with_plan(replace(held, annotations=held.annotations_with({PHASE: SWITCHED})), context, plan)
-        return _decision(context, switched, _migrating_condition(context), POLL_S)
+        return _build_decision(context, switched, _build_migrating_condition(context), POLL_S)
     if not plan.groups:
-        return _decision(context, held, _ready_condition("the pool has no flavor: the queue stays held"), None)
+        return _build_decision(
+            context, held, _build_ready_condition("the pool has no flavor: the queue stays held"), None
+        )
+
     saved = held.annotations[SAVED_POLICY]
     annotations = held.annotations_with({PHASE: None, SAVED_POLICY: None, STARTED_AT: None})
-    return _decision(
-        context,
-        replace(held, policy="" if saved == UNSET else saved, annotations=annotations),
-        _ready_condition(),
-        None,
-    )
+    policy = "" if saved == UNSET else saved
+    released = replace(held, policy=policy, annotations=annotations)
+    return _build_decision(context, released, _build_ready_condition(), None)
 
 
-def _plan_steady(context: _QueueContext) -> QueueDecision:
-    """Plan a queue that is not migrating: finish pending changes first, then follow the plan."""
-    pending = _finish_pending(context)
-    if pending is not None:
-        return _decision(context, pending, None, POLL_S)
-    plan = context.desired.plan
-    if context.desired.unsettled is not None:
-        return _decision(context, hold_if_empty(context.queue), _unsettled_condition(context.desired.unsettled), POLL_S)
-    if context.desired.pending is not None:
-        return _plan_pending(context, context.desired.pending)
+def _plan_steady(context: _QueueContext) -> QueueDecision:  # noqa: PLR0911  one return for each case
+    """Plan a queue that is not migrating: update its stop policy first, then follow the plan."""
+    desired = context.desired
+    updated = _update_stop_policy(context)
+    if updated is not None:
+        return _build_decision(context, updated, None, POLL_S)
+
+    # Wait while Nodes lack their labels, a change waits for its drain, or the plan is rejected.
+    plan = desired.plan
+    if desired.unsettled is not None:
+        condition = _build_unsettled_condition(desired.unsettled)
+        return _build_decision(context, hold_if_empty(context.queue), condition, POLL_S)
+    if desired.pending is not None:
+        return _plan_pending_drain(context, desired.pending)
     if isinstance(plan, PlanRejection):
-        return _decision(context, hold_if_empty(context.queue), _refused_condition(plan), plan.retry_s)
+        return _build_decision(context, hold_if_empty(context.queue), _build_refused_condition(plan), plan.retry_s)
+
     if not context.managed.groups:
         return _plan_first_groups(context, plan)
-    return _plan_change(context, plan) if plan.groups else _plan_empty_pool(context, plan)
+    if not plan.groups:
+        return _plan_empty_pool(context, plan)
+    return _plan_change(context, plan)
 
 
-def _finish_pending(context: _QueueContext) -> ManagedFields | None:
+def _update_stop_policy(context: _QueueContext) -> ManagedFields | None:
     """Return the queue's fields with a due change of its stop policy, or None if there is none.
 
     The change is a new policy from Git, the release of the Hold on an empty queue, or the end of an obsolete short
@@ -284,20 +311,23 @@ def _finish_pending(context: _QueueContext) -> ManagedFields | None:
         return applied
     if HOLD_RELEASE in context.managed.annotations:
         return release_hold(context.queue)
+
+    # While the queue follows a plan, the step that applies it ends the short Hold.
+    if isinstance(context.desired.plan, QueuePlan) and context.desired.unsettled is None and context.managed.groups:
+        return None
     released = end_short_hold(context.managed)
-    is_followed = (
-        isinstance(context.desired.plan, QueuePlan) and context.desired.unsettled is None and context.managed.groups
-    )
-    return None if released == context.managed or is_followed else released
+    if released == context.managed:
+        return None
+    return released
 
 
-def _plan_pending(context: _QueueContext, pending: PendingDrain) -> QueueDecision:
+def _plan_pending_drain(context: _QueueContext, pending: PendingDrain) -> QueueDecision:
     """Start the drain that pinned flavors wait for, if it is approved. Until then, make the changes that need none."""
     queue = context.queue
     kept = end_short_hold(context.managed)
     target = pending.target
     if isinstance(target, PlanRejection):
-        return _decision(context, kept, _refused_condition(target), RETRY_S)
+        return _build_decision(context, kept, _build_refused_condition(target), RETRY_S)
     if not target.groups and not context.options.drain_when_no_flavors:
         return _plan_empty_pool(context, target)
 
@@ -308,16 +338,16 @@ def _plan_pending(context: _QueueContext, pending: PendingDrain) -> QueueDecisio
             message = "the drain is approved, and starts once the change has lasted for a minute"
         else:
             return _start_drain(context, target, pending.flavors)
-        return _decision(context, kept, _condition("False", AWAITING_APPROVAL, message), APPROVAL_S)
+        return _build_decision(context, kept, _build_condition("False", AWAITING_APPROVAL, message), APPROVAL_S)
 
     plan = context.desired.plan
     if isinstance(plan, QueuePlan) and plan.groups and all(map(queue.usage.is_idle, _list_removed(context, plan))):
         interim = _plan_change(context, plan)
-        if interim.condition != _ready_condition():
+        if interim.condition != _build_ready_condition():
             return interim
         kept = interim.write or kept
-    condition = _approval_condition(replace(context, queue=replace(queue, managed=kept)), target, pending.flavors)
-    return _decision(context, kept, condition, APPROVAL_S)
+    condition = _build_approval_condition(replace(context, queue=replace(queue, managed=kept)), target, pending.flavors)
+    return _build_decision(context, kept, condition, APPROVAL_S)
 
 
 def _list_removed(context: _QueueContext, plan: QueuePlan) -> frozenset[str]:
@@ -327,9 +357,11 @@ def _list_removed(context: _QueueContext, plan: QueuePlan) -> frozenset[str]:
 def _plan_first_groups(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
     if not plan.groups:
         held = hold_if_empty(context.queue)
-        return _decision(context, held, _ready_condition("the pool has no flavor: the queue is held"), None)
+        return _build_decision(context, held, _build_ready_condition("the pool has no flavor: the queue is held"), None)
     first = _with_plan(prepare_first_plan(context.queue), context, plan)
-    return _decision(context, first, _ready_condition(), POLL_S if HOLD_RELEASE in first.annotations else None)
+    return _build_decision(
+        context, first, _build_ready_condition(), POLL_S if HOLD_RELEASE in first.annotations else None
+    )
 
 
 def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
@@ -341,14 +373,16 @@ def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
     target = _with_plan(end_short_hold(context.managed), context, plan)
     removed = _list_removed(context, plan)
     if not removed:
-        return _decision(context, target, _ready_condition(), None)
+        return _build_decision(context, target, _build_ready_condition(), None)
+
     if not context.queue.usage.is_current:
-        return _awaiting_status()
+        return _wait_for_status()
     if not all(context.queue.usage.is_idle(name) for name in removed):
         return _start_drain(context, plan, removed)
+
     is_due = context.options.hold_before_drop or is_short_hold(context.managed)
     if not is_due or context.queue.usage.is_stopped:
-        return _decision(context, use_consent(context.queue, target), _ready_condition(), None)
+        return _build_decision(context, use_consent(context.queue, target), _build_ready_condition(), None)
     return _hold_briefly(context, "hold-before-drop")
 
 
@@ -356,7 +390,7 @@ def _hold_briefly(context: _QueueContext, option: str) -> QueueDecision:
     # A Workload admitted after Kueue's last status write is not counted yet, so stop admissions and check again.
     held = start_short_hold(context.managed) if context.managed.is_open else context.managed
     message = f"the queue is held briefly until Kueue confirms that nothing new was reserved ({option})"
-    return _decision(context, held, _condition("Unknown", "AwaitingQueueStatus", message), POLL_S)
+    return _build_decision(context, held, _build_condition("Unknown", "AwaitingQueueStatus", message), POLL_S)
 
 
 def _plan_empty_pool(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
@@ -367,36 +401,36 @@ def _plan_empty_pool(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
     """
     if not context.options.drain_when_no_flavors:
         if not context.queue.usage.is_current:
-            return _awaiting_status()
+            return _wait_for_status()
         if context.queue.usage.is_anything_reserved:
             message = (
                 "the pool has no flavor: the last plan stays in effect while anything is reserved "
                 "(drain-when-no-flavors)"
             )
-            return _decision(context, end_short_hold(context.managed), _ready_condition(message), APPROVAL_S)
+            return _build_decision(
+                context, end_short_hold(context.managed), _build_ready_condition(message), APPROVAL_S
+            )
     return _start_drain(context, plan, dropped_flavors(context.managed.groups, ()))
 
 
 def _start_drain(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> QueueDecision:
     if context.options.require_drain_approval:
         if not context.queue.usage.is_current:
-            return _awaiting_status()
+            return _wait_for_status()
         if not is_approved(context.queue, plan.groups, context.desired.moving, now=context.now):
             if would_evict(context.queue, removed):
-                condition = _approval_condition(context, plan, removed)
-                return _decision(context, end_short_hold(context.managed), condition, APPROVAL_S)
+                condition = _build_approval_condition(context, plan, removed)
+                return _build_decision(context, end_short_hold(context.managed), condition, APPROVAL_S)
             if not context.queue.usage.is_stopped:
                 return _hold_briefly(context, "require-drain-approval")
+
+    # The stop policy is saved on the queue, so that the end of the migration can restore it.
     saved = context.managed.annotations.get(SAVED_POLICY, context.managed.policy or UNSET)
     annotations = use_consent(context.queue, context.managed).annotations_with(
         {SAVED_POLICY: saved, PHASE: DRAINING, STARTED_AT: to_rfc3339(context.now)}
     )
-    return _decision(
-        context,
-        replace(context.managed, policy=HOLD_AND_DRAIN, annotations=annotations),
-        _migrating_condition(context),
-        POLL_S,
-    )
+    draining = replace(context.managed, policy=HOLD_AND_DRAIN, annotations=annotations)
+    return _build_decision(context, draining, _build_migrating_condition(context), POLL_S)
 
 
 def _with_plan(managed: ManagedFields, context: _QueueContext, plan: QueuePlan) -> ManagedFields:
@@ -405,13 +439,13 @@ def _with_plan(managed: ManagedFields, context: _QueueContext, plan: QueuePlan) 
     A plan with groups also marks the queue as planned by this controller, and removes the mark of an empty queue's
     Hold.
     """
-    annotations = (
-        managed.annotations_with({TAS_QUEUE: "true", EMPTY_HOLD: None}) if plan.groups else managed.annotations
-    )
+    annotations = managed.annotations
+    if plan.groups:
+        annotations = managed.annotations_with({TAS_QUEUE: "true", EMPTY_HOLD: None})
     return replace(managed, groups=plan.groups, checks=context.desired.checks, annotations=annotations)
 
 
-def _decision(
+def _build_decision(
     context: _QueueContext, desired: ManagedFields, condition: Condition | None, requeue_s: float | None
 ) -> QueueDecision:
     return QueueDecision(None if desired == context.managed else desired, condition, requeue_s)
@@ -426,37 +460,41 @@ def _warn_stuck_drain(context: _QueueContext, decision: QueueDecision) -> QueueD
     return replace(decision, events=(QueueEvent("DrainStuck", message),))
 
 
-def _condition(status: Status, reason: str, message: str = "") -> Condition:
+def _build_condition(status: Status, reason: str, message: str = "") -> Condition:
     return Condition(CONDITION, status, reason, message)
 
 
-def _ready_condition(message: str = "") -> Condition:
-    return _condition("True", "Ready", message)
+def _build_ready_condition(message: str = "") -> Condition:
+    return _build_condition("True", "Ready", message)
 
 
-def _refused_condition(refusal: PlanRejection) -> Condition:
-    return _condition("False", refusal.reason, refusal.message)
+def _build_refused_condition(refusal: PlanRejection) -> Condition:
+    return _build_condition("False", refusal.reason, refusal.message)
 
 
-def _awaiting_status() -> QueueDecision:
+def _wait_for_status() -> QueueDecision:
     message = "Kueue has not yet written a status for the queue's current generation"
-    return QueueDecision(condition=_condition("Unknown", "AwaitingQueueStatus", message), requeue_s=POLL_S)
+    return QueueDecision(condition=_build_condition("Unknown", "AwaitingQueueStatus", message), requeue_s=POLL_S)
 
 
-def _unsettled_condition(unsettled: UnsettledNodes) -> Condition | None:
+def _build_unsettled_condition(unsettled: UnsettledNodes) -> Condition | None:
     if unsettled.since_s < UNSETTLED_S:
         return None
-    return _condition("Unknown", "AwaitingNodeProfiles", unsettled.message)
+    return _build_condition("Unknown", "AwaitingNodeProfiles", unsettled.message)
 
 
-def _migrating_condition(context: _QueueContext) -> Condition:
-    started = context.managed.annotations.get(STARTED_AT) or (
-        to_rfc3339(context.now) if PHASE not in context.managed.annotations else ""
-    )
-    since = f"since {started}, " if started else ""
+def _build_migrating_condition(context: _QueueContext) -> Condition:
+    started = context.managed.annotations.get(STARTED_AT)
+    if not started and PHASE not in context.managed.annotations:  # the drain starts with this write
+        started = to_rfc3339(context.now)
+
+    message = _describe_usage(context)
+    if started:
+        message = f"since {started}, {message}"
     unsettled = context.desired.unsettled
-    node = f"; {unsettled.message}" if unsettled is not None and unsettled.since_s >= UNSETTLED_S else ""
-    return _condition("False", "Migrating", f"{since}{_describe_usage(context)}{node}")
+    if unsettled is not None and unsettled.since_s >= UNSETTLED_S:
+        message = f"{message}; {unsettled.message}"
+    return _build_condition("False", "Migrating", message)
 
 
 def _describe_usage(context: _QueueContext) -> str:
@@ -464,7 +502,7 @@ def _describe_usage(context: _QueueContext) -> str:
     return f"{usage.reserving} Workloads reserve quota, {usage.admitted} are admitted"
 
 
-def _approval_condition(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> Condition:
+def _build_approval_condition(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> Condition:
     digest = plan_digest(context.queue, plan.groups, context.desired.moving)
     change = f"a change of {format_list(sorted(removed), limit=3)}"
     if context.desired.moving:
@@ -476,4 +514,4 @@ def _approval_condition(context: _QueueContext, plan: QueuePlan, removed: frozen
         f"`gitops-ctl consent drain {digest} FILE --name {context.queue.name}` on the queue's file, and commit it; "
         f"{_describe_usage(context)}"
     )
-    return _condition("False", AWAITING_APPROVAL, message)
+    return _build_condition("False", AWAITING_APPROVAL, message)

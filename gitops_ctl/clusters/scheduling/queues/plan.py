@@ -142,28 +142,38 @@ class _Candidate:
         return f"{CREDITS}{manufacturer}", CREDITS_PER_DEVICE
 
 
-def plan_queue(queue: ManagedQueue, inputs: QueueInputs, *, options: SchedulingOptions) -> QueuePlan | PlanRejection:
+def plan_queue(  # noqa: PLR0911  one return for each check
+    queue: ManagedQueue, inputs: QueueInputs, *, options: SchedulingOptions
+) -> QueuePlan | PlanRejection:
     """Return the flavors and quotas that a managed ClusterQueue should have, or the first check that fails.
 
     If no live flavor matches the queue, the plan is empty. Resource groups that someone else wrote are rejected even
     then, because an empty plan would drain the queue and remove them.
     """
-    candidates = _candidates(queue, inputs)
-    if not candidates:
-        return (_check_existing_groups(queue, 0) if _has_foreign_groups(queue) else None) or QueuePlan((), {})
-    rejection = (
-        _check_existing_groups(queue, len(candidates))
-        or next(_check_flavors(candidates, inputs), None)
-        or next(_check_quotas(candidates), None)
-        or _check_coverage(queue, candidates, inputs, options)
-        or _check_single_resource(candidates)
-    )
-    return rejection or _build_plan(queue, candidates, inputs)
+    candidates = _list_candidates(queue, inputs)
+    if not candidates and not _has_foreign_groups(queue):
+        return QueuePlan((), {})
+
+    # The queue's groups must be ours. Each flavor needs its Topology, Nodes of its own, and the capacity of those.
+    if rejection := _check_existing_groups(queue, len(candidates)):
+        return rejection
+    if rejection := next(_check_flavors(candidates, inputs), None):
+        return rejection
+    if rejection := next(_check_quotas(candidates), None):
+        return rejection
+
+    # Together, the flavors must cover the pool's Nodes and provide the same resource.
+    if rejection := _check_coverage(queue, candidates, inputs, options):
+        return rejection
+    if rejection := _check_single_resource(candidates):
+        return rejection
+
+    return _build_plan(queue, candidates, inputs)
 
 
 def flavor_counts(queue: ManagedQueue, inputs: QueueInputs) -> tuple[tuple[str, int, int | None], ...]:
     """Return the name, Node count and declared capacity of each live flavor of the pool, even without a plan."""
-    return tuple((item.name, len(item.nodes), item.capacity) for item in _candidates(queue, inputs))
+    return tuple((item.name, len(item.nodes), item.capacity) for item in _list_candidates(queue, inputs))
 
 
 def pool_nodes(queue: ManagedQueue, nodes: Mapping[str, Labels], *, options: SchedulingOptions) -> Mapping[str, Labels]:
@@ -197,18 +207,20 @@ def usable_checks(active: Iterable[str], *, options: SchedulingOptions) -> tuple
     return tuple(name for name in options.admission_checks if name in known)
 
 
-def _candidates(queue: ManagedQueue, inputs: QueueInputs) -> tuple[_Candidate, ...]:
+def _list_candidates(queue: ManagedQueue, inputs: QueueInputs) -> tuple[_Candidate, ...]:
     """Return the pool's flavors, sorted by name. A terminating one is skipped, or it could never be deleted."""
     selector = pool_selector(queue.labels)
     if selector is None:
         return ()
-    active = [
-        (flavor, node_labels(flavor), labels)
-        for flavor in inputs.flavors
-        if has_resource_type(flavor, FLAVOR_MARK)
-        and not is_terminating(flavor)
-        and selector.items() <= (labels := get_labels(flavor)).items()
-    ]
+
+    active = []
+    for flavor in inputs.flavors:
+        if not has_resource_type(flavor, FLAVOR_MARK) or is_terminating(flavor):
+            continue
+        labels = get_labels(flavor)
+        if selector.items() <= labels.items():
+            active.append((flavor, node_labels(flavor), labels))
+
     selected = _match_nodes([desired for _, desired, _ in active], inputs.nodes)
     candidates = [
         _Candidate(get_str(flavor, "metadata", "name"), desired, labels, get_str(flavor, "spec", "topologyName"), nodes)
@@ -274,6 +286,7 @@ def _check_flavors(candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> I
             yield PlanRejection(
                 "MissingTopology", f"Topology {candidate.topology} of flavor {candidate.name} does not exist"
             )
+
         shared = sorted(owner.keys() & candidate.nodes)
         if shared:
             message = f"node {shared[0]} is selected by the flavors {owner[shared[0]]} and {candidate.name}"
@@ -310,6 +323,7 @@ def _check_coverage(
         for flavor in inputs.flavors
         if is_terminating(flavor) and get_str(flavor, "metadata", "name") in flavor_quotas(queue.managed.groups)
     ]
+
     missing = sorted(
         name
         for name, labels in pool.items()
@@ -334,7 +348,9 @@ def _is_unusable(labels: Labels, like: _Candidate, options: SchedulingOptions) -
 def _check_single_resource(candidates: tuple[_Candidate, ...]) -> PlanRejection | None:
     """Return a rejection if the flavors provide several resources, else None. All CPU flavors share `cpu`."""
     resources = sorted({candidate.resource[0] for candidate in candidates})
-    return PlanRejection("MixedPool", f"the flavors provide {', '.join(resources)}") if len(resources) > 1 else None
+    if len(resources) > 1:
+        return PlanRejection("MixedPool", f"the flavors provide {', '.join(resources)}")
+    return None
 
 
 def _build_plan(queue: ManagedQueue, candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> QueuePlan:

@@ -27,7 +27,7 @@ from gitops_ctl.clusters.scheduling.queues.migration import (
     QueueDecision,
     QueueEvent,
     UnsettledNodes,
-    plan_migration,
+    plan_queue_write,
 )
 from gitops_ctl.clusters.scheduling.queues.model import (
     FIELD_MANAGER,
@@ -103,12 +103,15 @@ class QueueReconciler:
         Raises:
             Conflict: every attempt lost against another writer.
         """
-        return await retry_on_conflict(self._deps.client, lambda: self._reconcile_once(key), _RETRY)
+        return await retry_on_conflict(self._deps.client, lambda: self._plan_and_write(key), _RETRY)
 
-    async def _reconcile_once(self, key: NamespacedName) -> float | None:
+    async def _plan_and_write(self, key: NamespacedName) -> float | None:
+        """Read a queue, plan its flavors and quotas, make at most one write towards them, and report the result."""
         deps = self._deps
         if not deps.caches.check_ready("queues"):
             return None
+
+        # Read the queue from the API server, since a cached copy may not show the latest reservations.
         try:
             obj = await deps.client.get(CLUSTER_QUEUE.path("", key.name))
         except NotFound:
@@ -116,17 +119,25 @@ class QueueReconciler:
         if not is_managed(obj):
             self._states.pop(key, None)
             return None
+
+        # Bring the Nodes' topology profiles up to date, and derive the flavors and quotas that the queue should have.
         await deps.profiles.compute()
         queue = ManagedQueue.from_json(obj)
         state = self._get_state(key, queue.uid)
         queue = replace(queue, is_deletion_handled=queue.is_deletion_handled or state.is_deletion_handled)
         desired = self._compute_desired(queue, state)
-        decision = plan_migration(queue, desired, now=deps.clock.wall(), options=deps.options)
+
+        # Choose one step towards them: an update in place, or the next one of drain, switch and release.
+        decision = plan_queue_write(queue, desired, now=deps.clock.wall(), options=deps.options)
         if not queue.is_deleted:
-            decision = self._record_tolerations(queue, self._expire_consent(queue, decision, state))
+            decision = self._expire_consent(queue, decision, state)
+            decision = self._record_tolerations(queue, decision)
+
+        # The write fails if the queue has changed since it was read. The caller then starts again.
         if decision.write is not None:
             obj = await self._write(obj, build_apply(queue, decision.write))
             state.is_deletion_handled = queue.is_deleted
+
         await self._write_condition(obj, decision.condition, state)
         self._record_members(queue, desired, decision, state)
         self._emit_events(obj, decision.events, state)
@@ -139,6 +150,7 @@ class QueueReconciler:
         if used == managed or not _is_planned(decision):
             state.unneeded_since_s.clear()
             return decision
+
         now_s = self._deps.clock.boot_s()
         since_s = state.unneeded_since_s.setdefault(queue.annotations[ALLOW_DRAIN], now_s)
         if now_s - since_s < UNNEEDED_CONSENT_S:
@@ -167,7 +179,8 @@ class QueueReconciler:
     def _get_state(self, key: NamespacedName, uid: str) -> _QueueState:
         known = self._states.get(key)
         if known is None or known.uid != uid:
-            known = self._states[key] = _QueueState(uid)
+            known = _QueueState(uid)
+            self._states[key] = known
         return known
 
     # Desired state.
@@ -180,6 +193,8 @@ class QueueReconciler:
         topologies = frozenset(key.name for key in caches.topologies.cache)
         resources = {key.name: cached.resources for key, cached in caches.nodes.cache.items()}
         inputs = QueueInputs(caches.objects(caches.flavors), topologies, nodes, resources)
+
+        # A flavor in use is pinned: its Nodes move only once it is idle or a drain starts.
         changes = find_pending_changes(
             queue,
             caches.pools.values(),
@@ -193,7 +208,7 @@ class QueueReconciler:
         unsettled = self._find_unsettled(pool, changes, state)
         if unsettled is not None:
             # No plan is applied before the pool has settled, so do not compute one.
-            return DesiredQueue(QueuePlan((), {}), unsettled, checks=self._active_checks(), has_nodes=True)
+            return DesiredQueue(QueuePlan((), {}), unsettled, checks=self._list_active_checks(), has_nodes=True)
 
         plan = plan_queue(queue, inputs, options=deps.options)
         vacated = frozenset[str]()
@@ -201,9 +216,16 @@ class QueueReconciler:
             vacated = vacated_flavors(
                 queue.managed.groups, plan.groups, before=state.members, members=plan.members or {}
             )
+
         notes = list_notes(queue, plan, inputs, options=deps.options)
         return DesiredQueue(
-            plan, None, self._active_checks(), vacated, bool(pool), pending, notes, has_usable_node(plan, inputs)
+            plan,
+            checks=self._list_active_checks(),
+            vacated=vacated,
+            has_nodes=bool(pool),
+            pending=pending,
+            notes=notes,
+            is_usable=has_usable_node(plan, inputs),
         )
 
     def _mark_recent(self, drain: PendingDrain | None, state: _QueueState) -> PendingDrain | None:
@@ -220,11 +242,13 @@ class QueueReconciler:
     ) -> UnsettledNodes | None:
         convergence = self._check_convergence(pool, changes.pinned)
         self._warn_timed_out(convergence, state)
+
         now_s = self._deps.clock.boot_s()
         waiting = convergence.pending or [(node, "its new flavor") for node in changes.awaited]
         if not waiting:
             state.unsettled_since_s = None
             return None
+
         if state.unsettled_since_s is None:
             state.unsettled_since_s = now_s
         node, missing = waiting[0]
@@ -242,14 +266,15 @@ class QueueReconciler:
                 active[name] = cached.labels
                 if name not in pinned:
                     expected[name] = profiles.get(key, cached).name
+
+        # Find the labels that a source has published, and that Node Feature Discovery has not put on the Node yet.
         ready = {source.uid for source in profiles.sources if source.writes and source.is_applied}
-        published = [
-            PublishedLabels(feature.node, feature.labels, feature.awaited_until_s)
-            for _, feature in caches.features.cache.items()
-            if feature.source in ready
-            and (labels := active.get(feature.node)) is not None
-            and not feature.labels.items() <= labels.items()
-        ]
+        published = []
+        for _, feature in caches.features.cache.items():
+            if feature.source not in ready or feature.node not in active:
+                continue
+            if not feature.labels.items() <= active[feature.node].items():
+                published.append(PublishedLabels(feature.node, feature.labels, feature.awaited_until_s))
         return check_convergence(active, profiles=expected, published=published, now_s=self._deps.clock.boot_s())
 
     def _warn_timed_out(self, convergence: PoolConvergence, state: _QueueState) -> None:
@@ -265,7 +290,7 @@ class QueueReconciler:
             self._deps.emit(regarding, "Warning", NOT_PROJECTED, note)
         state.timed_out = timed_out
 
-    def _active_checks(self) -> tuple[str, ...]:
+    def _list_active_checks(self) -> tuple[str, ...]:
         """Return the configured AdmissionChecks that exist and are Active. Any other would deactivate the queue."""
         checks = self._deps.caches.checks.cache.items()
         active = (key.name for key, obj in checks if is_true(get_object(obj, "status"), "Active"))
@@ -280,6 +305,7 @@ class QueueReconciler:
         """
         if desired is None or not self._needs_write(obj, desired, state):
             return
+
         deps = self._deps
         status = get_object(obj, "status")
         name = get_str(obj, "metadata", "name")
@@ -287,6 +313,7 @@ class QueueReconciler:
         entries = merge_conditions(
             status, desired=[desired], generation=get_int(obj, "metadata", "generation"), now=now
         )
+
         # Include the UID: without it, applying to a deleted queue would create one.
         metadata = {"name": name, "uid": get_str(obj, "metadata", "uid")}
         deps.require_leader()

@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 from fractions import Fraction
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, plan_migration
+from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, plan_queue_write
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, ResourceGroup
 from gitops_ctl.clusters.scheduling.queues.plan import QueuePlan
 
@@ -82,7 +82,7 @@ STOPPED = ("False", "Stopped")
 
 def step(live, desired, *, options=OURS, now=NOW):
     """One decision; `desired` is a plan, a refusal, or everything."""
-    return plan_migration(
+    return plan_queue_write(
         live, desired if isinstance(desired, DesiredQueue) else DesiredQueue(desired), now=now, options=options
     )
 

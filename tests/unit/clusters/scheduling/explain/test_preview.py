@@ -11,7 +11,7 @@ from gitops_ctl.clusters.scheduling.explain.preview import (
 )
 from gitops_ctl.clusters.scheduling.flavors.plan import build_flavor, compute_flavors
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, plan_migration
+from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, plan_queue_write
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedFields, ManagedQueue, build_apply
 from gitops_ctl.clusters.scheduling.queues.plan import QueueInputs, QueuePlan, plan_queue
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
@@ -134,10 +134,10 @@ def test_without_drain_when_no_flavors_a_lost_pool_keeps_its_last_plan_while_any
     )
     assert kept.before
     desired = DesiredQueue(QueuePlan((), {}))
-    assert plan_migration(busy, desired, now=NOW, options=options).write is None
+    assert plan_queue_write(busy, desired, now=NOW, options=options).write is None
     idle = live_queue(harness, reserved=0)
     assert change_of(idle).outcome is QueueOutcome.DRAIN
-    assert plan_migration(idle, desired, now=NOW, options=options).write.policy == "HoldAndDrain"
+    assert plan_queue_write(idle, desired, now=NOW, options=options).write.policy == "HoldAndDrain"
     draining = replace(busy, managed=replace(busy.managed, annotations={**busy.managed.annotations, PHASE: "draining"}))
     assert change_of(draining).outcome is QueueOutcome.DRAIN
 

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, UnsettledNodes, plan_migration
+from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, UnsettledNodes, plan_queue_write
 from gitops_ctl.clusters.scheduling.queues.model import (
     DESIRED_POLICY,
     EMPTY_HOLD,
@@ -79,7 +79,7 @@ class World:
 
     def decide(self):
         unsettled = None if self.settled else UnsettledNodes("n", "x", 40.0)
-        return plan_migration(self.queue(), DesiredQueue(self.plan, unsettled), now=NOW, options=self.options)
+        return plan_queue_write(self.queue(), DesiredQueue(self.plan, unsettled), now=NOW, options=self.options)
 
     def change(self, managed):
         spec_changed = (managed.policy, managed.groups, managed.checks) != (

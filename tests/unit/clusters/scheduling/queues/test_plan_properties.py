@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from gitops_ctl.clusters.scheduling.flavors.plan import build_flavor, compute_flavors
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, plan_migration
+from gitops_ctl.clusters.scheduling.queues.migration import DesiredQueue, plan_queue_write
 from gitops_ctl.clusters.scheduling.queues.model import (
     APPLIED_POLICY,
     DESIRED_POLICY,
@@ -159,8 +159,8 @@ def observed(managed, *, desired, reserved=frozenset()):
 @given(STATES, PLANS, OPTIONS, st.sampled_from(["None", "Hold", "HoldAndDrain", "nonsense"]))
 def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_for(managed, due, options, wanted):
     for _ in range(12):
-        result = plan_migration(observed(managed, desired=wanted), DesiredQueue(due), now=NOW, options=options)
-        again = plan_migration(observed(managed, desired=wanted), DesiredQueue(due), now=NOW, options=options)
+        result = plan_queue_write(observed(managed, desired=wanted), DesiredQueue(due), now=NOW, options=options)
+        again = plan_queue_write(observed(managed, desired=wanted), DesiredQueue(due), now=NOW, options=options)
         assert result == again, "the same input gives the same step"
         if result.write is None:
             break
@@ -182,7 +182,7 @@ def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_fo
 @given(STATES, PLANS, OPTIONS, st.sets(st.sampled_from(["a", "b"])))
 def test_while_something_is_reserved_in_it_no_flavor_leaves_a_queue(managed, due, options, busy):
     reserved = frozenset(busy) & flavor_quotas(managed.groups).keys()
-    result = plan_migration(
+    result = plan_queue_write(
         observed(managed, desired="None", reserved=reserved), DesiredQueue(due), now=NOW, options=options
     )
     write = result.write or managed
@@ -208,7 +208,7 @@ def test_groups_of_another_client_stay_whatever_nodes_and_flavors_there_are(node
     harness = QueueInputs(edited(compute_flavors(nodes, options=options).values(), edits), topologies, nodes)
     for _ in range(4):
         queue = ManagedQueue.from_json({"metadata": metadata, "spec": spec})
-        result = plan_migration(
+        result = plan_queue_write(
             queue, DesiredQueue(plan_queue(queue, harness, options=options)), now=NOW, options=options
         )
         assert result.condition is None or result.condition.reason == "UnsupportedExistingObject"
