@@ -11,7 +11,12 @@ from typing import Final
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.operations.authorization import AuthorizationReader, ReadDocuments
 from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster
-from gitops_ctl.clusters.operations.reconciler import CniCaches, CniDependencies, ProposalSource, TalosClusterReconciler
+from gitops_ctl.clusters.operations.reconciler import (
+    ProposalSource,
+    TalosClusterCaches,
+    TalosClusterDependencies,
+    TalosClusterReconciler,
+)
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
@@ -72,9 +77,9 @@ class TalosClusterController(ManagedController):
         self._informers = {
             resource: self._informer(client, resource) for resource in (TALOS_CLUSTER, *_MEMBERS, PROPOSAL)
         }
-        deps = CniDependencies(
+        deps = TalosClusterDependencies(
             client=client,
-            caches=CniCaches(
+            caches=TalosClusterCaches(
                 usable=lambda: all(self._informers[resource].usable for resource in _MEMBERS),
                 machines=lambda key: self._list_for_cluster(TALOS_MACHINE, key),
                 operations=lambda key: self._list_for_cluster(TALOS_OPERATION, key),

@@ -1,4 +1,4 @@
-"""Immutable values of a kube-proxy migration: cluster, machines and operation.
+"""Immutable values of a Talos cluster, its machines and the operations on it.
 
 `decode` parses them from Kubernetes objects and `status` encodes them again.
 """

@@ -29,7 +29,7 @@ from gitops_ctl.clusters.operations.model import (
     Phase,
 )
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem
-from gitops_ctl.clusters.operations.plan.operation import MigrationDecision, MigrationInputs, plan
+from gitops_ctl.clusters.operations.plan.operation import ClusterDecision, ClusterPlanInputs, plan
 from gitops_ctl.clusters.operations.plan.pending import build_machine_report
 from gitops_ctl.clusters.operations.proposals import (
     build_pull_request_status,
@@ -86,7 +86,7 @@ class ProposalSource(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class CniCaches:
+class TalosClusterCaches:
     """Views of the informer caches. While `usable` is false, an object that they lack may still exist."""
 
     usable: Callable[[], bool]
@@ -97,11 +97,11 @@ class CniCaches:
 
 
 @dataclass(frozen=True, slots=True)
-class CniDependencies:
+class TalosClusterDependencies:
     """The clients and callbacks of the reconciler."""
 
     client: KubeClient
-    caches: CniCaches
+    caches: TalosClusterCaches
     authorization: AuthorizationSource
     proposals: ProposalSource
     clock: Clock
@@ -116,7 +116,7 @@ class _Snapshot:
     obj: JsonObject
     operations: dict[str, JsonObject]
     machines: tuple[JsonObject, ...]
-    inputs: MigrationInputs
+    inputs: ClusterPlanInputs
 
     @property
     def now(self) -> datetime:
@@ -126,7 +126,7 @@ class _Snapshot:
 class TalosClusterReconciler:
     """Starts and advances the kube-proxy migrations and maintenance of TalosClusters, and writes their statuses."""
 
-    def __init__(self, deps: CniDependencies) -> None:
+    def __init__(self, deps: TalosClusterDependencies) -> None:
         self._deps = deps
         self._created: dict[NamespacedName, set[str]] = {}
 
@@ -141,26 +141,34 @@ class TalosClusterReconciler:
         """
         if not self._deps.caches.usable():
             return CACHE_RETRY_S
+
         for _ in range(MAX_WRITES):
             obj = await self._deps.client.find(TALOS_CLUSTER.path(key.namespace, key.name))
             if obj is None or is_terminating(obj):
                 self._created.pop(key, None)
                 return None
+
             snapshot = await self._read(key, obj)
             decision = plan(snapshot.inputs)
-            if not await self._write(snapshot, decision):
-                await self._update_dependents(snapshot, decision)
-                due = decision.requeue_at
-                return max(0.0, (due - snapshot.now).total_seconds()) if due is not None else None
+            wrote = await self._write(snapshot, decision)
+            if wrote:
+                continue  # the next decision must see this write
+
+            await self._update_dependents(snapshot, decision)
+            if decision.requeue_at is None:
+                return None
+            return max(0.0, (decision.requeue_at - snapshot.now).total_seconds())
         raise InternalError(f"the reconcile did not converge after {MAX_WRITES} writes", subject=f"TalosCluster {key}")
 
     async def _read(self, key: NamespacedName, obj: JsonObject) -> _Snapshot:
         machines = self._deps.caches.machines(key)
         operations = await self._read_operations(key, obj)
         parsed = tuple(operation for item in operations.values() if (operation := parse_operation(item)) is not None)
+
         cluster = parse_cluster(obj)
         cluster = replace(cluster, maintenance=add_config_patches(cluster.maintenance, self._deps.caches.patches(key)))
-        inputs = MigrationInputs(
+
+        inputs = ClusterPlanInputs(
             cluster=cluster,
             machines=tuple(
                 sorted(map(parse_machine, machines), key=lambda item: (not item.is_control_plane, item.name))
@@ -179,6 +187,7 @@ class TalosClusterReconciler:
         names = set(cached) | self._created.setdefault(key, set())
         if get_str(lock, "kind") in KINDS:
             names.add(get_str(lock, "holder"))
+
         operations: dict[str, JsonObject] = {}
         for name in sorted(names):
             known = cached.get(name)
@@ -187,6 +196,7 @@ class TalosClusterReconciler:
                 known = await self._deps.client.find(TALOS_OPERATION.path(key.namespace, name))
             if known is not None and get_str(known, "spec", "clusterRef", "name") == key.name:
                 operations[get_str(known, "metadata", "uid")] = known
+
         self._created[key] -= set(cached)
         return operations
 
@@ -204,7 +214,7 @@ class TalosClusterReconciler:
                 return replace(location, url=get_str(stored or {}, "status", "url") or location.url)
         return UNKNOWN_LOCATION
 
-    async def _write(self, snapshot: _Snapshot, decision: MigrationDecision) -> bool:
+    async def _write(self, snapshot: _Snapshot, decision: ClusterDecision) -> bool:
         """Carry out one part of a decision: create an operation, else write the cluster's status, else the operations'.
 
         Returns False if there was nothing to write.
@@ -214,7 +224,7 @@ class TalosClusterReconciler:
             await self._create(snapshot, decision.create, decision.maintenance)
             return True
         if decision.record is not None:
-            status = self._cluster_status(snapshot, decision.record, problem=decision.problem)
+            status = self._build_cluster_status(snapshot, decision.record, problem=decision.problem)
             await self._apply_record(snapshot.obj, status)
             return True
         written = [await self._write_state(snapshot, operation, state) for operation, state in decision.states]
@@ -227,6 +237,7 @@ class TalosClusterReconciler:
         body = build_operation(
             cluster, introduced=introduced, commit=snapshot.inputs.authorization.revision, maintenance=maintenance
         )
+
         try:
             created = await self._deps.client.create(
                 TALOS_OPERATION.path(cluster.key.namespace), body, manager=FIELD_MANAGER_CNI
@@ -240,9 +251,10 @@ class TalosClusterReconciler:
                 reason = "MaintenanceRequested"
                 act = f"changed spec.{maintenance.field}"
             self._deps.emit(created, "Normal", reason, f"{introduced.person} {act} in {introduced.commit[:12]}")
+
         self._created.setdefault(cluster.key, set()).add(operation_name(cluster, introduced, maintenance))
 
-    def _cluster_status(
+    def _build_cluster_status(
         self, snapshot: _Snapshot, record: ClusterRecord, *, problem: ClusterProblem | None
     ) -> JsonObject:
         cluster = replace(snapshot.inputs.cluster, record=record)
@@ -267,11 +279,13 @@ class TalosClusterReconciler:
 
     async def _write_state(self, snapshot: _Snapshot, operation: ClusterOperation, state: OperationState) -> bool:
         obj = snapshot.operations[operation.uid]
-        state = replace(state, pull_request=self._pull_request(operation) or state.pull_request)
+        state = replace(state, pull_request=self._get_pull_request(operation) or state.pull_request)
         status = build_operation_status(state, obj=obj, now=snapshot.now)
         owned = {**obj, "status": strip_worker_fields(get_object(obj, "status"))}
-        if await swap_status(self._deps.client, TALOS_OPERATION, owned, status, manager=FIELD_MANAGER_CNI) is None:
+        written = await swap_status(self._deps.client, TALOS_OPERATION, owned, status, manager=FIELD_MANAGER_CNI)
+        if written is None:
             return False
+
         if state.phase is not operation.state.phase:
             kind: Literal["Normal", "Warning"] = "Warning" if state.phase is Phase.PAUSED else "Normal"
             note = state.status.message or f"step {state.step}"
@@ -279,19 +293,20 @@ class TalosClusterReconciler:
             self._deps.emit(obj, kind, reason or state.phase.value, note)
         return True
 
-    def _pull_request(self, operation: ClusterOperation) -> JsonObject | None:
+    def _get_pull_request(self, operation: ClusterOperation) -> JsonObject | None:
         key = NamespacedName(operation.key.namespace, values_name(operation))
         stored = self._deps.caches.proposal(key)
         return build_pull_request_status(stored) if stored is not None else None
 
-    async def _update_dependents(self, snapshot: _Snapshot, decision: MigrationDecision) -> None:
+    async def _update_dependents(self, snapshot: _Snapshot, decision: ClusterDecision) -> None:
         """Write what no decision depends on: the cluster's condition, the machine statuses and the proposals."""
-        status = self._cluster_status(snapshot, snapshot.inputs.cluster.record, problem=decision.problem)
+        status = self._build_cluster_status(snapshot, snapshot.inputs.cluster.record, problem=decision.problem)
         stored = get_object(snapshot.obj, "status")
         if any(stored.get(name) != status.get(name) for name in ("conditions", "observedGeneration")):
             await self._apply_record(snapshot.obj, status)
             if decision.problem is not None:
                 self._deps.emit(snapshot.obj, "Warning", decision.problem.reason, decision.problem.message)
+
         for obj in snapshot.machines:
             await self._write_machine_status(snapshot, obj)
         for operation in snapshot.inputs.operations:
@@ -300,7 +315,7 @@ class TalosClusterReconciler:
 
     async def _mirror_pull_request(self, snapshot: _Snapshot, operation: ClusterOperation) -> None:
         """Copy the pull request state to the operation, even if nothing else in it changes."""
-        pull_request = self._pull_request(operation)
+        pull_request = self._get_pull_request(operation)
         if pull_request is None or pull_request == operation.state.pull_request:
             return
         obj = snapshot.operations[operation.uid]
@@ -326,7 +341,7 @@ class TalosClusterReconciler:
             self._deps.client, TALOS_MACHINE, obj, status, manager=FIELD_MANAGER_CNI, foreign=("observed",)
         )
 
-    async def _sync_proposals(self, inputs: MigrationInputs, operation: ClusterOperation) -> None:
+    async def _sync_proposals(self, inputs: ClusterPlanInputs, operation: ClusterOperation) -> None:
         """Apply the Proposal that an operation needs, and withdraw those that are obsolete.
 
         Does nothing while the cluster has no usable accepted revision, or if the Proposal cannot be built.
@@ -338,6 +353,7 @@ class TalosClusterReconciler:
         except GitopsError as error:
             log.info("proposal not created", operation=str(operation.key), code=error.code.label, error=error.message)
             return
+
         if desired is not None:
             key = NamespacedName.from_object(desired)
             stored = self._deps.caches.proposal(key)
@@ -345,14 +361,15 @@ class TalosClusterReconciler:
                 await self._deps.client.apply(
                     PROPOSAL.path(key.namespace, key.name), desired, manager=FIELD_MANAGER_CNI
                 )
-        for name in _obsolete_proposals(operation, desired):
+
+        for name in _list_obsolete_proposals(operation, desired):
             stored = self._deps.caches.proposal(NamespacedName(operation.key.namespace, name))
             if stored is not None and is_watched(stored):
                 path = PROPOSAL.path(operation.key.namespace, name)
                 await self._deps.client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_CNI)
 
 
-def _obsolete_proposals(operation: ClusterOperation, desired: JsonObject | None) -> list[str]:
+def _list_obsolete_proposals(operation: ClusterOperation, desired: JsonObject | None) -> list[str]:
     """Return the names of the proposals that an operation may have created but no longer needs."""
     desired_name = get_str(desired, "metadata", "name") if desired is not None else ""
     names = [values_name(operation)] if operation.is_finished else []

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import check_machine, unobserved_problem
 from gitops_ctl.clusters.operations.maintenance.quorum import check_etcd_size, check_quorum
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.operations.model import Machine, Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedMachine
+from gitops_ctl.clusters.operations.plan.checks import build_unobserved_problem, check_machine
 from gitops_ctl.clusters.operations.plan.step import StepInputs
 from gitops_ctl.core.conditions import format_list
 
@@ -69,7 +69,7 @@ def run_checks(inputs: StepInputs, observed: ClusterObservation) -> Iterator[Clu
         if machine.held:
             continue
         if actual is None or not actual.reachable:
-            yield unobserved_problem(machine, actual)
+            yield build_unobserved_problem(machine, actual)
         elif (problem := check_change(inputs, machine, actual)) is not None:
             yield problem
         elif (

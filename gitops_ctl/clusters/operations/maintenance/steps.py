@@ -10,13 +10,6 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.clusters.operations import messages
-from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import unobserved_problem
-from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import REACHABLE_S, TRANSIENT_REASONS
-from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import (
-    MachinesContext,
-    fail_machine,
-    read_receipts,
-)
 from gitops_ctl.clusters.operations.maintenance.checks import (
     check_change,
     check_other_machines,
@@ -31,6 +24,8 @@ from gitops_ctl.clusters.operations.maintenance.patches import list_limited_effe
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout
 from gitops_ctl.clusters.operations.model import Action, Machine, MachinePhase, RequestResult, StatusMessage
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedMachine
+from gitops_ctl.clusters.operations.plan.checks import REACHABLE_S, TRANSIENT_REASONS, build_unobserved_problem
+from gitops_ctl.clusters.operations.plan.machines import MachinesContext, fail_machine, read_receipts
 from gitops_ctl.clusters.operations.plan.step import (
     MINUTE_S,
     StepInputs,
@@ -166,7 +161,7 @@ def _start(inputs: StepInputs, context: MachinesContext, machine: Machine, obser
     entry = context.progress[machine.name]
     actual = observed.machines.get(machine.name)
     if actual is None or not actual.reachable:
-        _wait(context, unobserved_problem(machine, actual), timer="gate/api", seconds=REACHABLE_S)
+        _wait(context, build_unobserved_problem(machine, actual), timer="gate/api", seconds=REACHABLE_S)
     elif (problem := check_change(inputs, machine, actual)) is not None:
         fail_machine(context, entry, problem.reason, problem.message)
     elif not needs_change(actual):

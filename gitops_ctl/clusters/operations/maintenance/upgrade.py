@@ -7,14 +7,13 @@ its old mode, so only a kube-proxy that runs is updated here.
 from collections.abc import Iterator
 from dataclasses import replace
 
-from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_kube_proxy
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import parse_minor
 from gitops_ctl.clusters.operations.maintenance import steps
 from gitops_ctl.clusters.operations.maintenance.checks import describe_health, run_checks
 from gitops_ctl.clusters.operations.maintenance.releases import KUBERNETES_BY_TALOS, REMOVED
 from gitops_ctl.clusters.operations.maintenance.spec import KubernetesUpgrade
 from gitops_ctl.clusters.operations.model import Action, Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem
+from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.clusters.operations.plan.step import (
     VERIFY_S,
     StepInputs,
@@ -25,6 +24,7 @@ from gitops_ctl.clusters.operations.plan.step import (
     pause_step,
     wait_step,
 )
+from gitops_ctl.clusters.operations.plan.versions import parse_minor
 from gitops_ctl.core.conditions import format_list
 
 _UNSUPPORTED = "UpgradeNotSupported"

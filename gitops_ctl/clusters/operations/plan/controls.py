@@ -3,7 +3,6 @@
 from dataclasses import replace
 
 from gitops_ctl.clusters.operations import messages
-from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import IN_FLIGHT
 from gitops_ctl.clusters.operations.maintenance.start import is_still_requested
 from gitops_ctl.clusters.operations.model import (
     ClusterRecord,
@@ -12,7 +11,8 @@ from gitops_ctl.clusters.operations.model import (
     Phase,
     StatusMessage,
 )
-from gitops_ctl.clusters.operations.plan.sequence import steps_since_mode
+from gitops_ctl.clusters.operations.plan.machines import IN_FLIGHT
+from gitops_ctl.clusters.operations.plan.sequence import count_steps_since_mode
 from gitops_ctl.clusters.operations.plan.step import StepInputs
 
 
@@ -28,7 +28,9 @@ def find_queue_reason(
     for name, value in left:
         if value:
             return StatusMessage("SteeringLeft", messages.describe_leftover_control(name))
-    return StatusMessage("Locked", messages.describe_lock_wait(record.lock)) if record.lock is not None else None
+    if record.lock is not None:
+        return StatusMessage("Locked", messages.describe_lock_wait(record.lock))
+    return None
 
 
 def check_cancellation(inputs: StepInputs) -> OperationState | None:
@@ -44,6 +46,7 @@ def check_cancellation(inputs: StepInputs) -> OperationState | None:
         claims = sorted(operation.claims - frozenset(operation.receipts))
         status = StatusMessage("LockBroken", messages.describe_lock_broken(operation, state.progress, claims))
         return finish(replace(state, controls=controls), Phase.CANCELLED, status)
+
     if not _may_cancel(inputs):
         return None
     if controls.cancel:
@@ -61,14 +64,17 @@ def check_target_changed(inputs: StepInputs) -> OperationState | None:
     """
     operation = inputs.operation
     if operation.maintenance is not None:
-        is_current = is_still_requested(operation, inputs.authorization)
-        causes = [] if is_current else [f"the accepted revision no longer has this spec.{operation.maintenance.field}"]
+        if is_still_requested(operation, inputs.authorization):
+            return None
+        cause = f"the accepted revision no longer has this spec.{operation.maintenance.field}"
+    elif inputs.cluster.mode != inputs.target:
+        cause = f"spec.cni.kubeProxy is now {inputs.cluster.mode}"
+    elif inputs.authorization.mode not in (None, inputs.target):
+        cause = f"spec.cni.kubeProxy is now {inputs.authorization.mode} in the accepted revision"
     else:
-        modes = ((inputs.cluster.mode, ""), (inputs.authorization.mode, " in the accepted revision"))
-        causes = [f"spec.cni.kubeProxy is now {mode}{end}" for mode, end in modes if mode not in (None, inputs.target)]
-    if not causes:
         return None
-    status = StatusMessage("TargetChanged", f"{causes[0]}; {messages.describe_changes(operation)}")
+
+    status = StatusMessage("TargetChanged", f"{cause}; {messages.describe_changes(operation)}")
     return finish(operation.state, Phase.CANCELLED, status)
 
 
@@ -101,5 +107,5 @@ def _may_cancel(inputs: StepInputs) -> bool:
         return not is_busy and operation.claims <= operation.receipts.keys()
     if state.progress or operation.claims - operation.helm_claims:
         return False
-    since = steps_since_mode(operation)
+    since = count_steps_since_mode(operation)
     return since < 0 or (since == 0 and inputs.cluster.record.mode is not operation.target)

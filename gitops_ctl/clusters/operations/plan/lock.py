@@ -43,7 +43,7 @@ def find_orphan(cluster: Cluster, operations: Sequence[ClusterOperation]) -> Clu
     return lock if is_orphan else None
 
 
-def next_operation(cluster: Cluster, operations: Sequence[ClusterOperation]) -> ClusterOperation | None:
+def select_current_operation(cluster: Cluster, operations: Sequence[ClusterOperation]) -> ClusterOperation | None:
     """Return the unfinished operation that holds the cluster lock, else the oldest unfinished one, else None."""
     waiting = sorted(
         (operation for operation in operations if not operation.is_finished),

@@ -10,8 +10,7 @@ from typing import Final
 
 from gitops_ctl.clusters.operations import messages
 from gitops_ctl.clusters.operations.kube_proxy.plan.drift import detect_drift
-from gitops_ctl.clusters.operations.kube_proxy.plan.mode import next_baseline
-from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import reset_failed
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import compute_baseline
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRequest
 from gitops_ctl.clusters.operations.maintenance.start import (
     check_request_unused,
@@ -47,13 +46,14 @@ from gitops_ctl.clusters.operations.plan.controls import (
     find_queue_reason,
     finish,
 )
+from gitops_ctl.clusters.operations.plan.machines import reset_failed
 from gitops_ctl.clusters.operations.plan.sequence import (
     OperationStep,
-    current_step,
+    count_steps_since_mode,
+    get_current_step,
+    get_next_step,
+    get_previous_step,
     list_steps,
-    next_step,
-    previous_step,
-    steps_since_mode,
 )
 from gitops_ctl.clusters.operations.plan.start import (
     check_consent_recorded,
@@ -71,7 +71,7 @@ from gitops_ctl.clusters.operations.plan.step import (
     StepVerdict,
     clamp_timers,
     find_expired,
-    fresh_observation,
+    get_fresh_observation,
     new_request,
     pass_step,
     start_timer,
@@ -81,12 +81,13 @@ from gitops_ctl.clusters.operations.plan.step import (
 )
 from gitops_ctl.core.conditions import truncate
 
+_WAITING_FOR_OBSERVATION: Final = "waiting for the cluster worker to observe the cluster"
 _MAX_DETAIL_LENGTH: Final = 1700
 """Limit on the failure detail, so that the resume hint still fits into the condition message."""
 
 
 @dataclass(frozen=True, slots=True)
-class MigrationInputs:
+class ClusterPlanInputs:
     """The planner's inputs for one TalosCluster. `location` is where Cilium's Helm values must be changed."""
 
     cluster: Cluster
@@ -98,7 +99,7 @@ class MigrationInputs:
 
 
 @dataclass(frozen=True, slots=True)
-class MigrationDecision:
+class ClusterDecision:
     """The next write, and when to requeue.
 
     Attributes:
@@ -117,7 +118,7 @@ class MigrationDecision:
     maintenance: MaintenanceRequest | None = None
 
 
-def plan(inputs: MigrationInputs) -> MigrationDecision:
+def plan(inputs: ClusterPlanInputs) -> ClusterDecision:
     """Decide the next write for a TalosCluster: update its status, create an operation, or advance its operations.
 
     It does no I/O. A cluster that is being deleted gets an empty decision.
@@ -125,29 +126,49 @@ def plan(inputs: MigrationInputs) -> MigrationDecision:
     cluster = inputs.cluster
     operations = inputs.operations
     if cluster.deleted:
-        return MigrationDecision()
-    if (record := _update_record(inputs)) is not None:
-        return MigrationDecision(record=record)
+        return ClusterDecision()
+
+    # The rest depends on the cluster's status, so correct that first. This releases the lock of a finished operation.
+    record = _update_record(inputs)
+    if record is not None:
+        return ClusterDecision(record=record)
+
+    # An unused signed consent creates a kube-proxy migration, and a signed change of the spec creates maintenance.
     consent = find_usable_consent(cluster, operations, inputs.authorization)
     if isinstance(consent, ConsentCommit):
-        return MigrationDecision(create=consent)
-    if (new := find_new_request(cluster, operations, inputs.authorization)) is not None:
-        request, introduced = new
-        return MigrationDecision(create=introduced, maintenance=request)
-    current = lock.next_operation(cluster, operations)
-    others = tuple(
-        _plan_queued(operation, cluster)
-        for operation in operations
-        if not operation.is_finished and operation is not current
-    )
-    decision = _plan_current(inputs, current) if current is not None else _plan_idle(inputs)
-    problem = consent if isinstance(consent, ClusterProblem) else None
-    if (orphan := lock.find_orphan(cluster, operations)) is not None:
-        problem = ClusterProblem("LockOrphaned", messages.describe_orphan(orphan))
-    return replace(decision, states=(*decision.states, *others), problem=problem)
+        return ClusterDecision(create=consent)
+    new_maintenance = find_new_request(cluster, operations, inputs.authorization)
+    if new_maintenance is not None:
+        request, introduced = new_maintenance
+        return ClusterDecision(create=introduced, maintenance=request)
+
+    # One operation at a time takes the cluster's lock, and then goes through the steps in `sequence`.
+    current = lock.select_current_operation(cluster, operations)
+    if current is None:
+        decision = _plan_drift_report(inputs)
+    elif not inputs.authorization.revision and not inputs.authorization.unavailable_reason:
+        decision = ClusterDecision()  # this process has not polled the sources yet
+    elif current.state.phase is Phase.PENDING:
+        decision = _plan_start(inputs, current)
+    elif lock.is_held_by(cluster.record, current):
+        decision = _plan_running(inputs, current)
+    else:
+        decision = _plan_lost_lock(inputs, current)
+
+    # The other operations wait for the lock.
+    queued = [_plan_queued(other, cluster) for other in operations if not other.is_finished and other is not current]
+    return replace(decision, states=(*decision.states, *queued), problem=_find_problem(inputs, consent))
 
 
-def _update_record(inputs: MigrationInputs) -> ClusterRecord | None:
+def _find_problem(inputs: ClusterPlanInputs, consent: ClusterProblem | None) -> ClusterProblem | None:
+    """Return what the cluster reports: a lock whose operation was deleted, or else the problem of its consent."""
+    orphan = lock.find_orphan(inputs.cluster, inputs.operations)
+    if orphan is not None:
+        return ClusterProblem("LockOrphaned", messages.describe_orphan(orphan))
+    return consent
+
+
+def _update_record(inputs: ClusterPlanInputs) -> ClusterRecord | None:
     """Return the cluster's new status record if it must change before any operation is planned; otherwise None.
 
     It makes one change: it notes a consent that predates the cluster, updates the hash of the authorized Helm spec, or
@@ -155,50 +176,47 @@ def _update_record(inputs: MigrationInputs) -> ClusterRecord | None:
     """
     cluster = inputs.cluster
     authorization = inputs.authorization
-    if (inherited := detect_inherited_consent(cluster, authorization)) is not None:
+    inherited = detect_inherited_consent(cluster, authorization)
+    if inherited is not None:
         return replace(cluster.record, inherited=inherited)
+
     is_known = bool(authorization.revision or authorization.unavailable_reason)
     if is_known and authorization.helm != cluster.record.authorized_helm:
         return replace(cluster.record, authorized_helm=authorization.helm)
+
     if lock.is_stale(cluster, inputs.operations, break_lock=authorization.controls.break_lock):
         return replace(record_results(cluster.record, inputs.operations), lock=None)
     return None
 
 
-def _plan_idle(inputs: MigrationInputs) -> MigrationDecision:
+def _plan_drift_report(inputs: ClusterPlanInputs) -> ClusterDecision:
     drift = detect_drift(inputs.cluster, inputs.machines, inputs.operations, now=inputs.now)
     if drift == inputs.cluster.record.drift:
-        return MigrationDecision()
-    return MigrationDecision(record=replace(inputs.cluster.record, drift=drift))
+        return ClusterDecision()
+    return ClusterDecision(record=replace(inputs.cluster.record, drift=drift))
 
 
 def _plan_queued(operation: ClusterOperation, cluster: Cluster) -> tuple[ClusterOperation, OperationState]:
     """Return an operation that waits for another one, and its state with the status reason `Locked`."""
-    held = cluster.record.lock
-    message = (
-        messages.describe_lock_wait(held) if held is not None else "waiting for an earlier operation on the cluster"
-    )
+    message = "waiting for an earlier operation on the cluster"
+    if cluster.record.lock is not None:
+        message = messages.describe_lock_wait(cluster.record.lock)
     return operation, replace(operation.state, status=StatusMessage("Locked", message))
 
 
-def _plan_current(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
+def _plan_lost_lock(inputs: ClusterPlanInputs, operation: ClusterOperation) -> ClusterDecision:
+    """Pause a started operation if another one holds the lock. Take the lock again if the cluster's status was lost."""
     record = inputs.cluster.record
-    authorization = inputs.authorization
-    if not authorization.revision and not authorization.unavailable_reason:
-        return MigrationDecision()  # this process has not polled the sources yet
-    if operation.state.phase is Phase.PENDING:
-        return _plan_pending(inputs, operation)
-    if lock.is_held_by(record, operation):
-        return _plan_running(inputs, operation)
-    if record.lock is None:
-        if operation.maintenance is not None:  # the cluster's status was lost
-            record = record_start(record, operation, authorization)
-        return MigrationDecision(record=lock.acquire(record, operation, now=inputs.now))
-    status = StatusMessage("LockLost", messages.describe_lock_wait(record.lock))
-    return _decide(inputs, operation, _pause(inputs, operation, status))
+    if record.lock is not None:
+        status = StatusMessage("LockLost", messages.describe_lock_wait(record.lock))
+        return _decide(inputs, operation, _pause(inputs, operation, status))
+
+    if operation.maintenance is not None:
+        record = record_start(record, operation, inputs.authorization)
+    return ClusterDecision(record=lock.acquire(record, operation, now=inputs.now))
 
 
-def _plan_pending(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
+def _plan_start(inputs: ClusterPlanInputs, operation: ClusterOperation) -> ClusterDecision:
     """Decide the next write for a Pending operation: record its consent, take the lock, or enter the first step.
 
     It waits without an accepted revision, and for the lock or a leftover control. It is cancelled if it is not
@@ -208,72 +226,91 @@ def _plan_pending(inputs: MigrationInputs, operation: ClusterOperation) -> Migra
     state = operation.state
     controls = inputs.authorization.controls
     if not inputs.authorization.revision:
-        return _decide(
-            inputs, operation, replace(state, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
-        )
+        status = StatusMessage("NoAcceptedRevision", _describe_suspension(inputs))
+        return _decide(inputs, operation, replace(state, status=status))
+
+    # The lock is taken last, so an operation that holds it has passed the checks below.
     if lock.is_held_by(record, operation):
         started = replace(operation, state=replace(state, controls=controls))
         return _decide(inputs, operation, _enter_step(inputs, started, list_steps(operation)[0]))
+
     request = operation.maintenance
     if request is None:
         consent = check_consent_recorded(inputs.cluster, operation, inputs.authorization)
     else:
         consent = check_request_unused(record, operation)
-    finished = check_target_changed(_step_inputs(inputs, operation))
+    finished = check_target_changed(_build_step_inputs(inputs, operation))
     if isinstance(consent, ClusterProblem):
         finished = replace(state, phase=Phase.CANCELLED, status=StatusMessage(consent.reason, consent.message))
     if finished is not None:
         return _decide(inputs, operation, finished)
+
+    # The consent is stored as used before anything starts, so that it cannot start a second operation.
     if isinstance(consent, ConsumedConsent):
-        return MigrationDecision(record=replace(record, consumed=consent))
-    if (blocked := find_queue_reason(record, controls, live=inputs.cluster.controls)) is not None:
+        return ClusterDecision(record=replace(record, consumed=consent))
+
+    blocked = find_queue_reason(record, controls, live=inputs.cluster.controls)
+    if blocked is not None:
         return _decide(inputs, operation, replace(state, status=blocked))
+
     record = replace(record, drift=None) if request is None else record_start(record, operation, inputs.authorization)
-    return MigrationDecision(record=lock.acquire(record, operation, now=inputs.now))
+    return ClusterDecision(record=lock.acquire(record, operation, now=inputs.now))
 
 
-def _plan_running(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
+def _plan_running(inputs: ClusterPlanInputs, operation: ClusterOperation) -> ClusterDecision:
+    """Apply the user's controls and the overall deadline to the operation that holds the lock, then run its step."""
     state = operation.state
-    controls = inputs.authorization.controls
     if not inputs.authorization.revision:
         return _decide(inputs, operation, _suspend(inputs, operation))
     if all(step.name != state.step for step in list_steps(operation)):
         return _decide(inputs, operation, _recover_step(inputs, operation))
-    ended = check_cancellation(_step_inputs(inputs, operation))
-    if ended is not None:
-        return _decide(inputs, operation, ended)
-    handled = state.controls or OperationControls()
-    if state.phase is Phase.PAUSED and controls.resume <= handled.resume:
-        return _decide(
-            inputs, operation, replace(state, note=describe_ignored_controls(_step_inputs(inputs, operation)))
-        )
-    mirror = OperationControls(max(controls.resume, handled.resume), controls.cancel, controls.break_lock)
+
+    # A signed commit can cancel the operation, or resume it after a failure.
+    step_inputs = _build_step_inputs(inputs, operation)
+    cancelled = check_cancellation(step_inputs)
+    if cancelled is not None:
+        return _decide(inputs, operation, cancelled)
     if state.phase is Phase.PAUSED:
-        resumed = replace(state, controls=mirror, progress=reset_failed(state.progress))
-        return _decide(
-            inputs, operation, _enter_step(inputs, replace(operation, state=resumed), current_step(operation))
-        )
+        return _decide(inputs, operation, _resume_if_requested(inputs, operation))
+
     state = replace(
         state,
-        controls=mirror,
-        note=describe_ignored_controls(_step_inputs(inputs, operation)),
+        controls=_merge_controls(inputs, state),
+        note=describe_ignored_controls(step_inputs),
         timers=clamp_timers(state, now=inputs.now),
     )
-    return _step_within_deadline(inputs, replace(operation, state=state))
+    operation = replace(operation, state=state)
 
-
-def _step_within_deadline(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
-    state = operation.state
-    overall = _operation_timer(inputs, state)
+    overall = _get_operation_timer(inputs, state)
     if inputs.now >= overall.deadline:
         status = StatusMessage("OperationTimeout", messages.describe_timeout(overall, state.status))
         return _decide(inputs, operation, _pause(inputs, operation, status))
     if overall not in state.timers:
         state = replace(state, timers=(*state.timers, overall))
+
     return _run_step(inputs, replace(operation, state=state))
 
 
-def _operation_timer(inputs: MigrationInputs, state: OperationState) -> Timer:
+def _resume_if_requested(inputs: ClusterPlanInputs, operation: ClusterOperation) -> OperationState:
+    """Return the state of a paused operation: at the start of its step if `resume` was raised, else still paused."""
+    state = operation.state
+    handled = state.controls or OperationControls()
+    if inputs.authorization.controls.resume <= handled.resume:
+        note = describe_ignored_controls(_build_step_inputs(inputs, operation))
+        return replace(state, note=note)
+
+    resumed = replace(state, controls=_merge_controls(inputs, state), progress=reset_failed(state.progress))
+    return _enter_step(inputs, replace(operation, state=resumed), get_current_step(operation))
+
+
+def _merge_controls(inputs: ClusterPlanInputs, state: OperationState) -> OperationControls:
+    """Return the controls from Git for the status. `resume` never decreases, so that each value resumes only once."""
+    controls = inputs.authorization.controls
+    handled = state.controls or OperationControls()
+    return OperationControls(max(controls.resume, handled.resume), controls.cancel, controls.break_lock)
+
+
+def _get_operation_timer(inputs: ClusterPlanInputs, state: OperationState) -> Timer:
     """Return the timer that limits the whole operation, or a new one whose length grows with the number of machines.
 
     The timer of a single wait restarts when its condition recurs, so alternating conditions would never time out.
@@ -282,7 +319,7 @@ def _operation_timer(inputs: MigrationInputs, state: OperationState) -> Timer:
     return state.timer(OPERATION_TIMER) or start_timer(OPERATION_TIMER, seconds, now=inputs.now)
 
 
-def _recover_step(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
+def _recover_step(inputs: ClusterPlanInputs, operation: ClusterOperation) -> OperationState:
     """Return the state that puts an operation with an unknown step name back at its first step.
 
     This is safe because every step begins with an observation. A paused operation stays paused. If the cluster's mode
@@ -298,32 +335,37 @@ def _recover_step(inputs: MigrationInputs, operation: ClusterOperation) -> Opera
     return _enter_step(inputs, operation, first)
 
 
-def _run_step(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
+def _run_step(inputs: ClusterPlanInputs, operation: ClusterOperation) -> ClusterDecision:
     """Evaluate the operation's current step on a fresh observation, and return the write that follows.
 
     That is the operation's next state, or the cluster's new mode if the step needs it set first.
     """
-    step = current_step(operation)
-    step_inputs = _step_inputs(inputs, operation)
-    if steps_since_mode(operation) >= 0 and inputs.cluster.record.mode is not operation.target:
+    step = get_current_step(operation)
+    step_inputs = _build_step_inputs(inputs, operation)
+    if count_steps_since_mode(operation) >= 0 and inputs.cluster.record.mode is not operation.target:
         # Also in later steps: if the cluster's status was lost, the worker would reject every request.
-        return MigrationDecision(record=replace(inputs.cluster.record, mode=operation.target))
+        return ClusterDecision(record=replace(inputs.cluster.record, mode=operation.target))
     if step.evaluate is None:
         return _decide(inputs, operation, _advance(inputs, operation, pass_step()))
-    observed = fresh_observation(step_inputs)
+
+    # A step decides only from an observation that the worker made for it.
+    observed = get_fresh_observation(step_inputs)
     now = inputs.now
     if observed is None:
         return _decide(inputs, operation, _wait_for_worker(inputs, operation))
+
+    # Remember the Cilium agents from before the change, to prove later that they have restarted.
     state = operation.state
-    baseline = next_baseline(state.baseline, observed.cilium, operation.target, now=now)
+    baseline = compute_baseline(state.baseline, observed.cilium, operation.target, now=now)
     operation = replace(operation, state=replace(state, baseline=baseline))
-    outcome = step.evaluate(_step_inputs(inputs, operation), observed)
+
+    outcome = step.evaluate(_build_step_inputs(inputs, operation), observed)
     if outcome.set_mode and inputs.cluster.record.mode is not operation.target:
-        return MigrationDecision(record=replace(inputs.cluster.record, mode=operation.target))
+        return ClusterDecision(record=replace(inputs.cluster.record, mode=operation.target))
     return _decide(inputs, operation, _apply_outcome(inputs, operation, outcome))
 
 
-def _wait_for_worker(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
+def _wait_for_worker(inputs: ClusterPlanInputs, operation: ClusterOperation) -> OperationState:
     """Return the state of an operation whose step lacks a fresh observation from the cluster worker.
 
     It requests one if the step has not yet, and pauses if the worker takes too long.
@@ -332,14 +374,17 @@ def _wait_for_worker(inputs: MigrationInputs, operation: ClusterOperation) -> Op
     request = state.request(Action.OBSERVE)
     if request is None or not request.id.startswith(f"{state.step}/"):
         return _request_observation(inputs, operation, state)
+
     limit = worker_timeout("the observation request is still pending", name=WORKER_TIMER)
     if find_expired(state, [limit], now=inputs.now) is not None:
         return _pause(inputs, operation, StatusMessage(limit.reason, limit.message))
-    waiting = StatusMessage("", "waiting for the cluster worker to observe the cluster")
-    return state if state.status.message else replace(state, status=waiting)
+
+    if state.status.message:
+        return state
+    return replace(state, status=StatusMessage("", _WAITING_FOR_OBSERVATION))
 
 
-def _apply_outcome(inputs: MigrationInputs, operation: ClusterOperation, outcome: StepOutcome) -> OperationState:
+def _apply_outcome(inputs: ClusterPlanInputs, operation: ClusterOperation, outcome: StepOutcome) -> OperationState:
     """Return the state that follows from a step's outcome."""
     before = operation
     operation = replace(operation, state=_merge_outcome(operation, outcome))
@@ -347,7 +392,7 @@ def _apply_outcome(inputs: MigrationInputs, operation: ClusterOperation, outcome
         case StepVerdict.PASS:
             return _advance(inputs, operation, outcome)
         case StepVerdict.BACK:
-            return _enter_step(inputs, operation, previous_step(operation))
+            return _enter_step(inputs, operation, get_previous_step(operation))
         case StepVerdict.FINISH:
             return finish(operation.state, Phase.SUCCEEDED, outcome.status)
         case StepVerdict.PAUSE:
@@ -369,22 +414,25 @@ def _merge_outcome(operation: ClusterOperation, outcome: StepOutcome) -> Operati
 
 
 def _wait(
-    inputs: MigrationInputs, operation: ClusterOperation, outcome: StepOutcome, *, before: ClusterOperation
+    inputs: ClusterPlanInputs, operation: ClusterOperation, outcome: StepOutcome, *, before: ClusterOperation
 ) -> OperationState:
     state = operation.state
     now = inputs.now
     expired = find_expired(state, outcome.timeouts, now=now)
     if expired is not None:
         return _pause(inputs, operation, StatusMessage(expired.reason, expired.message))
+
     waiting = replace(state, timers=sync_timers(state, outcome.timeouts, now=now), status=outcome.status)
     is_silent = find_expired(state, [worker_timeout("", name=WORKER_TIMER)], now=now) is not None
     # Dropping an unused request would free its number, so make a new observe request with a higher one.
     dropped = any(_is_unused(before, request) and request not in waiting.requests for request in before.state.requests)
-    return _request_observation(inputs, before, waiting) if outcome.observe or is_silent or dropped else waiting
+    if outcome.observe or is_silent or dropped:
+        return _request_observation(inputs, before, waiting)
+    return waiting
 
 
-def _advance(inputs: MigrationInputs, operation: ClusterOperation, passed: StepOutcome) -> OperationState:
-    following = next_step(operation)
+def _advance(inputs: ClusterPlanInputs, operation: ClusterOperation, passed: StepOutcome) -> OperationState:
+    following = get_next_step(operation)
     if following is not None:
         return _enter_step(inputs, operation, following)
     message = messages.describe_success(operation.target, note=passed.note)
@@ -392,7 +440,7 @@ def _advance(inputs: MigrationInputs, operation: ClusterOperation, passed: StepO
     return finish(operation.state, Phase.SUCCEEDED, status)
 
 
-def _enter_step(inputs: MigrationInputs, operation: ClusterOperation, step: OperationStep) -> OperationState:
+def _enter_step(inputs: ClusterPlanInputs, operation: ClusterOperation, step: OperationStep) -> OperationState:
     """Return the operation's state at the start or retry of `step`: no step timers, and a new observe request.
 
     A step that only sets the cluster's mode needs no observation. Requests that the worker has started stay until their
@@ -400,32 +448,25 @@ def _enter_step(inputs: MigrationInputs, operation: ClusterOperation, step: Oper
     """
     before = operation.state
     kept = tuple(request for request in before.requests if request.action.is_effect and request.id in operation.claims)
-    message = (
-        "setting the mode of the cluster"
-        if step.evaluate is None
-        else "waiting for the cluster worker to observe the cluster"
-    )
-    timers = (_operation_timer(inputs, before),)
-    state = replace(
-        before,
-        phase=step.phase,
-        step=step.name,
-        timers=timers,
-        requests=kept,
-        status=StatusMessage("", message),
-        note="",
-    )
-    return _request_observation(inputs, operation, state) if step.evaluate is not None else state
+    timers = (_get_operation_timer(inputs, before),)
+    state = replace(before, phase=step.phase, step=step.name, timers=timers, requests=kept, note="")
+    if step.evaluate is None:
+        return replace(state, status=StatusMessage("", "setting the mode of the cluster"))
+
+    state = replace(state, status=StatusMessage("", _WAITING_FOR_OBSERVATION))
+    return _request_observation(inputs, operation, state)
 
 
-def _request_observation(inputs: MigrationInputs, operation: ClusterOperation, state: OperationState) -> OperationState:
+def _request_observation(
+    inputs: ClusterPlanInputs, operation: ClusterOperation, state: OperationState
+) -> OperationState:
     """Return the state with a new observe request, numbered after all earlier requests."""
     everything = replace(state, requests=(*operation.state.requests, *state.requests))
-    request = new_request(_step_inputs(inputs, replace(operation, state=everything)), Action.OBSERVE)
+    request = new_request(_build_step_inputs(inputs, replace(operation, state=everything)), Action.OBSERVE)
     return with_observe_request(state, request, now=inputs.now)
 
 
-def _pause(inputs: MigrationInputs, operation: ClusterOperation, status: StatusMessage) -> OperationState:
+def _pause(inputs: ClusterPlanInputs, operation: ClusterOperation, status: StatusMessage) -> OperationState:
     """Return the operation's Paused state, whose message has the failure in `status` and how to resume.
 
     Timers stop, and requests for changes that the worker has not started are withdrawn. A paused operation stays as it
@@ -440,7 +481,7 @@ def _pause(inputs: MigrationInputs, operation: ClusterOperation, status: StatusM
     return replace(kept, phase=Phase.PAUSED, timers=(), status=StatusMessage(status.reason, message), note="")
 
 
-def _suspend(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
+def _suspend(inputs: ClusterPlanInputs, operation: ClusterOperation) -> OperationState:
     """Return the state of a running operation while no accepted revision allows changes.
 
     Requests for changes that the worker has not started are withdrawn, and all timers stop but the one of the wait for
@@ -454,7 +495,7 @@ def _suspend(inputs: MigrationInputs, operation: ClusterOperation) -> OperationS
     return replace(kept, timers=timers, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
 
 
-def _withdraw_unclaimed(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
+def _withdraw_unclaimed(inputs: ClusterPlanInputs, operation: ClusterOperation) -> OperationState:
     """Return the operation's state without the requests for changes that the worker has not started.
 
     If there were any, a new observe request keeps their numbers from being reused. The step's timers are then dropped
@@ -479,16 +520,16 @@ def _is_unused(operation: ClusterOperation, request: WorkerRequest) -> bool:
     return request.action.is_effect and request.id not in operation.claims and request.id not in operation.receipts
 
 
-def _describe_suspension(inputs: MigrationInputs) -> str:
+def _describe_suspension(inputs: ClusterPlanInputs) -> str:
     return f"no change is allowed now ({inputs.authorization.unavailable_reason}); nothing is undone"
 
 
-def _step_inputs(inputs: MigrationInputs, operation: ClusterOperation) -> StepInputs:
+def _build_step_inputs(inputs: ClusterPlanInputs, operation: ClusterOperation) -> StepInputs:
     return StepInputs(inputs.cluster, inputs.machines, operation, inputs.authorization, inputs.now, inputs.location)
 
 
-def _decide(inputs: MigrationInputs, operation: ClusterOperation, state: OperationState) -> MigrationDecision:
+def _decide(inputs: ClusterPlanInputs, operation: ClusterOperation, state: OperationState) -> ClusterDecision:
     """Return the decision to write `state` to the operation, and to requeue when its next timer expires."""
     stored = next(item for item in inputs.operations if item.uid == operation.uid)
     deadlines = [timer.deadline for timer in state.timers if timer.deadline > inputs.now]
-    return MigrationDecision(states=((stored, state),), requeue_at=min(deadlines, default=None))
+    return ClusterDecision(states=((stored, state),), requeue_at=min(deadlines, default=None))

@@ -28,21 +28,29 @@ class OperationStep:
     evaluate: StepFunction | None
 
 
+# In both directions, the new provider of Services is verified before the old one is turned off.
 STEPS: Final[dict[Mode, tuple[OperationStep, ...]]] = {
+    # From kube-proxy to Cilium.
     Mode.REPLACED: (
         OperationStep("replaced/1-preflight", Phase.PREFLIGHT, preflight),
+        # A change in Git or a Helm Job turns Cilium's replacement on. Then every agent must have restarted with it.
         OperationStep("replaced/2-await-cni", Phase.AWAITING, change_cni),
         OperationStep("replaced/3-verify-cni", Phase.VERIFYING, verify_cni),
+        # The mode in the cluster's status lets the worker change machines. From here on, `cancel` is ignored.
         OperationStep("replaced/4-set-mode", Phase.SWITCHING, None),
+        # Disable kube-proxy in each machine's configuration first, or a control plane would recreate its objects.
         OperationStep("replaced/5-switch-machines", Phase.SWITCHING, migrate_machines),
         OperationStep("replaced/6-remove-kube-proxy", Phase.REMOVING, remove_kube_proxy),
         OperationStep("replaced/7-probe-service", Phase.VERIFYING, probe_service),
     ),
+    # From Cilium back to kube-proxy.
     Mode.ENABLED: (
         OperationStep("enabled/1-preflight", Phase.PREFLIGHT, preflight),
         OperationStep("enabled/2-set-mode", Phase.SWITCHING, None),
+        # Enable kube-proxy in each machine's configuration, restore its missing objects, and wait for its Pods.
         OperationStep("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines),
         OperationStep("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore_kube_proxy),
+        # Turn Cilium's replacement off. These steps go back if a kube-proxy object disappears meanwhile.
         OperationStep("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(change_cni)),
         OperationStep("enabled/6-verify-cni", Phase.VERIFYING, require_kube_proxy(verify_both_dataplanes)),
     ),
@@ -72,28 +80,30 @@ MAINTENANCE_STEPS: Final[dict[str, tuple[OperationStep, ...]]] = {
 
 def list_steps(operation: ClusterOperation) -> tuple[OperationStep, ...]:
     """Return all steps of an operation."""
-    return STEPS[operation.target] if operation.maintenance is None else MAINTENANCE_STEPS[operation.kind]
+    if operation.maintenance is not None:
+        return MAINTENANCE_STEPS[operation.kind]
+    return STEPS[operation.target]
 
 
-def current_step(operation: ClusterOperation) -> OperationStep:
+def get_current_step(operation: ClusterOperation) -> OperationStep:
     """Return the step that the operation is in."""
     return next(step for step in list_steps(operation) if step.name == operation.state.step)
 
 
-def next_step(operation: ClusterOperation) -> OperationStep | None:
+def get_next_step(operation: ClusterOperation) -> OperationStep | None:
     """Return the step after the current one, or None after the last."""
     steps = list_steps(operation)
-    number = steps.index(current_step(operation)) + 1
+    number = steps.index(get_current_step(operation)) + 1
     return steps[number] if number < len(steps) else None
 
 
-def previous_step(operation: ClusterOperation) -> OperationStep:
+def get_previous_step(operation: ClusterOperation) -> OperationStep:
     """Return the step before the current one."""
     steps = list_steps(operation)
-    return steps[steps.index(current_step(operation)) - 1]
+    return steps[steps.index(get_current_step(operation)) - 1]
 
 
-def steps_since_mode(operation: ClusterOperation) -> int:
+def count_steps_since_mode(operation: ClusterOperation) -> int:
     """Return how many steps a migration is past the step that sets the cluster's kube-proxy mode.
 
     The result is 0 in that step, negative before it, and -1 for a maintenance operation.
@@ -101,6 +111,5 @@ def steps_since_mode(operation: ClusterOperation) -> int:
     if operation.maintenance is not None:
         return -1
     steps = list_steps(operation)
-    return steps.index(current_step(operation)) - next(
-        number for number, step in enumerate(steps) if step.evaluate is None
-    )
+    mode_index = next(index for index, step in enumerate(steps) if step.evaluate is None)
+    return steps.index(get_current_step(operation)) - mode_index

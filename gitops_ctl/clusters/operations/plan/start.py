@@ -1,4 +1,4 @@
-"""Decide when a signed revision starts an operation, and ensure that each consent is used once.
+"""Decide when a signed revision starts a kube-proxy migration, and ensure that each consent is used once.
 
 The mode and the consent count only as declared in the accepted revision. The live object must match them, so a value
 written directly to the cluster authorizes nothing.
@@ -54,6 +54,7 @@ def find_usable_consent(
     """
     if cluster.deleted or not authorization.revision or not _is_requested(cluster, operations, authorization):
         return None
+
     if authorization.mode is not cluster.mode or authorization.consent != cluster.consent:
         return ClusterProblem(
             NOT_FROM_GIT,
@@ -61,6 +62,7 @@ def find_usable_consent(
             f"and the consent {authorization.consent or 'none'}; the live object has different values, which "
             "authorize nothing",
         )
+
     introduced = authorization.introduced
     if introduced is None:
         message = authorization.void_reason or (
@@ -68,7 +70,10 @@ def find_usable_consent(
             "pinned root; remove it, then add it again in a later commit"
         )
         return ClusterProblem("ConsentMissing" if authorization.void_reason else NOT_FROM_GIT, message)
-    return None if authorization.held else _check_unused(cluster, operations, introduced)
+
+    if authorization.held:
+        return None
+    return _check_unused(cluster, operations, introduced)
 
 
 def _check_unused(
@@ -76,12 +81,11 @@ def _check_unused(
 ) -> ConsentCommit | ClusterProblem | None:
     given = f"the consent that {introduced.person} gave in {introduced.commit}"
     if is_consumed(cluster, operations, introduced.commit):
+        if not all(operation.is_finished for operation in operations):
+            return None
         message = f"{given} has already been used; remove it, then add it again in a later commit"
-        return (
-            ClusterProblem("ConsentMissing", message)
-            if all(operation.is_finished for operation in operations)
-            else None
-        )
+        return ClusterProblem("ConsentMissing", message)
+
     if introduced.commit == cluster.record.inherited:
         remedy = "remove it, and to migrate add it again in a later commit"
         return ClusterProblem(

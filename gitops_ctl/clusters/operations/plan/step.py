@@ -161,7 +161,7 @@ def next_request_number(operation: ClusterOperation) -> int:
     return max(map(parse_request_number, request_ids), default=0) + 1
 
 
-def fresh_observation(inputs: StepInputs) -> ClusterObservation | None:
+def get_fresh_observation(inputs: StepInputs) -> ClusterObservation | None:
     """Return the observation that answers this step's observe request, or None if it has not arrived."""
     observe = inputs.state.request(Action.OBSERVE)
     observed = inputs.operation.observed

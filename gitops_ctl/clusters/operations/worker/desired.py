@@ -13,7 +13,7 @@ from gitops_ctl.api.talos.cluster import DEFAULT_PROXY_IMAGE
 from gitops_ctl.api.talos.fields import PendingConfigPath
 from gitops_ctl.api.talos.machine import MachineObservation
 from gitops_ctl.api.talos.observed import Gate, KubePrismObservation, OperationMachine
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import parse_version
+from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.clusters.operations.worker.drain import is_cordoned_by_us
 from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit
 from gitops_ctl.clusters.operations.worker.observe.machine import (

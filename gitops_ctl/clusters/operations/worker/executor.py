@@ -68,7 +68,7 @@ class ExecutorTimeouts:
         shutdown_s: how long a machine may still answer after it accepted a reboot.
         eviction_s: how long the Pods of a Node may take to leave it before a reboot, as with talosctl.
         removal_s: how long pods may take to terminate after the removal.
-        unreachable_s: how long to retry a machine that is unreachable when it is due to be migrated.
+        unreachable_s: how long to retry a machine that is unreachable when it is due to be changed.
         render_s: how long a restore waits for a control plane to render kube-proxy and for the target to respond.
         retry_s: the interval between retries for unrendered manifests or an unreachable machine.
         poll_s: the interval between checks for terminating pods.
@@ -159,10 +159,12 @@ class RequestExecutor:
         edit = find_edit(operation)
         if request.action is Action.HELM and edit is None:  # it may precede the mode's step, and has its own checks
             return await self._access.helm.switch(request, operation, store=self._store)
+
         try:
             await self._require_allowed(request, operation)
         except PreconditionFailed as error:
             return refused_outcome(error)
+
         match request.action:
             case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT | Action.DRAIN | Action.UNCORDON:
                 return await self._change_machine(request, operation)
@@ -252,12 +254,14 @@ class RequestExecutor:
             )
         if request.action in (Action.DRAIN, Action.UNCORDON):
             return await self._change_node(request, operation, node=watch.spec.node)
+
         rollout = operation.maintenance
         if request.action is Action.REBOOT and isinstance(rollout, ConfigRollout) and rollout.drain:
             # Someone may have uncordoned the Node since its drain, as during a pause.
             drained = await self._change_node(request, operation, node=watch.spec.node)
             if drained.result is not RequestResult.DONE:
                 return drained
+
         async with watch.lock:
             checked_s = self._own.clock.boot_s()
             if request.action is Action.REBOOT:
@@ -284,6 +288,7 @@ class RequestExecutor:
         return await read_back(request, watch, attempt=attempt, clock=self._own.clock, settle_s=settle_s)
 
     async def _remove(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
+        # The manager decided from an older observation, so repeat its checks right before the deletion.
         try:
             client = await self._access.target.client()
             checked_s = self._own.clock.boot_s()
@@ -292,6 +297,7 @@ class RequestExecutor:
             objects = (await read_kube_proxy(client)).objects
         except GitopsError as error:
             return refused_outcome(error)
+
         claim = await self._store.claim(request.id, checked_s=checked_s, removing=objects)
         changed = await remove_objects(client, objects, require_allowed=claim.require_fresh)
         if changed.stopped_at:
@@ -373,9 +379,12 @@ class RequestExecutor:
                 cause = error
             if rendered and present is not None:
                 return await self._restore_missing(request, client, present, rendered)
+
             if self._own.clock.boot_s() >= end_s:
                 return refused_outcome(cause)
             await self._own.clock.sleep(self._timeouts.retry_s)
+
+            # The request may have been withdrawn during the wait, or the operation may have lost its lock.
             try:
                 await self._require_allowed(request, await self._store.get_pending(request.id))
             except PreconditionFailed as error:
@@ -393,6 +402,7 @@ class RequestExecutor:
         missing = present.missing(rendered)
         if not missing:
             return RequestOutcome(RequestResult.DONE, "nothing is missing")
+
         claim = await self._store.claim(request.id, checked_s=self._own.clock.boot_s())
         changed = await restore_objects(client, missing, rendered=rendered, require_allowed=claim.require_fresh)
         if changed.stopped_at:

@@ -19,9 +19,9 @@ from gitops_ctl.clusters.operations.kube_proxy.helm.job import (
 )
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, FAILED, LOCKED, RUNNING
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import parse_helm_spec
-from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_kube_proxy
 from gitops_ctl.clusters.operations.model import ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.operations.observed import ObservedKubeProxy
+from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.clusters.operations.worker.helm_plan import find_job, find_mode_to_keep, plan_run, require_spec
 from gitops_ctl.clusters.operations.worker.observe.cilium import CiliumObjects, live_mode
 from gitops_ctl.clusters.operations.worker.observe.kube_proxy import KubeProxyState

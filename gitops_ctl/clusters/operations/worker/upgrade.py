@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import parse_minor, parse_version
 from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping
 from gitops_ctl.clusters.operations.maintenance.releases import REMOVED
+from gitops_ctl.clusters.operations.plan.versions import parse_minor, parse_version
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSnapshot
 from gitops_ctl.clusters.talos.components import COMPONENTS, KubernetesComponent, parse_image_version
 from gitops_ctl.clusters.talos.config_documents import LEGACY, split_documents

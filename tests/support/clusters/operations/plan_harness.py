@@ -14,7 +14,7 @@ from gitops_ctl.clusters.operations.model import (
     Mode,
     OperationControls,
 )
-from gitops_ctl.clusters.operations.plan.operation import MigrationDecision, MigrationInputs, plan
+from gitops_ctl.clusters.operations.plan.operation import ClusterDecision, ClusterPlanInputs, plan
 from gitops_ctl.clusters.operations.status import build_cluster_status, build_operation, build_operation_status
 from gitops_ctl.core.conditions import get_condition
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine, Tree, worked
@@ -35,7 +35,7 @@ class PlanHarness:
     authority: ClusterAuthorization
     operations: dict[str, Tree] = field(default_factory=dict)
     now: datetime = BEGIN
-    last: MigrationDecision = field(default_factory=MigrationDecision)
+    last: ClusterDecision = field(default_factory=ClusterDecision)
     seen: list[tuple[str, str]] = field(default_factory=list)
     _uids: Any = field(default_factory=lambda: itertools.count(1))
 
@@ -57,12 +57,12 @@ class PlanHarness:
 
     # -- the executor ------------------------------------------------------------------------------------------------
 
-    def inputs(self) -> MigrationInputs:
+    def inputs(self) -> ClusterPlanInputs:
         machines = sorted(
             map(parse_machine, self.machines.values()), key=lambda item: (item.role != "controlplane", item.name)
         )
         result = tuple(one for obj in self.operations.values() if (one := parse_operation(obj)) is not None)
-        return MigrationInputs(parse_cluster(self.cluster), tuple(machines), result, self.authority, self.now)
+        return ClusterPlanInputs(parse_cluster(self.cluster), tuple(machines), result, self.authority, self.now)
 
     def round(self) -> bool:
         """One decision, carried out; whether it changed anything."""

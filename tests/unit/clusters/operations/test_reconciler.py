@@ -7,7 +7,12 @@ import pytest
 
 from gitops_ctl.api.names import GROUP, ICHOR_GROUP
 from gitops_ctl.clusters.operations.model import ClusterAuthorization, ConsentCommit, Mode
-from gitops_ctl.clusters.operations.reconciler import CACHE_RETRY_S, CniCaches, CniDependencies, TalosClusterReconciler
+from gitops_ctl.clusters.operations.reconciler import (
+    CACHE_RETRY_S,
+    TalosClusterCaches,
+    TalosClusterDependencies,
+    TalosClusterReconciler,
+)
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.ids import NamespacedName
@@ -57,7 +62,7 @@ class Bench:
         self.proposal: JsonObject | None = None
         self.told: list[tuple[str, str, str]] = []
         self.about: list[str] = []
-        caches = CniCaches(
+        caches = TalosClusterCaches(
             patches=lambda _key: (),
             usable=lambda: self.usable,
             machines=lambda _key: tuple(self.all("talosmachines")),
@@ -65,7 +70,7 @@ class Bench:
             proposal=lambda _key: self.proposal,
         )
         self.controller = TalosClusterReconciler(
-            CniDependencies(
+            TalosClusterDependencies(
                 client=client,
                 caches=caches,
                 authorization=self.git,

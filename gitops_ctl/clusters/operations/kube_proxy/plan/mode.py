@@ -119,7 +119,7 @@ def _truncate_to_second(timestamp: datetime | None) -> datetime | None:
     return timestamp.replace(microsecond=0) if timestamp is not None else None
 
 
-def next_baseline(
+def compute_baseline(
     known: AgentBaseline | None, cilium: ObservedCilium | None, target: Mode, *, now: datetime
 ) -> AgentBaseline | None:
     """Return the baseline for proving an agent restart: the pod template last seen before Cilium had the target mode.
@@ -131,18 +131,6 @@ def next_baseline(
         return known
     fresh = AgentBaseline(cilium.checksum, cilium.template_generation, now)
     return known if known is not None and replace(fresh, at=known.at) == known else fresh
-
-
-def check_kube_proxy(proxy: ObservedKubeProxy | None) -> tuple[str, ...]:
-    """Return the reasons why kube-proxy is not ready; empty if it is. Zero desired pods is not ready."""
-    if proxy is None:
-        return ("the kube-proxy objects cannot be read",)
-    if not proxy.present:
-        return ("the kube-proxy DaemonSet has not been created yet",)
-    problems = [f"{name} is missing" for name in proxy.missing]
-    if proxy.roll_out is None or not proxy.roll_out.is_complete:
-        problems.append("the kube-proxy pods are not all updated and ready")
-    return tuple(problems)
 
 
 def is_proxy_gone(proxy: ObservedKubeProxy | None) -> bool:

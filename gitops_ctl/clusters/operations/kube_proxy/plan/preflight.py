@@ -11,7 +11,6 @@ from gitops_ctl.clusters.operations.kube_proxy.cilium_features import describe_b
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import (
     ReplacementValue,
     check_cilium,
-    check_kube_proxy,
     current_mode,
     is_configured_for,
     is_proxy_gone,
@@ -22,7 +21,6 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
     check_kube_prism,
     check_survey,
 )
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import is_in_range, parse_version
 from gitops_ctl.clusters.operations.messages import prism_port
 from gitops_ctl.clusters.operations.model import Cluster, Machine, Mode
 from gitops_ctl.clusters.operations.observed import (
@@ -32,10 +30,15 @@ from gitops_ctl.clusters.operations.observed import (
     ObservedCilium,
     ObservedMachine,
 )
+from gitops_ctl.clusters.operations.plan.checks import (
+    build_unobserved_problem,
+    check_kube_proxy,
+    check_machine,
+)
+from gitops_ctl.clusters.operations.plan.versions import is_in_range, parse_version
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 
-_SAFE_CLASSES: Final = frozenset({"safe", "kube-proxy"})
 _DOCUMENTS_SINCE: Final = (1, 14, 0)
 
 
@@ -108,39 +111,6 @@ def is_machine_current(actual: ObservedMachine, target: Mode) -> bool:
     return actual.hash_desired == actual.hash_active or actual.proxy == target.proxy_state
 
 
-def check_machine(machine: Machine, actual: ObservedMachine | None) -> ClusterProblem | None:
-    """Return why a reachable machine must not be changed now, or None if it may be changed or is unreachable."""
-    name = machine.name
-    if actual is None or not actual.reachable:
-        return None
-    if actual.problem is not None:
-        return ClusterProblem(actual.problem.reason, f"{name}: {actual.problem.message}")
-    if actual.type != machine.role:
-        return ClusterProblem(
-            "WrongMachine", f"{name} is declared as {machine.role}, but the machine reports {actual.type or 'nothing'}"
-        )
-    if not actual.hash_active or actual.hash_active != actual.hash_persistent:
-        return ClusterProblem(
-            "StagedConfigPending",
-            f"{name}: the active machine configuration may differ from the persistent one because a change was "
-            "staged or tried; apply the intended configuration, or reboot the machine",
-        )
-    unrelated = [item.path for item in actual.pending if item.cls not in _SAFE_CLASSES]
-    if unrelated:
-        paths = format_list(unrelated)
-        return ClusterProblem(
-            "UnrelatedPendingChange", f"{name}: unrelated pending configuration change at {paths}: converge it first"
-        )
-    return (
-        None if actual.hash_desired else ClusterProblem("ConfigUnknown", f"{name}: its configuration was not computed")
-    )
-
-
-def unreachable_problem(machine: Machine) -> ClusterProblem:
-    """Return the problem for a machine that does not respond."""
-    return ClusterProblem("MachineUnreachable", f"{machine.name}: the Talos API does not respond")
-
-
 def check_holds(machines: Sequence[Machine]) -> ClusterProblem | None:
     """Return a problem if a control plane is on hold: it still renders kube-proxy and would recreate it."""
     held = [machine.name for machine in machines if machine.held and machine.is_control_plane]
@@ -165,21 +135,11 @@ def _check_machines(
         if machine.held and not machine.is_control_plane:
             continue
         if actual is None or not actual.reachable:
-            problem = unobserved_problem(machine, actual)
+            problem = build_unobserved_problem(machine, actual)
             if machine.is_control_plane or problem.reason != ErrorCode.MACHINE_UNREACHABLE.reason:
                 yield problem  # a worker may be unreachable, but errors that waiting does not fix are reported
         elif failure := check_machine(machine, actual):
             yield failure
-
-
-def unobserved_problem(machine: Machine, actual: ObservedMachine | None) -> ClusterProblem:
-    """Return why a machine could not be observed."""
-    problem = actual.problem if actual is not None else None
-    return (
-        ClusterProblem(problem.reason, f"{machine.name}: {problem.message}")
-        if problem
-        else unreachable_problem(machine)
-    )
 
 
 def check_installation(cluster: Cluster, cilium: ObservedCilium) -> Iterator[ClusterProblem]:
@@ -243,7 +203,7 @@ def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation)
     for machine in machines:
         actual = observed.machines.get(machine.name)
         if actual is None or not actual.reachable or actual.problem is not None:
-            yield unobserved_problem(machine, actual)
+            yield build_unobserved_problem(machine, actual)
         else:
             yield from check_kube_prism(actual, port=port)
 

@@ -3,7 +3,7 @@
 from gitops_ctl.clusters.operations import messages
 from gitops_ctl.clusters.operations.kube_proxy.helm.job import DEADLINE_S
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import NOT_AUTHORIZED, RUNNING
-from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, check_kube_proxy, is_configured_for
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, is_configured_for
 from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
     PRISM_NOT_HEALTHY,
     UNKNOWN,
@@ -18,6 +18,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import (
 )
 from gitops_ctl.clusters.operations.model import Mode, StatusMessage
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem
+from gitops_ctl.clusters.operations.plan.checks import REACHABLE_S, TRANSIENT_REASONS, check_kube_proxy
 from gitops_ctl.clusters.operations.plan.start import check_helm_authorized
 from gitops_ctl.clusters.operations.plan.step import (
     AWAIT_S,
@@ -34,10 +35,6 @@ from gitops_ctl.clusters.operations.plan.step import (
 
 NOT_READY = "NewSideNotReady"
 
-TRANSIENT_REASONS = frozenset({"MachineUnreachable", "RateLimited", "ReplyLost", "Unavailable"})
-"""Reasons for a failed observation that may succeed on a retry."""
-
-REACHABLE_S = 120.0
 
 SETTLE_S = 60.0
 """How long a precondition may be unmet after a rollout. A tool applies Cilium's objects one by one."""
@@ -54,6 +51,7 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """
     if (waiting := wait_for_helm(inputs, observed)) is not None:
         return waiting
+
     problems = run_preflight_checks(inputs.cluster, inputs.machines, observed, target=inputs.target)
     if problems:
         reason = problems[0].reason
@@ -61,6 +59,7 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         if all(problem.reason in TRANSIENT_REASONS for problem in problems):
             return wait_step(message, Timeout("reachable", REACHABLE_S, reason, message), reason=reason)
         return pause_step(reason, message)
+
     if not inputs.operation.has_started and is_done_already(
         inputs.cluster, inputs.machines, observed, target=inputs.target
     ):
@@ -75,23 +74,32 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """
     if is_configured_for(observed.cilium, inputs.target):
         return pass_step()
-    if inputs.target is Mode.ENABLED and (blocked := check_features(inputs.cluster, observed)) is not None:
-        return pause_step(blocked.reason, blocked.message)  # turned on since the preflight
-    if observed.cilium is not None and (lost := next(check_installation(inputs.cluster, observed.cilium), None)):
-        return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
+
+    # A feature may have been turned on since the preflight, or Cilium may have been removed.
+    if inputs.target is Mode.ENABLED:
+        blocked = check_features(inputs.cluster, observed)
+        if blocked is not None:
+            return pause_step(blocked.reason, blocked.message)
+    if observed.cilium is not None:
+        lost = next(check_installation(inputs.cluster, observed.cilium), None)
+        if lost is not None:
+            return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
 
     message = messages.describe_awaiting(observed, target=inputs.target, location=inputs.location)
     timeouts = []
-    if inputs.target is Mode.REPLACED and (conflicts := find_live_conflicts(inputs.cluster, observed)):
-        message = "; ".join((*(found.describe() for found in conflicts), message))
-        if inputs.location.problem:  # the preflight counted on a pull request, and there is none
-            timeouts.append(Timeout("conflicts", REACHABLE_S, "ReplacementBreaksFeature", message))
-
-    impact = "no node was changed" if inputs.target is Mode.REPLACED else "kube-proxy and Cilium both serve Services"
-    if inputs.target is Mode.ENABLED and (missing := check_kube_proxy(observed.proxy)):
+    if inputs.target is Mode.REPLACED:
+        impact = "no node was changed"
+        if conflicts := find_live_conflicts(inputs.cluster, observed):
+            message = "; ".join((*(found.describe() for found in conflicts), message))
+            if inputs.location.problem:  # the preflight counted on a pull request, and there is none
+                timeouts.append(Timeout("conflicts", REACHABLE_S, "ReplacementBreaksFeature", message))
+    elif missing := check_kube_proxy(observed.proxy):
         # kube-proxy was verified before this step, but the step may last a day.
         impact = "Cilium still serves Services"
         message = f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}"
+    else:
+        impact = "kube-proxy and Cilium both serve Services"
+
     expired = f"the CNI was not changed in time, {impact}; {message}"
     return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired), *timeouts)
 
@@ -114,7 +122,9 @@ def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
 
 def verify_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Wait until Cilium is ready and every one of its agents runs the target mode, and then pass the step."""
-    return wait_for_agents(inputs, observed) or pass_step()
+    if waiting := wait_for_agents(inputs, observed):
+        return waiting
+    return pass_step()
 
 
 def wait_if_unreadable(observed: ClusterObservation) -> StepOutcome | None:
@@ -130,8 +140,10 @@ def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOut
     """Return a waiting outcome until all agents run the target mode and its preconditions hold; then None."""
     missing = check_cilium(observed, inputs.target, inputs.state.baseline)
     problems = check_preconditions(inputs.cluster, observed) if inputs.target is Mode.REPLACED else []
+    if not missing and not problems:
+        return None
     if not missing:
-        return _wait_for_preconditions(inputs, problems) if problems else None
+        return _wait_for_preconditions(inputs, problems)
 
     # An unmet precondition may be why the rollout does not finish.
     missing = (*missing, *(problem.message for problem in problems))

@@ -1,22 +1,28 @@
 """The step that changes Cilium's mode with a Helm Job. No other Job gets a mode that differs from the live one."""
 
-from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import FAILED
-from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_kube_proxy, format_live_value, is_configured_for
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import format_live_value, is_configured_for
 from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import check_before_change
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import check_denied_versions, check_features
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import await_cni, wait_for_helm, wait_if_unreadable
-from gitops_ctl.clusters.operations.kube_proxy.plan.steps_objects import check_receipt, request_action, wait_for_receipt
+from gitops_ctl.clusters.operations.kube_proxy.plan.steps_objects import (
+    check_receipt,
+    get_receipt,
+    keep_request,
+    request_action,
+    wait_for_receipt,
+)
 from gitops_ctl.clusters.operations.model import Action, Mode, Receipt, RequestResult
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ObservedCilium
+from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.clusters.operations.plan.step import StepInputs, StepOutcome, StepVerdict, pass_step, pause_step
 
 _NOT_STARTED: Final = "HelmJobNotStarted"
 
 
-def change_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+def change_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:  # noqa: PLR0911  ordered checks
     """Evaluate the step that gives Cilium the target mode.
 
     With `spec.cni.helm`, it has the worker run the Helm Job and checks the result. Otherwise it waits for someone else
@@ -24,17 +30,25 @@ def change_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """
     if inputs.cluster.helm is None:
         return await_cni(inputs, observed)
+
+    # The receipt says only that the Job was started, so wait for the Job too.
     request = inputs.state.request(Action.HELM)
-    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
-        return outcome
-    if (waiting := wait_if_unreadable(observed) or wait_for_helm(inputs, observed)) is not None:
-        return replace(waiting, requests=(request,) if request is not None else ())
-    receipt = inputs.operation.receipts.get(request.id) if request is not None else None
+    if waiting := wait_for_receipt(inputs, request):
+        return waiting
+    if waiting := wait_if_unreadable(observed):
+        return keep_request(waiting, request)
+    if waiting := wait_for_helm(inputs, observed):
+        return keep_request(waiting, request)
+
+    receipt = get_receipt(inputs, request)
     if receipt is not None and receipt.result is RequestResult.DONE:
         return _check_result(inputs, receipt, observed.cilium)
-    if receipt is not None and (stop := check_receipt(inputs, receipt, reason=_NOT_STARTED)) is not None:
+    if stop := check_receipt(inputs, receipt, reason=_NOT_STARTED):
         return stop
-    return _check_start(inputs, observed) or request_action(inputs, Action.HELM, "starting the Helm Job for Cilium")
+
+    if blocked := _check_start(inputs, observed):
+        return blocked
+    return request_action(inputs, Action.HELM, "starting the Helm Job for Cilium")
 
 
 def _check_result(inputs: StepInputs, receipt: Receipt, cilium: ObservedCilium | None) -> StepOutcome:
@@ -60,11 +74,15 @@ def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcom
     A denied version pauses, and so does whatever the new mode would break. On the way back to kube-proxy, a
     kube-proxy that is not ready sends the operation one step back.
     """
-    problem = next(check_denied_versions(inputs.cluster, observed), None)
+    if inputs.target is Mode.ENABLED and check_kube_proxy(observed.proxy):
+        return StepOutcome(StepVerdict.BACK)
+    if denied := next(check_denied_versions(inputs.cluster, observed), None):
+        return pause_step(denied.reason, denied.message)
+
     if inputs.target is Mode.ENABLED:
-        if check_kube_proxy(observed.proxy):
-            return StepOutcome(StepVerdict.BACK)
-        problem = problem or check_features(inputs.cluster, observed)
+        problem = check_features(inputs.cluster, observed)
     else:
-        problem = problem or next(check_before_change(inputs.cluster, observed), None)
-    return pause_step(problem.reason, problem.message) if problem is not None else None
+        problem = next(check_before_change(inputs.cluster, observed), None)
+    if problem is not None:
+        return pause_step(problem.reason, problem.message)
+    return None

@@ -3,12 +3,13 @@
 from dataclasses import replace
 
 from gitops_ctl.clusters.operations import messages
-from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, check_kube_proxy, is_proxy_gone
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, is_proxy_gone
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import check_holds
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import NOT_READY, wait_for_agents, wait_if_unreadable
-from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import check_missing_machines
 from gitops_ctl.clusters.operations.model import Action, MachinePhase, Receipt, RequestResult, WorkerRequest
 from gitops_ctl.clusters.operations.observed import ClusterObservation
+from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
+from gitops_ctl.clusters.operations.plan.machines import check_missing_machines
 from gitops_ctl.clusters.operations.plan.step import (
     VERIFY_S,
     StepFunction,
@@ -26,7 +27,7 @@ from gitops_ctl.clusters.operations.plan.step import (
 _VERIFY = "verify"
 
 
-def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:  # noqa: PLR0911  ordered checks
     """Evaluate the step that has the worker delete the kube-proxy objects. It passes once they are gone.
 
     It goes one step back if a machine is not migrated. It waits while a Cilium agent may run the old mode or a control
@@ -34,20 +35,25 @@ def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepO
     that still renders them recreates them at its next sync.
     """
     request = inputs.state.request(Action.REMOVE)
-    if (unreadable := wait_if_unreadable(observed)) is not None:
-        return unreadable if request is None else replace(unreadable, requests=(request,))
-    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
-        return outcome
+    if waiting := wait_if_unreadable(observed):
+        return keep_request(waiting, request)
+    if waiting := wait_for_receipt(inputs, request):
+        return waiting
     if _has_unmigrated(inputs) or check_missing_machines(inputs) is not None:
         return StepOutcome(StepVerdict.BACK)
+
     if is_proxy_gone(observed.proxy):
-        held = check_holds([machine for machine in inputs.machines if machine.name not in _migrated_machines(inputs)])
-        return pause_step(held.reason, held.message) if held is not None else pass_step()
-    receipt = inputs.operation.receipts.get(request.id) if request is not None else None
-    if receipt is not None and (stop := check_receipt(inputs, receipt, reason="KubeProxyNotRemoved")) is not None:
+        migrated = _list_migrated_machines(inputs)
+        if held := check_holds([machine for machine in inputs.machines if machine.name not in migrated]):
+            return pause_step(held.reason, held.message)
+        return pass_step()
+
+    # The objects still exist, so an earlier request has failed or there was none.
+    if stop := check_receipt(inputs, get_receipt(inputs, request), reason="KubeProxyNotRemoved"):
         return stop
-    blocked = _check_removal(inputs, observed)
-    return blocked if blocked is not None else request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
+    if blocked := _check_removal(inputs, observed):
+        return blocked
+    return request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
 
 
 def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
@@ -55,17 +61,19 @@ def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> Step
     missing = check_kube_proxy(observed.proxy)
     if not missing:
         return pass_step()
-    timeout = _ready_timeout(observed, missing)
+
+    message = "; ".join(missing)
+    timeout = _build_ready_timeout(observed, missing)
     request = inputs.state.request(Action.RESTORE)
-    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
+    if waiting := wait_for_receipt(inputs, request):
         # The worker waits for the manifests for as long as this step's timer runs.
-        return replace(outcome, timeouts=(timeout,), status=replace(outcome.status, message="; ".join(missing)))
+        return replace(waiting, timeouts=(timeout,), status=replace(waiting.status, message=message))
     if not _is_absent(observed):
-        return wait_step("; ".join(missing), timeout)
-    receipt = inputs.operation.receipts.get(request.id) if request is not None else None
-    if receipt is not None and (stop := check_receipt(inputs, receipt, reason="KubeProxyNotRestored")) is not None:
+        return wait_step(message, timeout)
+
+    if stop := check_receipt(inputs, get_receipt(inputs, request), reason="KubeProxyNotRestored"):
         return stop
-    return replace(request_action(inputs, Action.RESTORE, "; ".join(missing)), timeouts=(timeout,))
+    return replace(request_action(inputs, Action.RESTORE, message), timeouts=(timeout,))
 
 
 def require_kube_proxy(step: StepFunction) -> StepFunction:
@@ -73,15 +81,22 @@ def require_kube_proxy(step: StepFunction) -> StepFunction:
 
     The wrapped step turns Cilium's replacement off and may take a day, during which kube-proxy must stay complete.
     """
-    return lambda inputs, observed: StepOutcome(StepVerdict.BACK) if _is_absent(observed) else step(inputs, observed)
+
+    def evaluate(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+        if _is_absent(observed):
+            return StepOutcome(StepVerdict.BACK)
+        return step(inputs, observed)
+
+    return evaluate
 
 
 def verify_both_dataplanes(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Pass once every Cilium agent has turned its kube-proxy replacement off and kube-proxy is ready; else wait."""
-    missing = check_kube_proxy(observed.proxy)
-    return wait_for_agents(inputs, observed) or (
-        wait_step("; ".join(missing), _ready_timeout(observed, missing)) if missing else pass_step()
-    )
+    if waiting := wait_for_agents(inputs, observed):
+        return waiting
+    if missing := check_kube_proxy(observed.proxy):
+        return wait_step("; ".join(missing), _build_ready_timeout(observed, missing))
+    return pass_step()
 
 
 def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
@@ -97,6 +112,7 @@ def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
             _VERIFY, VERIFY_S, NOT_READY, messages.describe_no_dataplane(inputs.operation, observed, missing)
         )
         return replace(wait_step("; ".join(missing), not_ready, reason=NOT_READY), observe=request is not None)
+
     timeout = Timeout(
         _VERIFY,
         VERIFY_S,
@@ -108,6 +124,7 @@ def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
         return replace(wait_step(message, timeout), requests=(new_request(inputs, Action.PROBE),))
     if service is None or service.request != request.id:
         return replace(wait_step(message, timeout), requests=(request,))
+
     if service.result == "Answered":
         return pass_step("the cluster worker reached the Service kubernetes, which verifies only the worker's own node")
     if service.result == "NotPossible":
@@ -120,43 +137,66 @@ def _is_absent(observed: ClusterObservation) -> bool:
     return observed.proxy is not None and (not observed.proxy.present or bool(observed.proxy.missing))
 
 
-def _ready_timeout(observed: ClusterObservation, missing: tuple[str, ...]) -> Timeout:
+def _build_ready_timeout(observed: ClusterObservation, missing: tuple[str, ...]) -> Timeout:
     return Timeout(_VERIFY, VERIFY_S, "KubeProxyNotReady", messages.describe_both_dataplanes(observed, missing))
 
 
-def wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome | None:
+def keep_request(outcome: StepOutcome, request: WorkerRequest | None) -> StepOutcome:
+    """Return `outcome` with the step's request, if it has made one, so that a wait does not withdraw it."""
+    if request is None:
+        return outcome
+    return replace(outcome, requests=(request,))
+
+
+def get_receipt(inputs: StepInputs, request: WorkerRequest | None) -> Receipt | None:
+    """Return the worker's result for the step's request, or None if there is no request or no result yet."""
+    if request is None:
+        return None
+    return inputs.operation.receipts.get(request.id)
+
+
+def wait_for_receipt(inputs: StepInputs, request: WorkerRequest | None) -> StepOutcome | None:
     """Return a waiting outcome until a request has a result and a newer observation was requested; then None.
 
     A step runs only on the answer to its latest observe request, so that observation then shows the effect.
     """
+    if request is None:
+        return None
     if request.id not in inputs.operation.receipts:
         message = f"waiting for the cluster worker to run {request.action}"
         timeout = worker_timeout(f"{request.id} is not claimed")
         if inputs.is_claimed(request):
             timeout = worker_timeout(f"{request.id} is claimed and has no receipt", name="receipt")
         return replace(wait_step(message, timeout), requests=(request,))
+
     observe = inputs.state.request(Action.OBSERVE)
     if observe is None or observe.number < request.number:
         return StepOutcome(StepVerdict.WAIT, requests=(request,), observe=True)
     return None
 
 
-def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepOutcome | None:
+def check_receipt(inputs: StepInputs, receipt: Receipt | None, *, reason: str) -> StepOutcome | None:
     """Decide what follows a request that did not have the wanted effect: None to retry, or a pause with `reason`.
 
     A failed request is retried once, and again once after each resume. A reported success pauses at once.
     """
+    if receipt is None:
+        return None
     if receipt.result is RequestResult.DONE:
         return pause_step(
             reason, f"the worker reported success, but the kube-proxy objects are unchanged: {receipt.message}"
         )
+
     prefix = receipt.id.rpartition("#")[0]
     failed = sum(
         receipt.result is not RequestResult.DONE
         for receipt in inputs.operation.receipts.values()
         if receipt.id.startswith(f"{prefix}#")
     )
-    return None if failed % 2 else pause_step(reason, receipt.message or "the worker could not complete the request")
+    is_first_attempt = failed % 2 == 1
+    if is_first_attempt:
+        return None
+    return pause_step(reason, receipt.message or "the worker could not complete the request")
 
 
 def _check_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
@@ -165,17 +205,19 @@ def _check_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutc
     A control plane on hold pauses. The step waits while Cilium is not ready in the new mode, or while a control plane
     may recreate kube-proxy.
     """
-    if (held := check_holds(inputs.machines)) is not None:
+    if held := check_holds(inputs.machines):
         return pause_step(held.reason, held.message)
-    return wait_for_agents(inputs, observed) or _wait_for_control_planes(inputs, observed)
+    if waiting := wait_for_agents(inputs, observed):
+        return waiting
+    return _wait_for_control_planes(inputs, observed)
 
 
 def _has_unmigrated(inputs: StepInputs) -> bool:
     """Return True if a machine that is not on hold has not been migrated, such as one that was added later."""
-    return any(not machine.held and machine.name not in _migrated_machines(inputs) for machine in inputs.machines)
+    return any(not machine.held and machine.name not in _list_migrated_machines(inputs) for machine in inputs.machines)
 
 
-def _migrated_machines(inputs: StepInputs) -> frozenset[str]:
+def _list_migrated_machines(inputs: StepInputs) -> frozenset[str]:
     return frozenset(entry.name for entry in inputs.state.progress if entry.state is MachinePhase.DONE)
 
 

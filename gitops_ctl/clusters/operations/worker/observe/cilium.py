@@ -16,8 +16,8 @@ from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_co
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import AGENT_OPTIONS, list_possible_in_options
 from gitops_ctl.clusters.operations.kube_proxy.helm.job import observe_jobs
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import ReplacementValue, parse_replacement
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import parse_version
 from gitops_ctl.clusters.operations.observed import DEFAULT_NAMESPACE
+from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.clusters.operations.worker.observe.cilium_pods import (
     AGENT,
     HOST,

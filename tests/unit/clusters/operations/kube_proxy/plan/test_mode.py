@@ -9,10 +9,9 @@ from msgspec import structs
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import (
     ReplacementValue,
     check_cilium,
-    check_kube_proxy,
+    compute_baseline,
     current_mode,
     find_restart_proof,
-    next_baseline,
     parse_replacement,
 )
 from gitops_ctl.clusters.operations.model import AgentBaseline, Cluster, ClusterRecord, Mode
@@ -23,6 +22,7 @@ from gitops_ctl.clusters.operations.observed import (
     ObservedKubeProxy,
     RollOutCounts,
 )
+from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.core.ids import NamespacedName
 
 AT = datetime(2026, 3, 1, 8, 0, tzinfo=UTC)
@@ -148,16 +148,16 @@ def test_what_cannot_be_read_does_not_serve() -> None:
 
 def test_the_baseline_is_the_last_observation_before_the_value_was_changed() -> None:
     early = structs.replace(GOOD, value="false", checksum="zero", template_generation=2)
-    first = next_baseline(None, early, Mode.REPLACED, now=AT)
+    first = compute_baseline(None, early, Mode.REPLACED, now=AT)
     assert first == AgentBaseline("zero", 2, AT)
-    again = next_baseline(first, early, Mode.REPLACED, now=AT + timedelta(minutes=1))
+    again = compute_baseline(first, early, Mode.REPLACED, now=AT + timedelta(minutes=1))
     assert again is first
     moved = structs.replace(early, checksum="one", template_generation=4)
-    second = next_baseline(first, moved, Mode.REPLACED, now=AT + timedelta(minutes=2))
+    second = compute_baseline(first, moved, Mode.REPLACED, now=AT + timedelta(minutes=2))
     assert second == AgentBaseline("one", 4, AT + timedelta(minutes=2))
-    assert next_baseline(second, GOOD, Mode.REPLACED, now=AT + timedelta(hours=1)) is second
-    assert next_baseline(None, GOOD, Mode.REPLACED, now=AT) == AgentBaseline("two", 5, AT)
-    assert next_baseline(None, None, Mode.REPLACED, now=AT) is None
+    assert compute_baseline(second, GOOD, Mode.REPLACED, now=AT + timedelta(hours=1)) is second
+    assert compute_baseline(None, GOOD, Mode.REPLACED, now=AT) == AgentBaseline("two", 5, AT)
+    assert compute_baseline(None, None, Mode.REPLACED, now=AT) is None
 
 
 def test_kube_proxy_that_desires_no_pod_is_not_ready() -> None:

@@ -4,7 +4,6 @@ import time
 
 import pytest
 
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import parse_version
 from gitops_ctl.clusters.operations.kube_proxy.values.edits import chart_version
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
     DesiredValues,
@@ -13,6 +12,7 @@ from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
     plan_values,
 )
 from gitops_ctl.clusters.operations.kube_proxy.values.mentions import _mentions_deployment
+from gitops_ctl.clusters.operations.plan.versions import parse_version
 
 PATCH = """\
 cluster:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.clusters.operations.kube_proxy.plan.versions import is_in_range, parse_version
+from gitops_ctl.clusters.operations.plan.versions import is_in_range, parse_version
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Version ranges of the deny list, such as `>=1.19.0 <1.19.5 || 1.20.x`.
+"""Parse the versions of Talos, Kubernetes and Cilium, and ranges such as `>=1.19.0 <1.19.5 || 1.20.x`.
 
 A pre-release counts as the release it precedes: a range that includes 1.19.0 also includes 1.19.0-rc.1.
 """
