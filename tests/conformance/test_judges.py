@@ -31,7 +31,7 @@ def test_a_valid_edit_is_read_back_until_the_reset(flavor, request, libyang):
         ("<name>users</name>", "missing-element"),
     ],
 )
-def test_both_judges_refuse_an_invalid_vlan(content, tag, netconfd, libyang):
+def test_both_validators_refuse_an_invalid_vlan(content, tag, netconfd, libyang):
     native = build_native(VLAN.format(content))
     with pytest.raises(NetconfRefused) as refusal:
         netconfd.edit(native)

@@ -181,7 +181,7 @@ async def test_the_end_of_a_pattern_is_the_end_of_the_text(api: Api, widgets: Wi
     assert [cause[1] for cause in reply.causes] == ["spec.name"]
 
 
-async def test_several_faults_are_told_at_once(api: Api, widgets: Widgets) -> None:
+async def test_several_faults_are_reported_at_once(api: Api, widgets: Widgets) -> None:
     reply = await api.create(widgets.path, widgets.one("one", {"size": "x", "mode": "X", "name": "A"}))
     assert [cause[1] for cause in reply.causes] == ["<nil>", "spec.name", "spec.mode", "spec.size"]
     assert reply.body["message"].startswith(f'Widget.{widgets.group} "one" is invalid: [')

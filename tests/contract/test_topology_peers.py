@@ -53,7 +53,7 @@ def real_plane(request: pytest.FixtureRequest) -> TopologyPlane | None:
 
 
 @pytest.fixture
-async def bench(real_plane: TopologyPlane | None) -> AsyncIterator[ContractHarness]:
+async def harness(real_plane: TopologyPlane | None) -> AsyncIterator[ContractHarness]:
     """Both components on one server, once as fakes and once real."""
     async with aiohttp.ClientSession(headers={"User-Agent": "contract/1"}) as session:
         if real_plane is not None:
@@ -70,40 +70,42 @@ async def bench(real_plane: TopologyPlane | None) -> AsyncIterator[ContractHarne
             yield made
 
 
-async def _is_served(bench: ContractHarness) -> bool:
+async def _is_served(harness: ContractHarness) -> bool:
     paths = (f"{BASE}/{plural}" for plural in ("topologies", "resourceflavors", "clusterqueues", "admissionchecks"))
     spaced = (f"{BASE}/namespaces/default/{plural}" for plural in ("workloads", "localqueues"))
-    replies = [await bench.api.get(path) for path in (*paths, *spaced, bench.feature_path())]
+    replies = [await harness.api.get(path) for path in (*paths, *spaced, harness.feature_path())]
     return all(reply.status == 200 for reply in replies)
 
 
-async def _zones(bench: ContractHarness, *, hosts: tuple[str, ...] = ("a1", "a2", "b1")) -> None:
+async def _zones(harness: ContractHarness, *, hosts: tuple[str, ...] = ("a1", "a2", "b1")) -> None:
     """A pool in zones a and b, one CPU for each host, with Topology and flavor `one`."""
-    pool = {"example.net/pool": bench.mark}
+    pool = {"example.net/pool": harness.mark}
     for host in hosts:
-        await bench.node(host, {**pool, ZONE: host[0]}, cpu=1)
-    await bench.make(f"{BASE}/topologies", topology(bench.name("one"), ZONE))
-    await bench.make(f"{BASE}/resourceflavors", flavor(bench.name("one"), pool, levels=bench.name("one")))
+        await harness.node(host, {**pool, ZONE: host[0]}, cpu=1)
+    await harness.make(f"{BASE}/topologies", topology(harness.name("one"), ZONE))
+    await harness.make(f"{BASE}/resourceflavors", flavor(harness.name("one"), pool, levels=harness.name("one")))
 
 
-async def _queue(bench: ContractHarness, quotas: dict[str, int], **spec: Any) -> None:
-    named = {bench.name(name): cpus for name, cpus in quotas.items()}
-    await bench.make(f"{BASE}/clusterqueues", cluster_queue(bench.name("queue"), named, **spec))
-    await bench.make(f"{BASE}/namespaces/default/localqueues", local_queue(bench.name("local"), bench.name("queue")))
+async def _queue(harness: ContractHarness, quotas: dict[str, int], **spec: Any) -> None:
+    named = {harness.name(name): cpus for name, cpus in quotas.items()}
+    await harness.make(f"{BASE}/clusterqueues", cluster_queue(harness.name("queue"), named, **spec))
+    await harness.make(
+        f"{BASE}/namespaces/default/localqueues", local_queue(harness.name("local"), harness.name("queue"))
+    )
 
 
-async def _submit(bench: ContractHarness, name: str, **how: Any) -> None:
-    obj = workload(bench.name(name), bench.name("local"), **how)
-    await bench.make(f"{BASE}/namespaces/default/workloads", obj)
+async def _submit(harness: ContractHarness, name: str, **how: Any) -> None:
+    obj = workload(harness.name(name), harness.name("local"), **how)
+    await harness.make(f"{BASE}/namespaces/default/workloads", obj)
 
 
-async def _set(bench: ContractHarness, spec: dict[str, Any]) -> None:
-    await bench.merge(f"{BASE}/clusterqueues/{bench.name('queue')}", {"spec": spec})
+async def _set(harness: ContractHarness, spec: dict[str, Any]) -> None:
+    await harness.merge(f"{BASE}/clusterqueues/{harness.name('queue')}", {"spec": spec})
 
 
-def _hosts(bench: ContractHarness, obj: Any) -> dict[str, int]:
+def _hosts(harness: ContractHarness, obj: Any) -> dict[str, int]:
     (item,) = obj["status"]["admission"]["podSetAssignments"]
-    return {host.removeprefix(f"{bench.mark}-"): count for host, count in assigned_hosts(item).items()}
+    return {host.removeprefix(f"{harness.mark}-"): count for host, count in assigned_hosts(item).items()}
 
 
 def _admitted(obj: Any) -> bool:
@@ -113,231 +115,233 @@ def _admitted(obj: Any) -> bool:
 # -- Kueue: Active and the counters ----------------------------------------------------------------------------------
 
 
-async def test_a_queue_lists_every_flavor_with_its_counters_once_it_is_observed(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    queue = await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "True/Ready")
-    assert totals(queue, "flavorsReservation") == totals(queue, "flavorsUsage") == {bench.name("one"): "0"}
+async def test_a_queue_lists_every_flavor_with_its_counters_once_it_is_observed(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    queue = await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "True/Ready")
+    assert totals(queue, "flavorsReservation") == totals(queue, "flavorsUsage") == {harness.name("one"): "0"}
     resources = [each["resources"] for each in queue["status"]["flavorsReservation"]]
     assert resources == [[{"name": "cpu", "borrowed": "0", "total": "0"}]]
     assert queue["status"].get("reservingWorkloads", 0) == 0
 
-    await _submit(bench, "job", count=2, cpu="1")
-    queue = await bench.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads") == 1)
-    assert totals(queue, "flavorsReservation") == totals(queue, "flavorsUsage") == {bench.name("one"): "2"}
+    await _submit(harness, "job", count=2, cpu="1")
+    queue = await harness.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads") == 1)
+    assert totals(queue, "flavorsReservation") == totals(queue, "flavorsUsage") == {harness.name("one"): "2"}
     assert queue["status"]["reservingWorkloads"] == 1
 
 
-async def test_the_first_reason_that_applies_is_reported(bench: ContractHarness) -> None:
-    await bench.make(f"{BASE}/resourceflavors", flavor(bench.name("lost"), {"example.net/a": "b"}, levels="nowhere"))
-    await _queue(bench, {"lost": 1, "missing": 1}, stopPolicy="Hold")
-    await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "False/Stopped")
-    await _set(bench, {"stopPolicy": "None"})
-    await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "False/FlavorNotFound")
-    await _set(bench, groups({bench.name("lost"): 1}))
-    await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "False/TopologyNotFound")
+async def test_the_first_reason_that_applies_is_reported(harness: ContractHarness) -> None:
+    await harness.make(
+        f"{BASE}/resourceflavors", flavor(harness.name("lost"), {"example.net/a": "b"}, levels="nowhere")
+    )
+    await _queue(harness, {"lost": 1, "missing": 1}, stopPolicy="Hold")
+    await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "False/Stopped")
+    await _set(harness, {"stopPolicy": "None"})
+    await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "False/FlavorNotFound")
+    await _set(harness, groups({harness.name("lost"): 1}))
+    await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "False/TopologyNotFound")
 
 
-async def test_a_check_that_is_missing_or_inactive_makes_a_queue_inactive(bench: ContractHarness) -> None:
-    await _zones(bench)
-    check = bench.name("check")
-    await _queue(bench, {"one": 3}, admissionChecksStrategy={"admissionChecks": [{"name": check}]})
-    await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "False/AdmissionCheckNotFound")
-    await _make_check(bench, active=False)
-    await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "False/AdmissionCheckInactive")
+async def test_a_check_that_is_missing_or_inactive_makes_a_queue_inactive(harness: ContractHarness) -> None:
+    await _zones(harness)
+    check = harness.name("check")
+    await _queue(harness, {"one": 3}, admissionChecksStrategy={"admissionChecks": [{"name": check}]})
+    await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "False/AdmissionCheckNotFound")
+    await _make_check(harness, active=False)
+    await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "False/AdmissionCheckInactive")
 
 
-async def test_a_condition_of_another_client_outlives_the_updates_of_kueue(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    path = f"{BASE}/clusterqueues/{bench.name('queue')}"
+async def test_a_condition_of_another_client_outlives_the_updates_of_kueue(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    path = f"{BASE}/clusterqueues/{harness.name('queue')}"
     since = "2031-04-02T06:00:00Z"
     entry = {"type": "TopologyReady", "status": "True", "reason": "Ready", "message": "", "lastTransitionTime": since}
-    obj = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "ClusterQueue", "metadata": {"name": bench.name("queue")}}
-    reply = await bench.api.apply(f"{path}/status", {**obj, "status": {"conditions": [entry]}}, "topology")
+    obj = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "ClusterQueue", "metadata": {"name": harness.name("queue")}}
+    reply = await harness.api.apply(f"{path}/status", {**obj, "status": {"conditions": [entry]}}, "topology")
     assert reply.status == 200, reply.body
-    await _submit(bench, "job", cpu="1")
-    queue = await bench.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads") == 1)
+    await _submit(harness, "job", cpu="1")
+    queue = await harness.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads") == 1)
     assert reason(queue, "TopologyReady") == "True/Ready"
 
 
 # -- Kueue: admission ------------------------------------------------------------------------------------------------
 
 
-async def test_a_required_zone_holds_all_pods_or_nothing_is_admitted(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    await _submit(bench, "large", count=3, required=ZONE, cpu="1")
-    await bench.until_workload("large", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
-    await _submit(bench, "fits", count=2, required=ZONE, cpu="1")
-    obj = await bench.until_workload("fits", _admitted)
-    assert _hosts(bench, obj) == {"a1": 1, "a2": 1}
-    assert not _admitted((await bench.api.get(bench.workload_path("large"))).body)
+async def test_a_required_zone_holds_all_pods_or_nothing_is_admitted(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    await _submit(harness, "large", count=3, required=ZONE, cpu="1")
+    await harness.until_workload("large", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
+    await _submit(harness, "fits", count=2, required=ZONE, cpu="1")
+    obj = await harness.until_workload("fits", _admitted)
+    assert _hosts(harness, obj) == {"a1": 1, "a2": 1}
+    assert not _admitted((await harness.api.get(harness.workload_path("large"))).body)
 
 
-async def test_a_workload_that_requires_nothing_may_spread(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    await _submit(bench, "wide", count=3, cpu="1")
-    obj = await bench.until_workload("wide", _admitted)
-    assert _hosts(bench, obj) == {"a1": 1, "a2": 1, "b1": 1}
+async def test_a_workload_that_requires_nothing_may_spread(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    await _submit(harness, "wide", count=3, cpu="1")
+    obj = await harness.until_workload("wide", _admitted)
+    assert _hosts(harness, obj) == {"a1": 1, "a2": 1, "b1": 1}
 
 
-async def test_quota_that_is_used_up_keeps_a_workload_waiting(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 1})
-    await _submit(bench, "two", count=2, cpu="1")
-    await bench.until_workload("two", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
-    await _set(bench, groups({bench.name("one"): 2}))
-    await bench.until_workload("two", _admitted)
+async def test_quota_that_is_used_up_keeps_a_workload_waiting(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 1})
+    await _submit(harness, "two", count=2, cpu="1")
+    await harness.until_workload("two", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
+    await _set(harness, groups({harness.name("one"): 2}))
+    await harness.until_workload("two", _admitted)
 
 
-async def test_nodes_that_are_closed_or_lack_a_level_do_not_count(bench: ContractHarness) -> None:
-    await _zones(bench, hosts=("a1",))
-    pool = {"example.net/pool": bench.mark}
-    await bench.node("levelless", pool, cpu=1)
-    closed = await bench.node("closed", {**pool, ZONE: "a"}, cpu=1)
-    await bench.merge(f"/api/v1/nodes/{closed}", {"spec": {"unschedulable": True}})
-    await _queue(bench, {"one": 9})
-    await _submit(bench, "two", count=2, cpu="1")
-    await bench.until_workload("two", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
-    await bench.merge(f"/api/v1/nodes/{closed}", {"spec": {"unschedulable": None}})
-    obj = await bench.until_workload("two", _admitted)
-    assert _hosts(bench, obj) == {"a1": 1, "closed": 1}
+async def test_nodes_that_are_closed_or_lack_a_level_do_not_count(harness: ContractHarness) -> None:
+    await _zones(harness, hosts=("a1",))
+    pool = {"example.net/pool": harness.mark}
+    await harness.node("levelless", pool, cpu=1)
+    closed = await harness.node("closed", {**pool, ZONE: "a"}, cpu=1)
+    await harness.merge(f"/api/v1/nodes/{closed}", {"spec": {"unschedulable": True}})
+    await _queue(harness, {"one": 9})
+    await _submit(harness, "two", count=2, cpu="1")
+    await harness.until_workload("two", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
+    await harness.merge(f"/api/v1/nodes/{closed}", {"spec": {"unschedulable": None}})
+    obj = await harness.until_workload("two", _admitted)
+    assert _hosts(harness, obj) == {"a1": 1, "closed": 1}
 
 
-async def test_a_resource_that_no_group_covers_is_refused(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    await _submit(bench, "memory", cpu="1", memory="1Gi")
-    await bench.until_workload("memory", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
+async def test_a_resource_that_no_group_covers_is_refused(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    await _submit(harness, "memory", cpu="1", memory="1Gi")
+    await harness.until_workload("memory", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
 
 
-async def test_a_queue_without_groups_admits_what_requests_nothing(bench: ContractHarness) -> None:
-    await _queue(bench, {})
-    await _submit(bench, "asks", cpu="1")
-    await bench.until_workload("asks", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
-    await _submit(bench, "modest")
-    await bench.until_workload("modest", _admitted)
+async def test_a_queue_without_groups_admits_what_requests_nothing(harness: ContractHarness) -> None:
+    await _queue(harness, {})
+    await _submit(harness, "asks", cpu="1")
+    await harness.until_workload("asks", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
+    await _submit(harness, "modest")
+    await harness.until_workload("modest", _admitted)
 
 
-async def test_a_plan_that_repeats_a_resource_is_stored_where_no_webhook_is(bench: ContractHarness) -> None:
+async def test_a_plan_that_repeats_a_resource_is_stored_where_no_webhook_is(harness: ContractHarness) -> None:
     (one,), (two,) = (groups({name: 1})["resourceGroups"] for name in ("one", "two"))
-    obj = cluster_queue(bench.name("queue"), {}, resourceGroups=[one, two])
-    await bench.make(f"{BASE}/clusterqueues", obj)
-    borrowing = cluster_queue(bench.name("borrows"), {"one": 1})
+    obj = cluster_queue(harness.name("queue"), {}, resourceGroups=[one, two])
+    await harness.make(f"{BASE}/clusterqueues", obj)
+    borrowing = cluster_queue(harness.name("borrows"), {"one": 1})
     borrowing["spec"]["resourceGroups"][0]["flavors"][0]["resources"][0]["borrowingLimit"] = "1"
-    assert (await bench.api.create(f"{BASE}/clusterqueues", borrowing)).status == 422
+    assert (await harness.api.create(f"{BASE}/clusterqueues", borrowing)).status == 422
 
 
 # -- Kueue: hold and drain -------------------------------------------------------------------------------------------
 
 
 async def test_a_drain_evicts_and_counts_until_the_job_has_stopped_and_admits_again_afterwards(
-    bench: ContractHarness,
+    harness: ContractHarness,
 ) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    await _submit(bench, "job", count=2, cpu="1")
-    await bench.until_workload("job", _admitted)
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    await _submit(harness, "job", count=2, cpu="1")
+    await harness.until_workload("job", _admitted)
 
-    bench.evicts = False
-    await _set(bench, {"stopPolicy": "HoldAndDrain"})
-    await bench.until_workload("job", lambda obj: reason(obj, "Evicted") == "True/ClusterQueueStopped")
-    queue = await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "False/Stopped")
+    harness.evicts = False
+    await _set(harness, {"stopPolicy": "HoldAndDrain"})
+    await harness.until_workload("job", lambda obj: reason(obj, "Evicted") == "True/ClusterQueueStopped")
+    queue = await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "False/Stopped")
     assert queue["status"]["reservingWorkloads"] == 1
-    assert totals(queue, "flavorsReservation") == {bench.name("one"): "2"}
+    assert totals(queue, "flavorsReservation") == {harness.name("one"): "2"}
 
-    bench.evicts = True
-    await bench.until_queue("queue", lambda obj: obj["status"].get("reservingWorkloads", 0) == 0)
-    queue = await bench.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads", 0) == 0)
-    assert totals(queue, "flavorsReservation") == {bench.name("one"): "0"}
-    await bench.until_workload("job", lambda obj: reason(obj, "QuotaReserved") == "False/Inadmissible")
+    harness.evicts = True
+    await harness.until_queue("queue", lambda obj: obj["status"].get("reservingWorkloads", 0) == 0)
+    queue = await harness.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads", 0) == 0)
+    assert totals(queue, "flavorsReservation") == {harness.name("one"): "0"}
+    await harness.until_workload("job", lambda obj: reason(obj, "QuotaReserved") == "False/Inadmissible")
 
-    await _set(bench, {"stopPolicy": "None"})
-    obj = await bench.until_workload("job", _admitted)
+    await _set(harness, {"stopPolicy": "None"})
+    obj = await harness.until_workload("job", _admitted)
     assert condition(obj, "Evicted") == "False"
 
 
-async def test_a_hold_keeps_what_runs_and_takes_reservations_that_wait_for_a_check(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _make_check(bench, active=True)
-    await _queue(bench, {"one": 3}, admissionChecksStrategy={"admissionChecks": [{"name": bench.name("check")}]})
-    await _submit(bench, "runs", cpu="1")
-    await bench.until_workload("runs", lambda obj: condition(obj, "QuotaReserved") == "True")
-    await _check_ready(bench, "runs")
-    await bench.until_workload("runs", _admitted)
-    await _submit(bench, "waits", cpu="1")
-    await bench.until_workload("waits", lambda obj: condition(obj, "QuotaReserved") == "True")
+async def test_a_hold_keeps_what_runs_and_takes_reservations_that_wait_for_a_check(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _make_check(harness, active=True)
+    await _queue(harness, {"one": 3}, admissionChecksStrategy={"admissionChecks": [{"name": harness.name("check")}]})
+    await _submit(harness, "runs", cpu="1")
+    await harness.until_workload("runs", lambda obj: condition(obj, "QuotaReserved") == "True")
+    await _check_ready(harness, "runs")
+    await harness.until_workload("runs", _admitted)
+    await _submit(harness, "waits", cpu="1")
+    await harness.until_workload("waits", lambda obj: condition(obj, "QuotaReserved") == "True")
 
-    await _set(bench, {"stopPolicy": "Hold"})
-    obj = await bench.until_workload("waits", lambda obj: reason(obj, "QuotaReserved") == "False/Inadmissible")
+    await _set(harness, {"stopPolicy": "Hold"})
+    obj = await harness.until_workload("waits", lambda obj: reason(obj, "QuotaReserved") == "False/Inadmissible")
     assert "admission" not in obj["status"]
-    queue = await bench.until_queue("queue", lambda obj: obj["status"].get("reservingWorkloads") == 1)
+    queue = await harness.until_queue("queue", lambda obj: obj["status"].get("reservingWorkloads") == 1)
     assert queue["status"]["admittedWorkloads"] == 1
-    assert condition((await bench.api.get(bench.workload_path("runs"))).body, "Evicted") != "True"
+    assert condition((await harness.api.get(harness.workload_path("runs"))).body, "Evicted") != "True"
 
 
-async def _make_check(bench: ContractHarness, *, active: bool) -> None:
-    name = bench.name("check")
+async def _make_check(harness: ContractHarness, *, active: bool) -> None:
+    name = harness.name("check")
     obj = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "AdmissionCheck", "metadata": {"name": name}}
-    made = await bench.make(f"{BASE}/admissionchecks", {**obj, "spec": {"controllerName": "example.net/check"}})
+    made = await harness.make(f"{BASE}/admissionchecks", {**obj, "spec": {"controllerName": "example.net/check"}})
     if active:
         since = "2031-04-02T06:00:00Z"
-        told = {"type": "Active", "status": "True", "reason": "Active", "message": "", "lastTransitionTime": since}
-        current = (await bench.api.get(f"{BASE}/admissionchecks/{name}")).body
+        reported = {"type": "Active", "status": "True", "reason": "Active", "message": "", "lastTransitionTime": since}
+        current = (await harness.api.get(f"{BASE}/admissionchecks/{name}")).body
         metadata = {"name": name, "resourceVersion": current["metadata"]["resourceVersion"]}
-        body = {**made, "metadata": metadata, "status": {"conditions": [told]}}
-        done = await bench.api.merge(f"{BASE}/admissionchecks/{name}/status", {"status": body["status"]})
+        body = {**made, "metadata": metadata, "status": {"conditions": [reported]}}
+        done = await harness.api.merge(f"{BASE}/admissionchecks/{name}/status", {"status": body["status"]})
         assert done.status == 200, done.body
 
 
-async def _check_ready(bench: ContractHarness, name: str) -> None:
-    path = bench.workload_path(name)
-    obj = await bench.until_object(path, lambda obj: obj["status"].get("admissionChecks"))
+async def _check_ready(harness: ContractHarness, name: str) -> None:
+    path = harness.workload_path(name)
+    obj = await harness.until_object(path, lambda obj: obj["status"].get("admissionChecks"))
     checks = [{**each, "state": "Ready"} for each in obj["status"]["admissionChecks"]]
-    await bench.merge(f"{path}/status", {"status": {"admissionChecks": checks}})
+    await harness.merge(f"{path}/status", {"status": {"admissionChecks": checks}})
 
 
 # -- Kueue: objects that others refer to -----------------------------------------------------------------------------
 
 
-async def test_what_a_queue_refers_to_only_terminates_and_the_queue_stays_ready(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    await bench.until_queue("queue", lambda obj: reason(obj, "Active") == "True/Ready")
-    paths = [f"{BASE}/{plural}/{bench.name('one')}" for plural in ("resourceflavors", "topologies")]
+async def test_what_a_queue_refers_to_only_terminates_and_the_queue_stays_ready(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    await harness.until_queue("queue", lambda obj: reason(obj, "Active") == "True/Ready")
+    paths = [f"{BASE}/{plural}/{harness.name('one')}" for plural in ("resourceflavors", "topologies")]
     for path in paths:
-        await bench.until_object(path, lambda obj: "kueue.x-k8s.io/resource-in-use" in obj["metadata"]["finalizers"])
-        await bench.api.delete(path)
-    await _submit(bench, "job", cpu="1")
-    await bench.until_workload("job", _admitted)
+        await harness.until_object(path, lambda obj: "kueue.x-k8s.io/resource-in-use" in obj["metadata"]["finalizers"])
+        await harness.api.delete(path)
+    await _submit(harness, "job", cpu="1")
+    await harness.until_workload("job", _admitted)
     for path in paths:
-        assert (await bench.api.get(path)).body["metadata"]["deletionTimestamp"]
-    queue = await bench.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads") == 1)
+        assert (await harness.api.get(path)).body["metadata"]["deletionTimestamp"]
+    queue = await harness.until_queue("queue", lambda obj: obj["status"].get("admittedWorkloads") == 1)
     assert reason(queue, "Active") == "True/Ready"
 
     # Dropped in place while in use: the workload keeps running and is counted, but under no flavor.
-    await _set(bench, {"resourceGroups": None})
-    queue = await bench.until_queue("queue", lambda obj: not totals(obj, "flavorsReservation"))
+    await _set(harness, {"resourceGroups": None})
+    queue = await harness.until_queue("queue", lambda obj: not totals(obj, "flavorsReservation"))
     assert (queue["status"]["reservingWorkloads"], totals(queue, "flavorsUsage")) == (1, {})
     for path in paths:
-        await bench.until(lambda path=path: bench.api.is_gone(path))  # type: ignore[misc]
-    assert _admitted((await bench.api.get(bench.workload_path("job"))).body)
+        await harness.until(lambda path=path: harness.api.is_gone(path))  # type: ignore[misc]
+    assert _admitted((await harness.api.get(harness.workload_path("job"))).body)
 
 
-async def test_a_queue_that_is_deleted_stays_until_it_is_empty_and_evicts_nothing(bench: ContractHarness) -> None:
-    await _zones(bench)
-    await _queue(bench, {"one": 3})
-    await _submit(bench, "job", cpu="1")
-    await bench.until_workload("job", _admitted)
-    path = f"{BASE}/clusterqueues/{bench.name('queue')}"
-    await bench.until_object(path, lambda obj: "kueue.x-k8s.io/resource-in-use" in obj["metadata"]["finalizers"])
-    await bench.api.delete(path)
-    assert condition((await bench.api.get(bench.workload_path("job"))).body, "Evicted") != "True"
-    assert (await bench.api.get(path)).body["metadata"]["deletionTimestamp"]
-    await bench.api.delete(bench.workload_path("job"))
-    await bench.until(lambda: bench.api.is_gone(path))
+async def test_a_queue_that_is_deleted_stays_until_it_is_empty_and_evicts_nothing(harness: ContractHarness) -> None:
+    await _zones(harness)
+    await _queue(harness, {"one": 3})
+    await _submit(harness, "job", cpu="1")
+    await harness.until_workload("job", _admitted)
+    path = f"{BASE}/clusterqueues/{harness.name('queue')}"
+    await harness.until_object(path, lambda obj: "kueue.x-k8s.io/resource-in-use" in obj["metadata"]["finalizers"])
+    await harness.api.delete(path)
+    assert condition((await harness.api.get(harness.workload_path("job"))).body, "Evicted") != "True"
+    assert (await harness.api.get(path)).body["metadata"]["deletionTimestamp"]
+    await harness.api.delete(harness.workload_path("job"))
+    await harness.until(lambda: harness.api.is_gone(path))
 
 
 # -- Node Feature Discovery ------------------------------------------------------------------------------------------
@@ -345,53 +349,53 @@ async def test_a_queue_that_is_deleted_stays_until_it_is_empty_and_evicts_nothin
 TG = "topology.gpustack.ai"
 
 
-async def _until_labels(bench: ContractHarness, node: str, desired: dict[str, str]) -> None:
+async def _until_labels(harness: ContractHarness, node: str, desired: dict[str, str]) -> None:
     async def shown() -> bool:
-        return await bench.node_labels(node) == desired
+        return await harness.node_labels(node) == desired
 
-    await bench.until(shown)
+    await harness.until(shown)
 
 
-async def _settled(bench: ContractHarness) -> None:
+async def _settled(harness: ContractHarness) -> None:
     """Wait until a final marker change has taken effect."""
-    node = await bench.node("fence", {})
-    await bench.feature("fence", node, {f"{TG}/zone": "fence"})
-    await _until_labels(bench, node, {f"{TG}/zone": "fence"})
+    node = await harness.node("fence", {})
+    await harness.feature("fence", node, {f"{TG}/zone": "fence"})
+    await _until_labels(harness, node, {f"{TG}/zone": "fence"})
 
 
-async def test_labels_appear_and_are_remembered_in_an_annotation(bench: ContractHarness) -> None:
-    node = await bench.node("n", {"example.net/own": "1"})
-    await bench.feature("f", node, {f"{TG}/zone": "a", f"{TG}/rack": "7", "bare": "x"})
+async def test_labels_appear_and_are_remembered_in_an_annotation(harness: ContractHarness) -> None:
+    node = await harness.node("n", {"example.net/own": "1"})
+    await harness.feature("f", node, {f"{TG}/zone": "a", f"{TG}/rack": "7", "bare": "x"})
     bare = "feature.node.kubernetes.io/bare"
-    await _until_labels(bench, node, {"example.net/own": "1", f"{TG}/zone": "a", f"{TG}/rack": "7", bare: "x"})
-    obj = await bench.until_object(f"/api/v1/nodes/{node}", lambda obj: LABELS in obj["metadata"]["annotations"])
+    await _until_labels(harness, node, {"example.net/own": "1", f"{TG}/zone": "a", f"{TG}/rack": "7", bare: "x"})
+    obj = await harness.until_object(f"/api/v1/nodes/{node}", lambda obj: LABELS in obj["metadata"]["annotations"])
     assert obj["metadata"]["annotations"][LABELS] == f"bare,{TG}/rack,{TG}/zone"
 
 
-async def test_the_last_name_wins_after_the_objects_of_its_own_namespace(bench: ContractHarness) -> None:
-    node = await bench.node("n", {})
-    await bench.feature("b", node, {f"{TG}/zone": "b", f"{TG}/rack": "b"})
-    await bench.feature("a", node, {f"{TG}/zone": "a", f"{TG}/rack": "a", f"{TG}/hall": "a"})
-    await bench.feature("z", node, {f"{TG}/hall": "z", f"{TG}/row": "z"}, namespace="node-feature-discovery")
+async def test_the_last_name_wins_after_the_objects_of_its_own_namespace(harness: ContractHarness) -> None:
+    node = await harness.node("n", {})
+    await harness.feature("b", node, {f"{TG}/zone": "b", f"{TG}/rack": "b"})
+    await harness.feature("a", node, {f"{TG}/zone": "a", f"{TG}/rack": "a", f"{TG}/hall": "a"})
+    await harness.feature("z", node, {f"{TG}/hall": "z", f"{TG}/row": "z"}, namespace="node-feature-discovery")
     desired = {f"{TG}/zone": "b", f"{TG}/rack": "b", f"{TG}/hall": "a", f"{TG}/row": "z"}
-    await _until_labels(bench, node, desired)
+    await _until_labels(harness, node, desired)
 
 
-async def test_labels_go_with_their_object_and_foreign_ones_stay(bench: ContractHarness) -> None:
-    node = await bench.node("n", {"example.net/own": "1", "example.net/rack": "7"})
-    await bench.feature("f", node, {f"{TG}/zone": "a", f"{TG}/rack": "7"})
+async def test_labels_go_with_their_object_and_foreign_ones_stay(harness: ContractHarness) -> None:
+    node = await harness.node("n", {"example.net/own": "1", "example.net/rack": "7"})
+    await harness.feature("f", node, {f"{TG}/zone": "a", f"{TG}/rack": "7"})
     await _until_labels(
-        bench, node, {"example.net/own": "1", "example.net/rack": "7", f"{TG}/zone": "a", f"{TG}/rack": "7"}
+        harness, node, {"example.net/own": "1", "example.net/rack": "7", f"{TG}/zone": "a", f"{TG}/rack": "7"}
     )
-    await bench.merge(bench.feature_path("f"), {"spec": {"labels": {f"{TG}/rack": None}}})
-    await _until_labels(bench, node, {"example.net/own": "1", "example.net/rack": "7", f"{TG}/zone": "a"})
-    await bench.api.delete(bench.feature_path("f"))
-    await _until_labels(bench, node, {"example.net/own": "1", "example.net/rack": "7"})
-    assert LABELS not in (await bench.api.get(f"/api/v1/nodes/{node}")).body["metadata"]["annotations"]
+    await harness.merge(harness.feature_path("f"), {"spec": {"labels": {f"{TG}/rack": None}}})
+    await _until_labels(harness, node, {"example.net/own": "1", "example.net/rack": "7", f"{TG}/zone": "a"})
+    await harness.api.delete(harness.feature_path("f"))
+    await _until_labels(harness, node, {"example.net/own": "1", "example.net/rack": "7"})
+    assert LABELS not in (await harness.api.get(f"/api/v1/nodes/{node}")).body["metadata"]["annotations"]
 
 
-async def test_labels_of_kubernetes_and_unfit_values_are_left_out(bench: ContractHarness) -> None:
-    node = await bench.node("n", {})
+async def test_labels_of_kubernetes_and_unfit_values_are_left_out(harness: ContractHarness) -> None:
+    node = await harness.node("n", {})
     labels = {
         "topology.kubernetes.io/zone": "a",
         "kubernetes.io/zone": "a",
@@ -401,58 +405,58 @@ async def test_labels_of_kubernetes_and_unfit_values_are_left_out(bench: Contrac
         f"{TG}/template": "@no.such.feature",
         f"{TG}/zone": "a",
     }
-    await bench.feature("f", node, labels)
+    await harness.feature("f", node, labels)
     allowed = ("profile.node.kubernetes.io/p", "sub.feature.node.kubernetes.io/p", f"{TG}/zone")
-    await _until_labels(bench, node, {key: labels[key] for key in allowed})
+    await _until_labels(harness, node, {key: labels[key] for key in allowed})
 
 
-async def test_a_node_without_any_annotation_waits_for_one(bench: ContractHarness) -> None:
-    node = await bench.node("n", {}, annotated=False)
-    await bench.feature("f", node, {f"{TG}/zone": "a"})
-    await _settled(bench)
-    assert await bench.node_labels(node) == {}
-    await bench.merge(f"/api/v1/nodes/{node}", {"metadata": {"annotations": {"example.net/made-by": "tests"}}})
-    await _until_labels(bench, node, {f"{TG}/zone": "a"})
+async def test_a_node_without_any_annotation_waits_for_one(harness: ContractHarness) -> None:
+    node = await harness.node("n", {}, annotated=False)
+    await harness.feature("f", node, {f"{TG}/zone": "a"})
+    await _settled(harness)
+    assert await harness.node_labels(node) == {}
+    await harness.merge(f"/api/v1/nodes/{node}", {"metadata": {"annotations": {"example.net/made-by": "tests"}}})
+    await _until_labels(harness, node, {f"{TG}/zone": "a"})
 
 
-async def test_a_change_of_other_metadata_goes_unnoticed(bench: ContractHarness) -> None:
-    node, other = await bench.node("n", {}), await bench.node("m", {})
-    await bench.feature("f", node, {f"{TG}/zone": "a"})
-    await _until_labels(bench, node, {f"{TG}/zone": "a"})
+async def test_a_change_of_other_metadata_goes_unnoticed(harness: ContractHarness) -> None:
+    node, other = await harness.node("n", {}), await harness.node("m", {})
+    await harness.feature("f", node, {f"{TG}/zone": "a"})
+    await _until_labels(harness, node, {f"{TG}/zone": "a"})
     moved = {"metadata": {"labels": {"nfd.node.kubernetes.io/node-name": other}}}
-    await bench.merge(bench.feature_path("f"), moved)
-    await _settled(bench)
-    assert (await bench.node_labels(node), await bench.node_labels(other)) == ({f"{TG}/zone": "a"}, {})
+    await harness.merge(harness.feature_path("f"), moved)
+    await _settled(harness)
+    assert (await harness.node_labels(node), await harness.node_labels(other)) == ({f"{TG}/zone": "a"}, {})
 
 
 async def test_a_node_that_comes_back_under_its_name_has_no_labels_until_its_object_changes(
-    bench: ContractHarness,
+    harness: ContractHarness,
 ) -> None:
-    node = await bench.node("n", {})
-    await bench.feature("f", node, {f"{TG}/zone": "a"})
-    await _until_labels(bench, node, {f"{TG}/zone": "a"})
-    await bench.api.delete(f"/api/v1/nodes/{node}")
-    await bench.until(lambda: bench.api.is_gone(f"/api/v1/nodes/{node}"))
-    await bench.node("n", {})
-    await _settled(bench)
-    assert await bench.node_labels(node) == {}
-    await bench.merge(bench.feature_path("f"), {"spec": {"labels": {f"{TG}/zone": "b"}}})
-    await _until_labels(bench, node, {f"{TG}/zone": "b"})
+    node = await harness.node("n", {})
+    await harness.feature("f", node, {f"{TG}/zone": "a"})
+    await _until_labels(harness, node, {f"{TG}/zone": "a"})
+    await harness.api.delete(f"/api/v1/nodes/{node}")
+    await harness.until(lambda: harness.api.is_gone(f"/api/v1/nodes/{node}"))
+    await harness.node("n", {})
+    await _settled(harness)
+    assert await harness.node_labels(node) == {}
+    await harness.merge(harness.feature_path("f"), {"spec": {"labels": {f"{TG}/zone": "b"}}})
+    await _until_labels(harness, node, {f"{TG}/zone": "b"})
 
 
 async def test_what_was_deleted_while_it_was_away_leaves_its_labels_until_the_next_event(
-    bench: ContractHarness,
+    harness: ContractHarness,
 ) -> None:
-    node = await bench.node("n", {})
-    await bench.feature("f", node, {f"{TG}/zone": "a", f"{TG}/rack": "7"})
-    await _until_labels(bench, node, {f"{TG}/zone": "a", f"{TG}/rack": "7"})
-    bench.stop_nfd()
-    await bench.api.delete(bench.feature_path("f"))
-    bench.start_nfd()
-    await _settled(bench)
-    assert await bench.node_labels(node) == {f"{TG}/zone": "a", f"{TG}/rack": "7"}
-    await bench.feature("g", node, {f"{TG}/zone": "b"})
-    await _until_labels(bench, node, {f"{TG}/zone": "b"})
+    node = await harness.node("n", {})
+    await harness.feature("f", node, {f"{TG}/zone": "a", f"{TG}/rack": "7"})
+    await _until_labels(harness, node, {f"{TG}/zone": "a", f"{TG}/rack": "7"})
+    harness.stop_nfd()
+    await harness.api.delete(harness.feature_path("f"))
+    harness.start_nfd()
+    await _settled(harness)
+    assert await harness.node_labels(node) == {f"{TG}/zone": "a", f"{TG}/rack": "7"}
+    await harness.feature("g", node, {f"{TG}/zone": "b"})
+    await _until_labels(harness, node, {f"{TG}/zone": "b"})
 
 
 # -- The shipped machine type rule, on real NFD only --

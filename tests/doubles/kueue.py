@@ -102,8 +102,8 @@ class KueueStandIn:
             if condition(workload, "Admitted") != "True":
                 yield from _reserved(view, workload, queue, policy)
             elif policy == "HoldAndDrain" and condition(workload, "Evicted") != "True":
-                told = ("Evicted", "True", "ClusterQueueStopped", "The ClusterQueue is stopped")
-                yield view.with_conditions(workload, told)
+                reported = ("Evicted", "True", "ClusterQueueStopped", "The ClusterQueue is stopped")
+                yield view.with_conditions(workload, reported)
         elif queue is None:
             yield from _pending(view, workload, "Inadmissible", "its LocalQueue or ClusterQueue doesn't exist")
         elif view.active(queue)[0] != "True":
@@ -121,17 +121,17 @@ class KueueStandIn:
         for flavor in {flavor for item in assigned for flavor in item.get("flavors", {}).values()}:
             self._flavor_of[workload["metadata"]["name"]] = view.flavors[flavor]["metadata"]["uid"]
         checks = [each["name"] for each in _strategy(queue)]
-        told = [("QuotaReserved", "True", "QuotaReserved", f"Quota reserved in ClusterQueue {name}")]
+        reported = [("QuotaReserved", "True", "QuotaReserved", f"Quota reserved in ClusterQueue {name}")]
         if condition(workload, "Evicted") == "True":
-            told.append(("Evicted", "False", "QuotaReserved", "Previously: The ClusterQueue is stopped"))
+            reported.append(("Evicted", "False", "QuotaReserved", "Previously: The ClusterQueue is stopped"))
         if not checks:
-            told.append(("Admitted", "True", "Admitted", "The workload is admitted"))
+            reported.append(("Admitted", "True", "Admitted", "The workload is admitted"))
         members: Tree = {"admission": {"clusterQueue": name, "podSetAssignments": assigned}}
         if checks:
             members["admissionChecks"] = [
                 {"name": each, "state": "Pending", "message": "", "lastTransitionTime": view.now} for each in checks
             ]
-        yield view.with_conditions(workload, *told, **members)
+        yield view.with_conditions(workload, *reported, **members)
 
 
 class View:
@@ -184,10 +184,10 @@ class View:
             ),
             ("TopologyNotFound", f"there is no Topology for {','.join(lacking)}", lacking),
         ]
-        told = [(reason, text) for reason, text, applies in result if applies]
-        if not told:
+        reported = [(reason, text) for reason, text, applies in result if applies]
+        if not reported:
             return "True", "Ready", "Can admit new workloads"
-        return "False", told[0][0], f"Can't admit new workloads: {', '.join(text for _, text in told)}."
+        return "False", reported[0][0], f"Can't admit new workloads: {', '.join(text for _, text in reported)}."
 
     def levels(self, flavor: str) -> tuple[str, ...]:
         """The level keys of its Topology, none when it has no Topology that exists."""
@@ -249,10 +249,10 @@ class View:
             if self.admitted_queue(each) == name and (not admitted or condition(each, "Admitted") == "True")
         ]
 
-    def with_conditions(self, workload: Tree, *told: tuple[str, str, str, str], **members: Any) -> Write:
+    def with_conditions(self, workload: Tree, *reported: tuple[str, str, str, str], **members: Any) -> Write:
         """Build a status update of a Workload. A field set to None is removed."""
         conditions = list(workload.get("status", {}).get("conditions", ()))
-        for entry in told:
+        for entry in reported:
             conditions = set_condition(conditions, *entry, generation=_generation(workload), now=self.now)
         status = {**workload.get("status", {}), "conditions": conditions, **members}
         metadata = workload["metadata"]
@@ -316,8 +316,8 @@ def _try(
     placed = place(placing, hosts)
     if placed is None:
         fitting = most(placing, hosts)
-        told = f"to fit only {fitting} out of {placing.count}" if fitting else f"to fit any of {placing.count}"
-        return f"the topology {'allows' if fitting else 'does not allow'} {told} pod(s)", {}
+        reported = f"to fit only {fitting} out of {placing.count}" if fitting else f"to fit any of {placing.count}"
+        return f"the topology {'allows' if fitting else 'does not allow'} {reported} pod(s)", {}
     return "", placed
 
 
@@ -356,15 +356,15 @@ def _reserved(view: View, workload: Tree, queue: Tree | None, policy: str) -> It
 
 def _pending(view: View, workload: Tree, reason: str, message: str) -> Iterator[Write]:
     """It has no reservation, or none any more, and why."""
-    told = [("QuotaReserved", "False", reason, message)]
+    reported = [("QuotaReserved", "False", reason, message)]
     if condition(workload, "Admitted") == "True":
-        told.append(("Admitted", "False", "NoReservation", "The workload has no reservation"))
+        reported.append(("Admitted", "False", "NoReservation", "The workload has no reservation"))
     status = workload.get("status", {})
     conditions: list[Tree] = status.get("conditions", [])
     before = next((each for each in conditions if each["type"] == "QuotaReserved"), {})
     same = (before.get("status"), before.get("reason"), before.get("message")) == ("False", reason, message)
     if not same or "admission" in status:
-        yield view.with_conditions(workload, *told, admission=None)
+        yield view.with_conditions(workload, *reported, admission=None)
 
 
 def _status_of(view: View, queue: Tree) -> Iterator[Write]:

@@ -17,7 +17,7 @@ import pytest
 import yaml
 
 from gitops_ctl.server.forge.gitea import BOT
-from tests.support.git.forge.pull_referee import Pull, Referee
+from tests.support.git.forge.pull_referee import Pull, PullRequestInvariants
 from tests.support.git.forge.pull_team import start_team
 from tests.support.runner.hypothesis_profiles import is_full_size
 
@@ -58,7 +58,7 @@ class TeamWork:
     def __init__(self, team, seed):
         print(f"PULL_SEED={seed}")
         self.team = team
-        self.referee = Referee(team)
+        self.referee = PullRequestInvariants(team)
         self.random = random.Random(seed)
         self.counts = Counter()
         self.undrawn = {}

@@ -80,8 +80,8 @@ def test_no_further_switch_is_touched_and_none_is_left_half_changed(site, reason
     def check_switches():
         compare_all(site)
         for switch in site.switches:
-            wanted = expected[switch.name][switch.name in begun]
-            assert (switch.show(), switch.show("startup"), switch.has_pending_commit()) == (wanted, wanted, False)
+            desired = expected[switch.name][switch.name in begun]
+            assert (switch.show(), switch.show("startup"), switch.has_pending_commit()) == (desired, desired, False)
 
     def list_waiting():
         return {name for name, status in read_statuses(site).items() if status["grant"]["reason"] == reason}

@@ -67,9 +67,9 @@ def test_the_demo_needs_only_git_reports_its_scenario_and_leaves_nothing_behind(
         timeout=500,
         check=False,
     )
-    told = done.stdout
-    assert done.returncode == 0, f"{told[-4000:]}\n{done.stderr[-4000:]}"
-    assert_printed(told, scenario)
+    reported = done.stdout
+    assert done.returncode == 0, f"{reported[-4000:]}\n{done.stderr[-4000:]}"
+    assert_printed(reported, scenario)
     assert "Traceback" not in done.stderr
     until(lambda: not processes_of(str(tmp_path)), what="no process of the demo is left", timeout_s=15)
 

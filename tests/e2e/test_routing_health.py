@@ -126,7 +126,7 @@ async def test_a_change_of_both_ends_of_a_link_passes_as_a_group(tmp_path, monke
             assert list_neighbors() == [("full", 8)] * 2
 
 
-async def test_mistakes_are_undone_on_the_first_switch_and_sound_changes_reach_all(tmp_path, monkeypatch):
+async def test_mistakes_are_undone_on_the_first_switch_and_valid_changes_reach_all(tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     with ExitStack() as routers:
         async with create_environment("routing", write_line=print) as env:

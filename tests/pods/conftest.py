@@ -94,9 +94,9 @@ async def _install_unless_current(cluster: PodCluster) -> None:
     files = sorted(path for pattern in ("charts/**/*.*", "policies/*", "schemas/crds/*") for path in ROOT.glob(pattern))
     content = b"".join(path.read_bytes() for path in (VALUES, *files))
     (image,) = re.findall(r"sha256:\w+", await cluster.ctr(f"images list name=={CURRENT_IMAGE}"))
-    wanted = f"{image} {hashlib.sha256(content).hexdigest()}"
+    desired = f"{image} {hashlib.sha256(content).hexdigest()}"
     stamp = cluster.directory / "installed"
-    if stamp.exists() and stamp.read_text() == wanted:
+    if stamp.exists() and stamp.read_text() == desired:
         return
     await cluster.push_image(CURRENT_IMAGE, cluster.image)
     if names := _list_namespaces(yaml.safe_load(VALUES.read_text())):
@@ -109,7 +109,7 @@ async def _install_unless_current(cluster: PodCluster) -> None:
         await cluster.kubectl("delete pods -A --field-selector metadata.namespace!=kube-system")
     rollout, _ = read_commands("howto/install.md", "Check the installation")
     await cluster.run(f"{rollout} --timeout=280s")
-    stamp.write_text(wanted)
+    stamp.write_text(desired)
 
 
 def _list_namespaces(values: dict[str, Any]) -> set[str]:

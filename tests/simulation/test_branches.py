@@ -52,7 +52,7 @@ def test_a_second_fault_says_the_same_as_in_a_run_of_its_own() -> None:
     assert any(" and " in text for text in result)
 
 
-def test_a_point_that_is_never_passed_is_told() -> None:
+def test_a_point_that_is_never_passed_is_reported() -> None:
     shared = search(one_process=True)
     nowhere = Fault(Kind.CRASH, IoPoint("apply 6", 1, Side.BEFORE))
     assert [outcome.wrong for outcome in shared._outcomes([(nowhere,)] * 3)] == [
@@ -69,7 +69,7 @@ def test_an_error_in_a_run_is_told_of_that_run() -> None:
         return {"done": True}
 
     result = Search("failing", lambda plan: run_virtually(failing(plan)), one_process=True)
-    told = result.explore((Kind.AWAY,), count=3, seed=1)
-    assert sorted(told) == [
+    reported = result.explore((Kind.AWAY,), count=3, seed=1)
+    assert sorted(reported) == [
         f"server away before apply {number} no. 1: RuntimeError('at {number}')" for number in range(3)
     ]

@@ -12,7 +12,7 @@ import pytest
 from gitops_ctl.clusters.operations.model import Mode
 from gitops_ctl.clusters.operations.worker import cluster, helm_release
 from gitops_ctl.clusters.operations.worker.observe.target_cluster import JOBS
-from tests.support.clusters.operations.simulation.environment import API, CLUSTER, CniSimulation
+from tests.support.clusters.operations.simulation.environment import API, CLUSTER, TalosClusterSimulation
 from tests.support.clusters.operations.simulation.helm_jobs import (
     SCENARIOS,
     build_scenario,
@@ -82,7 +82,7 @@ def test_a_fault_at_each_write_around_the_last_job_changes_nothing(scenario: Sce
 
 
 def test_two_managers_and_two_workers_create_each_job_once() -> None:
-    async def play(harness: CniSimulation) -> None:
+    async def play(harness: TalosClusterSimulation) -> None:
         await opt_in(harness)
         await doubled(consent_and_finish)(harness)
 
@@ -97,7 +97,7 @@ def test_the_invariants_catch_a_job_that_takes_its_mode_from_the_spec(monkeypatc
 
 
 def test_an_idle_cluster_writes_nothing_even_after_a_restart() -> None:
-    async def play(harness: CniSimulation) -> None:
+    async def play(harness: TalosClusterSimulation) -> None:
         await opt_in(harness)
         await harness.until(lambda: get_ready(harness) == ("True", "Observed"), quiet_s=30.0)
         before = harness.api.store.version, harness.live.target.store.version, harness.rules.last_write_s
@@ -110,11 +110,11 @@ def test_an_idle_cluster_writes_nothing_even_after_a_restart() -> None:
 
 
 def test_only_values_that_were_signed_with_the_verb_install_are_deployed() -> None:
-    async def expect_refused(harness: CniSimulation) -> None:
+    async def expect_refused(harness: TalosClusterSimulation) -> None:
         await harness.until(lambda: get_helm_status(harness)["reason"] == "HelmNotAuthorized", quiet_s=120.0)
         assert (get_ready(harness), len(harness.live.runs)) == (("False", "HelmNotAuthorized"), 1)
 
-    async def play(harness: CniSimulation) -> None:
+    async def play(harness: TalosClusterSimulation) -> None:
         first = await opt_in(harness)
         edit = {"spec": {"cni": {"helm": verbose("kubectl")}}}
         harness.ask("PATCH", f"{API}/talosclusters/{CLUSTER}", edit, media="application/merge-patch+json")
@@ -131,7 +131,7 @@ def test_only_values_that_were_signed_with_the_verb_install_are_deployed() -> No
 
 
 def test_a_failed_job_is_reported_and_not_repeated_and_opting_out_clears_the_status() -> None:
-    async def play(harness: CniSimulation) -> None:
+    async def play(harness: TalosClusterSimulation) -> None:
         await opt_in(harness)
         applied = get_helm_status(harness)["appliedValuesHash"]
         harness.live.failures = 1
@@ -146,7 +146,7 @@ def test_a_failed_job_is_reported_and_not_repeated_and_opting_out_clears_the_sta
 
 
 def test_new_values_do_not_count_as_applied_while_the_worker_is_down() -> None:
-    async def play(harness: CniSimulation) -> None:
+    async def play(harness: TalosClusterSimulation) -> None:
         first = await opt_in(harness)
         assert harness.worker is not None
         await harness.worker.end()

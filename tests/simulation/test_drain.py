@@ -126,7 +126,7 @@ def test_an_ineligible_pod_blocks_its_device_without_a_reservation_until_it_is_e
     harness = two_pods()
     label = (PODS, harness.pods("edge-1")[1]["metadata"]["name"], "metadata", "labels", DRAIN_SAFE)
     harness.change(*label, to=None)
-    assert (_run(harness), harness.laws.held, harness.healthy) == ("Blocked/DrainSafetyBlocked", [], 3)
+    assert (_run(harness), harness.invariants.held, harness.healthy) == ("Blocked/DrainSafetyBlocked", [], 3)
     harness.change(*label, to="true")
     assert _run(harness) == "Succeeded/HealthGatePassed"
 
@@ -162,16 +162,20 @@ def test_a_pod_that_reaches_the_node_before_the_cordon_restarts_the_drain() -> N
 def test_a_pod_that_stays_on_a_dead_device_holds_it_until_two_people_retire_it() -> None:
     harness = two_pods()
     harness.cleans = False
-    assert (_run(harness), harness.laws.held) == ("Running/DrainRecovering", ["edge-1"])
+    assert (_run(harness), harness.invariants.held) == ("Running/DrainRecovering", ["edge-1"])
     run_virtually(harness.persons._attest(harness.upgrade(), is_dead=True))
-    assert (_run(harness), harness.laws.held, _get_drain(harness)["state"]) == ("Failed/DeviceRetired", [], "Settled")
+    assert (_run(harness), harness.invariants.held, _get_drain(harness)["state"]) == (
+        "Failed/DeviceRetired",
+        [],
+        "Settled",
+    )
 
 
 def test_a_policy_that_stops_allowing_the_drain_undoes_it() -> None:
     harness = two_pods()
     _run(harness, until=lambda: _get_drain(harness).get("state") == "Evicting")
     harness.write_policy(workloadDrain={"enabled": False})
-    assert (_run(harness), harness.laws.held) == ("Blocked/PolicyEpochRearmBlocked", [])
+    assert (_run(harness), harness.invariants.held) == ("Blocked/PolicyEpochRearmBlocked", [])
     assert len(harness.pods("edge-1")) == 1
 
 

@@ -42,7 +42,7 @@ def test_a_rollout_that_is_about_to_lock_the_device_loses_it_to_a_handoff() -> N
     search = get_search(is_requested=False)
     lock = next(at for at in search.points if at.actor == "manager" and at.is_write and "/ciscodevices/" in at.subject)
     end = search.run(Event(HANDOFF + AT_ONCE, lock))
-    assert (end.held, search.harness.laws.has_sent) == ((), False)
+    assert (end.held, search.harness.invariants.has_sent) == ((), False)
 
 
 @pytest.mark.soak

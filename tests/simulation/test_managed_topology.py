@@ -36,7 +36,7 @@ Fault = Callable[[ApiRequest, Side], None]
 TOKEN = "0123456789abcdef"
 
 
-class Life:
+class DeviceLifecycle:
     """One life of a device, with what must always hold looked at after every change of the cluster."""
 
     def __init__(self, harness: DeviceHarness) -> None:
@@ -57,17 +57,17 @@ class Life:
     async def _ask(self) -> None:
         """Create a granted upgrade whose worker takes the Lease."""
         admin = self.harness.admin
-        leaf: Any = an_upgrade()
+        upgrade: Any = an_upgrade()
         device = await self.harness.seen()
         annotations = {
             names.DEVICE_UID: device["metadata"]["uid"],
             names.DEVICE_NAMESPACE: NAMESPACE,
             names.DEVICE_NAME: "access-1",
         }
-        leaf["metadata"] = {"name": "leaf-1", "namespace": NAMESPACE, "annotations": annotations}
-        status = leaf.pop("status", None)
+        upgrade["metadata"] = {"name": "leaf-1", "namespace": NAMESPACE, "annotations": annotations}
+        status = upgrade.pop("status", None)
         assert status is None or not status
-        made: Any = await admin.create(LEAVES, leaf)
+        made: Any = await admin.create(LEAVES, upgrade)
         admission = {"status": {"managerAdmission": an_admission(state="Granted")}}
         await admin.patch_merge(f"{LEAVES}/leaf-1", admission, subresource="status")
         self.uid = made["metadata"]["uid"]
@@ -155,7 +155,7 @@ def lived(fault: Fault | None = None) -> tuple[list[str], bool]:
         harness.fault = fault or harness.fault
         managing = asyncio.create_task(keep_managing())
         try:
-            await Life(harness).run()
+            await DeviceLifecycle(harness).run()
             await harness.clock.sleep(60.0)
         finally:
             managing.cancel()

@@ -154,14 +154,14 @@ def test_an_answer_of_a_switch_outlasts_an_api_server_that_is_down_for_minutes(s
 
 
 @scenarios("reload")
-def test_D06_after_a_restore_the_worker_writes_the_claims_of_its_journal_back_and_looks(search: Search) -> None:
+def test_D06_after_a_restore_the_worker_writes_the_claims_of_its_journal_back_and_observes(search: Search) -> None:
     end = search.restore(Restore(_point(search, "intent", "InstallCommit"), search.points[0], with_journal=True))
     assert (end.phase, end.attested, _sent(search)) == ("Succeeded", (), ONCE)
 
 
 @scenarios("reload")
 @pytest.mark.parametrize("to", [("create", ""), ("intent", "PrimaryInstall")], ids=["reserved", "granted"])
-def test_D06_after_a_restore_without_the_journal_the_device_is_blocked_until_two_people_looked(
+def test_D06_after_a_restore_without_the_journal_the_device_is_blocked_until_two_people_checked(
     search: Search, to: tuple[str, str]
 ) -> None:
     end = search.restore(Restore(_point(search, "Activate"), _point(search, *to), with_journal=False))
@@ -169,12 +169,12 @@ def test_D06_after_a_restore_without_the_journal_the_device_is_blocked_until_two
 
 
 @scenarios("reload")
-def test_D06_without_the_journal_an_upgrade_that_succeeds_by_looking_keeps_its_device_and_stops_the_rollout(
+def test_D06_without_the_journal_an_upgrade_that_succeeds_by_observation_keeps_its_device_and_stops_the_rollout(
     search: Search,
 ) -> None:
     at = next(at for at in search.points if (at.verb, at.peer) == ("Activate", "edge-2"))
     end = search.restore(Restore(at, _point(search, "intent", "InstallCommit"), with_journal=False))
-    assert (end.attested, end.leaves[0], end.phase) == (("Blocked/ClaimHistoryLost",), "Succeeded", "Failed")
+    assert (end.attested, end.upgrades[0], end.phase) == (("Blocked/ClaimHistoryLost",), "Succeeded", "Failed")
 
 
 @scenarios("reload")
@@ -183,7 +183,7 @@ def test_D06_without_the_journal_a_switch_that_holds_the_image_is_blocked_though
 ) -> None:
     at = _point(search, "Activate")
     end = search.restore(Restore(at, search.points[0], with_journal=False))
-    assert (end.targets[0], end.leaves, _sent(search)) == ("Blocked/ClaimHistoryLost", (), ["Install"])
+    assert (end.targets[0], end.upgrades, _sent(search)) == ("Blocked/ClaimHistoryLost", (), ["Install"])
 
 
 @scenarios("prepare_and_activate")
@@ -212,7 +212,7 @@ def test_two_people_end_an_upgrade_that_a_restore_left_without_an_admission(sear
 
 
 @scenarios("reload")
-def test_claims_that_come_back_into_a_cancelled_rollout_are_settled_by_looking(search: Search) -> None:
+def test_claims_that_come_back_into_a_cancelled_rollout_are_settled_by_observation(search: Search) -> None:
     at, to = _point(search, "intent", "InstallCommit"), _point(search, "intent", "PrimaryInstall")
     end = search.restore(Restore(at, to, with_journal=True, cancels=True))
     assert (end.phase, end.held, _sent(search)) == ("Cancelled", (), ["Install", "Activate"])
@@ -235,7 +235,7 @@ def test_a_cancel_between_the_activations_of_two_supervisors_asks_for_two_people
 
 
 @scenarios("reload")
-def test_the_laws_see_a_worker_that_sends_again_after_a_crash(search: Search) -> None:
+def test_the_invariants_see_a_worker_that_sends_again_after_a_crash(search: Search) -> None:
     with (
         mock.patch.object(journal, "is_unsent", return_value=True),
         mock.patch.object(ClaimJournal, "find_sent", return_value=None),
@@ -245,7 +245,7 @@ def test_the_laws_see_a_worker_that_sends_again_after_a_crash(search: Search) ->
 
 
 @scenarios("reload")
-def test_the_laws_see_a_worker_that_claims_in_a_pause(search: Search) -> None:
+def test_the_invariants_see_a_worker_that_claims_in_a_pause(search: Search) -> None:
     with (
         mock.patch.object(claim_gate, "_get_idle_state", return_value="Ready"),
         pytest.raises(InvariantBroken, match="while stopped"),

@@ -23,9 +23,9 @@ async def test_D04_when_the_third_of_five_switches_fails_each_one_says_where_it_
     assert targets(harness) == [done, done, ("Failed", "RolledBack"), fenced, fenced]
     assert harness.status["message"].startswith("edge-3 ended RolledBack")
     assert committed(harness) == [NEW, NEW, OLD, OLD, OLD]
-    assert [leaf["status"].get("runningVersion") for leaf in harness.upgrades()] == [NEW, NEW, OLD, None, None]
+    assert [upgrade["status"].get("runningVersion") for upgrade in harness.upgrades()] == [NEW, NEW, OLD, None, None]
     assert [len(switch.read()["mutations"]) for switch in harness.switches.values()] == [2, 2, 2, 0, 0]
-    assert not harness.laws.held
+    assert not harness.invariants.held
 
 
 async def test_D04_a_rollback_whose_switch_is_away_ends_in_time_and_keeps_it_until_it_is_read_back() -> None:
@@ -33,10 +33,10 @@ async def test_D04_a_rollback_whose_switch_is_away_ends_in_time_and_keeps_it_unt
     await harness.finish(until=lambda: len(harness.switches["edge-1"].read()["mutations"]) == 2)
     await harness.set_switch("edge-1", rebootS=4000.0).finish(until=lambda: harness.status["phase"] == "Failed")
     assert harness.upgrade()["status"]["failureReason"] == "RollbackTimeout"
-    assert (targets(harness)[0][1], harness.laws.held) == ("MutationOutcomeUnresolved", ["edge-1"])
+    assert (targets(harness)[0][1], harness.invariants.held) == ("MutationOutcomeUnresolved", ["edge-1"])
     await harness.finish()
     assert (harness.upgrade()["status"]["runningVersion"], committed(harness)) == (OLD, [OLD])
-    assert (harness.laws.held, harness.persons.attested) == ([], ())
+    assert (harness.invariants.held, harness.persons.attested) == ([], ())
 
 
 async def test_D04_taking_an_older_rollout_away_undoes_nothing_and_the_way_back_is_a_rollout_of_its_own() -> None:

@@ -78,13 +78,13 @@ def test_a_second_fault_during_the_recovery_of_scheduling_changes_nothing_in_the
 
 
 @pytest.mark.parametrize("number", range(3))
-def test_in_a_random_history_the_laws_hold_and_the_end_is_the_plan_of_the_nodes(number: int) -> None:
+def test_in_a_random_history_the_invariants_hold_and_the_end_is_the_plan_of_the_nodes(number: int) -> None:
     assert walked(SEED + number)["policy"] in ("None", "Hold", "HoldAndDrain")
 
 
 @pytest.mark.soak
 @pytest.mark.timeout(7200)
-def test_in_many_random_histories_the_laws_hold_and_the_end_is_the_plan_of_the_nodes() -> None:
+def test_in_many_random_histories_the_invariants_hold_and_the_end_is_the_plan_of_the_nodes() -> None:
     wrong = []
     for seed in range(500):
         try:

@@ -83,8 +83,8 @@ ADOPT_NODE_UID: Final = "topology.cisco.vk/adopt-node-uid"
 APPROVE_RECLASSIFICATION: Final = "topology.cisco.vk/approve-reclassification-from"
 
 # Upgrade annotations.
-CAMPAIGN_NAMESPACE: Final = "topology.cisco.vk/campaign-namespace"
-CAMPAIGN_NAME: Final = "topology.cisco.vk/campaign-name"
+ROLLOUT_NAMESPACE_KEY: Final = "topology.cisco.vk/campaign-namespace"
+ROLLOUT_NAME_KEY: Final = "topology.cisco.vk/campaign-name"
 PLAN_HASH: Final = "topology.cisco.vk/plan-hash"
 RESERVATION_ID: Final = "topology.cisco.vk/reservation-id"
 DEVICE_GENERATION: Final = "topology.cisco.vk/device-generation"

@@ -57,8 +57,8 @@ class UpgradeBinding(Record, frozen=True):
     """Annotations that bind an upgrade to its rollout, device, Node and worker. Missing ones are empty."""
 
     managed: Annotated[bool, lambda obj, name: obj.get(name) == "true"] = field(name=names.MANAGED)
-    campaign_namespace: str = field(name=names.CAMPAIGN_NAMESPACE)
-    campaign_name: str = field(name=names.CAMPAIGN_NAME)
+    campaign_namespace: str = field(name=names.ROLLOUT_NAMESPACE_KEY)
+    campaign_name: str = field(name=names.ROLLOUT_NAME_KEY)
     campaign_uid: str = field(name=names.CAMPAIGN_UID)
     plan_hash: str = field(name=names.PLAN_HASH)
     ledger_uid: str = field(name=names.LEDGER_UID)

@@ -18,7 +18,7 @@ class RolloutBlockReason(enum.StrEnum):
     DOMAIN_CHANGED = "DomainChanged"
     TRANSITION = "TransitionRefused"
     NOT_PROVEN = "NotProven"
-    CAMPAIGN_CHANGED = "CampaignChanged"
+    ROLLOUT_CHANGED = "CampaignChanged"
     TARGET_CHANGED = "TargetChanged"
     FLEET_INVALID = "FleetInvalid"
     POLICY_CHANGED = "PolicyChanged"

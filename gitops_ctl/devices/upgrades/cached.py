@@ -58,4 +58,6 @@ def trim_rollout(obj: JsonObject) -> CachedRollout:
 def get_owning_rollout(upgrade: JsonObject) -> NamespacedName:
     """Return the key of an upgrade's rollout."""
     annotations = get_object(upgrade, "metadata", "annotations")
-    return NamespacedName(get_str(annotations, names.CAMPAIGN_NAMESPACE), get_str(annotations, names.CAMPAIGN_NAME))
+    return NamespacedName(
+        get_str(annotations, names.ROLLOUT_NAMESPACE_KEY), get_str(annotations, names.ROLLOUT_NAME_KEY)
+    )

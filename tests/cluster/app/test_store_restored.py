@@ -18,7 +18,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.sync.harness import DOMAINS, SyncHarness, bench, until
+from tests.support.sync.harness import DOMAINS, SyncHarness, open_sync_harness, until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -45,7 +45,7 @@ async def site(plane: ControlPlane, tmp_path: Path) -> AsyncIterator[SyncHarness
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))
         manager = await stack.enter_async_context(KubeClient(config, component="sync-tests"))
         await admin.create("/api/v1/namespaces", {"metadata": {"name": TENANT}})
-        yield await stack.enter_async_context(bench(admin, manager, TENANT, tmp_path, but=DOMAINS))
+        yield await stack.enter_async_context(open_sync_harness(admin, manager, TENANT, tmp_path, but=DOMAINS))
 
 
 async def managed(site: SyncHarness) -> dict[str, tuple[str, str]]:

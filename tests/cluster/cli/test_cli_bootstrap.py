@@ -51,7 +51,7 @@ def own_plane(
 
 
 @dataclass
-class Desk:
+class CliUser:
     """A user with a repository and a kubeconfig."""
 
     plane: ControlPlaneHandle
@@ -93,9 +93,9 @@ class Desk:
 
 
 @pytest.fixture
-def harness(own_plane: ControlPlaneHandle, tmp_path: Path, request: pytest.FixtureRequest) -> Desk:
+def harness(own_plane: ControlPlaneHandle, tmp_path: Path, request: pytest.FixtureRequest) -> CliUser:
     keys = make_keys(tmp_path, (PLATFORM, ADMIN))
-    harness = Desk(
+    harness = CliUser(
         own_plane, RepoBuilder(tmp_path / "repo"), keys, request.node.name[:50].strip("_").replace("_", "-"), tmp_path
     )
     harness.namespace = harness.namespace.lower()
@@ -115,7 +115,7 @@ def writes(log: AuditLog) -> list[str]:
     ]
 
 
-async def test_the_first_install_shows_root_digest_and_people_asks_once_and_installs(harness: Desk) -> None:
+async def test_the_first_install_shows_root_digest_and_people_asks_once_and_installs(harness: CliUser) -> None:
     done = await harness.bootstrap(typed="y\n")
     assert done.code == 0, done.err
     lines = done.out.splitlines()
@@ -142,7 +142,9 @@ async def test_the_first_install_shows_root_digest_and_people_asks_once_and_inst
     assert harness.repo.head() == harness.root
 
 
-async def test_it_prints_the_rights_that_are_missing_and_the_document_for_git_and_grants_nothing(harness: Desk) -> None:
+async def test_it_prints_the_rights_that_are_missing_and_the_document_for_git_and_grants_nothing(
+    harness: CliUser,
+) -> None:
     role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: r, namespace: lab}\nrules: []\n"
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: lab}\n"
     harness.root = harness.repo.commit(
@@ -188,7 +190,7 @@ def _documents(text: str) -> list[str]:
     return [document for block in blocks for document in block.split("\n---\n")]
 
 
-async def test_a_repeat_changes_nothing_and_asks_nothing_more(harness: Desk) -> None:
+async def test_a_repeat_changes_nothing_and_asks_nothing_more(harness: CliUser) -> None:
     await harness.confirmed()
     log = AuditLog(harness.plane.audit)
     done = await harness.bootstrap(typed="y\n")
@@ -199,7 +201,7 @@ async def test_a_repeat_changes_nothing_and_asks_nothing_more(harness: Desk) -> 
     assert writes(log) == []
 
 
-async def test_another_root_is_shown_as_a_difference_and_asked_for_again(harness: Desk) -> None:
+async def test_another_root_is_shown_as_a_difference_and_asked_for_again(harness: CliUser) -> None:
     await harness.confirmed()
     before = harness.root
     harness.root = harness.repo.commit(
@@ -219,7 +221,7 @@ async def test_another_root_is_shown_as_a_difference_and_asked_for_again(harness
     assert writes(log) == ["patch gitsources/main"]
 
 
-async def test_no_for_the_root_ends_before_anything_is_written(harness: Desk) -> None:
+async def test_no_for_the_root_ends_before_anything_is_written(harness: CliUser) -> None:
     log = AuditLog(harness.plane.audit)
     done = await harness.bootstrap("--path", "nowhere", typed="n\n")
     assert done.code == 130
@@ -241,7 +243,7 @@ async def test_no_for_the_root_ends_before_anything_is_written(harness: Desk) ->
     ids=["commit", "digest", "blind-yes", "nobody", "branch", "no-policy", "half-a-login"],
 )
 async def test_what_is_not_as_expected_ends_it_with_one_error_before_anything_is_written(
-    harness: Desk, options: list[str], said: str
+    harness: CliUser, options: list[str], said: str
 ) -> None:
     log = AuditLog(harness.plane.audit)
     done = await harness.bootstrap(*options)
@@ -251,7 +253,7 @@ async def test_what_is_not_as_expected_ends_it_with_one_error_before_anything_is
     assert log.entries(user_agent="cli") == []
 
 
-async def test_two_sources_share_a_namespace_and_an_account_each_with_a_role_of_its_own(harness: Desk) -> None:
+async def test_two_sources_share_a_namespace_and_an_account_each_with_a_role_of_its_own(harness: CliUser) -> None:
     await harness.confirmed("--bearer-token-file", harness.token_file())
     await harness.confirmed("--name", "second")
     path = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{harness.namespace}/roles"
@@ -269,7 +271,7 @@ async def test_two_sources_share_a_namespace_and_an_account_each_with_a_role_of_
     assert accounts.splitlines() == sorted(set(accounts.splitlines()))
 
 
-async def test_credentials_are_stored_in_the_secret_and_shown_nowhere(harness: Desk) -> None:
+async def test_credentials_are_stored_in_the_secret_and_shown_nowhere(harness: CliUser) -> None:
     first = await harness.confirmed("--bearer-token-file", harness.token_file())
     secret = harness.get(f"/api/v1/namespaces/{harness.namespace}/secrets/main-git")
     assert base64.b64decode(secret["data"]["bearerToken"]).decode() == TOKEN
@@ -282,14 +284,14 @@ async def test_credentials_are_stored_in_the_secret_and_shown_nowhere(harness: D
             assert base64.b64encode(value.encode()).decode() not in text
 
 
-async def test_an_unsigned_root_and_control_characters_in_it_are_shown_for_what_they_are(harness: Desk) -> None:
+async def test_an_unsigned_root_and_control_characters_in_it_are_shown_for_what_they_are(harness: CliUser) -> None:
     harness.root = harness.repo.commit({"site/a.yaml": config_map("a")}, message="Nice \x1b[2J root")
     done = await harness.bootstrap(typed="n\n")
     assert "\x1b" not in done.out
     assert "  signed by    no key in the policy (" in done.out
 
 
-async def test_the_manager_gets_the_image_that_is_named_and_keeps_it_when_none_is(harness: Desk) -> None:
+async def test_the_manager_gets_the_image_that_is_named_and_keeps_it_when_none_is(harness: CliUser) -> None:
     image = "registry.example.net:5000/gitops-ctl:0.1.0"
     for options in (("--image", image), ()):
         done = await harness.bootstrap(
@@ -300,7 +302,7 @@ async def test_the_manager_gets_the_image_that_is_named_and_keeps_it_when_none_i
 
 
 async def test_grant_covers_declared_namespaces_revokes_nothing_and_wait_reports_a_missing_manager(
-    harness: Desk,
+    harness: CliUser,
 ) -> None:
     own, declared = harness.namespace, f"{harness.namespace[:40].strip('-')}-app"
 

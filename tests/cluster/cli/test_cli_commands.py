@@ -19,7 +19,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     RunningControllers,
     config_map,
     people,
-    product_world,
+    running_controllers,
 )
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.sync.harness import until
@@ -27,7 +27,7 @@ from tests.support.sync.harness import until
 pytestmark = pytest.mark.cluster
 
 
-class Desk:
+class CliUser:
     """Runs commands in the checkout of a tenant."""
 
     def __init__(self, harness: RunningControllers, plane: ControlPlaneHandle) -> None:
@@ -40,12 +40,12 @@ class Desk:
 
 
 @pytest.fixture
-def shell(harness: RunningControllers, control_plane: ControlPlaneHandle) -> Desk:
-    return Desk(harness, control_plane)
+def shell(harness: RunningControllers, control_plane: ControlPlaneHandle) -> CliUser:
+    return CliUser(harness, control_plane)
 
 
 async def test_status_is_0_when_all_is_ready_and_names_revision_and_reason(
-    harness: RunningControllers, shell: Desk
+    harness: RunningControllers, shell: CliUser
 ) -> None:
     done = await shell("status")
     assert (done.code, done.err) == (0, "")
@@ -58,7 +58,7 @@ async def test_status_is_0_when_all_is_ready_and_names_revision_and_reason(
 
 
 async def test_status_reports_which_commit_is_rejected_why_and_by_which_rule(
-    harness: RunningControllers, shell: Desk
+    harness: RunningControllers, shell: CliUser
 ) -> None:
     commit = harness.push({"site/base.yaml": config_map("base", "2")}, by=AUTHOR)
     await harness.until_reason("PathNotAuthorised")
@@ -75,7 +75,7 @@ async def test_status_reports_which_commit_is_rejected_why_and_by_which_rule(
     assert item["revision"] == harness.root
 
 
-async def test_status_lists_held_objects_with_their_place(harness: RunningControllers, shell: Desk) -> None:
+async def test_status_lists_held_objects_with_their_place(harness: RunningControllers, shell: CliUser) -> None:
     harness.push({"site/broken.yaml": config_map("broken").replace('"1"', "1")})
     await harness.until_reason("ObjectsHeld", sync="site")
     done = await shell("status")
@@ -122,7 +122,7 @@ async def _line_with(stream: asyncio.StreamReader, text: str) -> None:
 
 
 async def test_explain_in_the_checkout_names_file_commit_signer_and_rule(
-    harness: RunningControllers, shell: Desk
+    harness: RunningControllers, shell: CliUser
 ) -> None:
     commit = harness.push({"site/config/a.yaml": config_map("a")}, by=AUTHOR)
     await harness.until_applied(commit)
@@ -144,7 +144,7 @@ async def test_explain_in_the_checkout_names_file_commit_signer_and_rule(
 
 
 async def test_explain_reports_the_same_reason_as_the_status_of_a_held_object(
-    harness: RunningControllers, shell: Desk
+    harness: RunningControllers, shell: CliUser
 ) -> None:
     await harness.until_applied(harness.push({"site/a.yaml": config_map("a")}))
     harness.push({"site/a.yaml": config_map("a").replace('"1"', "1")})
@@ -155,7 +155,7 @@ async def test_explain_reports_the_same_reason_as_the_status_of_a_held_object(
     assert facts["place"] == "site/a.yaml:7"
 
 
-async def test_explain_reports_why_an_object_was_never_made(harness: RunningControllers, shell: Desk) -> None:
+async def test_explain_reports_why_an_object_was_never_made(harness: RunningControllers, shell: CliUser) -> None:
     harness.push({"site/a.yaml": config_map("a").replace('"1"', "1")})
     await harness.until_reason("ObjectsHeld", sync="site")
     (held,) = (await harness.sync_status("site"))["held"]
@@ -164,7 +164,7 @@ async def test_explain_reports_why_an_object_was_never_made(harness: RunningCont
     assert facts["held"] == f"{held['reason']}: {held['message']}"
 
 
-async def test_explain_reports_drift_and_who_made_it(harness: RunningControllers, shell: Desk) -> None:
+async def test_explain_reports_drift_and_who_made_it(harness: RunningControllers, shell: CliUser) -> None:
     await harness.sync(drift="Report")
     await harness.set_config_map("base", "by hand")
 
@@ -177,7 +177,7 @@ async def test_explain_reports_drift_and_who_made_it(harness: RunningControllers
 
 
 async def test_explain_outside_of_a_checkout_reports_it_and_the_rest(
-    harness: RunningControllers, shell: Desk, tmp_path: Path
+    harness: RunningControllers, shell: CliUser, tmp_path: Path
 ) -> None:
     outside = tmp_path / "outside"
     outside.mkdir()
@@ -189,7 +189,7 @@ async def test_explain_outside_of_a_checkout_reports_it_and_the_rest(
 
 
 async def test_events_shows_the_newest_last_and_only_those_of_our_kinds(
-    harness: RunningControllers, shell: Desk
+    harness: RunningControllers, shell: CliUser
 ) -> None:
     recorder = EventRecorder(harness.manager, instance="tests")
     running = asyncio.create_task(recorder.run())
@@ -200,10 +200,10 @@ async def test_events_shows_the_newest_last_and_only_those_of_our_kinds(
         for number in ("1", "2"):
             recorder.emit(source, type="Warning", reason=f"Refused{number}", action="Verify", note=f"note {number}")
 
-            async def told(text: str = f"note {number}") -> bool:
+            async def reported(text: str = f"note {number}") -> bool:
                 return text in (await shell("events")).out
 
-            await until(told, what=f"event {number}")
+            await until(reported, what=f"event {number}")
         done = await shell("events")
         name = f"GitSource/{harness.namespace}/network"
         assert [line.split(maxsplit=1)[1].split("   ") for line in done.out.splitlines()[1:]] == [
@@ -217,7 +217,9 @@ async def test_events_shows_the_newest_last_and_only_those_of_our_kinds(
         await asyncio.gather(running, return_exceptions=True)
 
 
-async def test_a_suspended_sync_applies_nothing_until_it_is_resumed(harness: RunningControllers, shell: Desk) -> None:
+async def test_a_suspended_sync_applies_nothing_until_it_is_resumed(
+    harness: RunningControllers, shell: CliUser
+) -> None:
     done = await shell("suspend", "gsync/site")
     assert (done.code, done.out) == (0, f"Sync/{harness.namespace}/site suspended\n")
     asked = await shell("reconcile", "gsync/site")
@@ -233,7 +235,7 @@ async def test_a_suspended_sync_applies_nothing_until_it_is_resumed(harness: Run
     await harness.until_applied(commit)
 
 
-async def test_reconcile_asks_and_waits_for_the_answer(harness: RunningControllers, shell: Desk) -> None:
+async def test_reconcile_asks_and_waits_for_the_answer(harness: RunningControllers, shell: CliUser) -> None:
     commit = harness.commit({"site/base.yaml": config_map("base", "2")})
     name = f"GitSource/{harness.namespace}/network"
     done = await shell("reconcile", "gsrc/network")
@@ -249,7 +251,7 @@ async def test_reconcile_asks_and_waits_for_the_answer(harness: RunningControlle
 
 
 async def test_the_report_is_one_file_with_the_state_and_no_secret(
-    harness: RunningControllers, shell: Desk, tmp_path: Path
+    harness: RunningControllers, shell: CliUser, tmp_path: Path
 ) -> None:
     hidden = "correct-horse-battery"
     data = base64.b64encode(hidden.encode()).decode()
@@ -281,7 +283,7 @@ async def test_the_report_is_one_file_with_the_state_and_no_secret(
     ],
     ids=["kind", "absent", "form", "unknown"],
 )
-async def test_a_wrong_name_is_one_clear_error(shell: Desk, arguments: tuple[str, ...], said: str) -> None:
+async def test_a_wrong_name_is_one_clear_error(shell: CliUser, arguments: tuple[str, ...], said: str) -> None:
     done = await shell(*arguments)
     assert (done.code, done.out) == (1, "")
     assert done.err.startswith("error GC")

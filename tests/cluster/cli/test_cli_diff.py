@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle
-from tests.support.cluster.controllers import RunningControllers, config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.trust.authorization import talos
 

@@ -6,7 +6,7 @@ import pytest
 from gitops_ctl.app.metrics import build_refresher
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_metrics_app
 from gitops_ctl.kube.telemetry.metrics import Metrics
-from tests.support.cluster.controllers import RunningControllers, config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.sync.harness import until
 
 pytestmark = pytest.mark.cluster

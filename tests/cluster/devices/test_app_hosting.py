@@ -72,7 +72,7 @@ class HostingFleet(FleetWithWorkers):
         """Yield the client of the running worker. The policies come after its token, which they reserve for a kubelet."""
         config, digest = await self.write_kubeconfig("node", APP_ACCOUNT, control_plane.kubeconfig, directory)
         first, *others = self.switches
-        judged = PolicyCheckedDevice(
+        evaluated = PolicyCheckedDevice(
             namespace=self.namespace,
             device=first,
             others=tuple(others),
@@ -82,7 +82,7 @@ class HostingFleet(FleetWithWorkers):
         )
         await until(self.node, what="the Node exists", timeout_s=120)
         async with (
-            policing(control_plane, judged),
+            policing(control_plane, evaluated),
             KubeClient(
                 await load_cluster(config, allow_exec=False), component="node", clock=self.admin.clock
             ) as client,
@@ -125,7 +125,7 @@ async def fleet(kube_admin: KubeClient, control_plane: ControlPlaneHandle, names
         obj: Any = json.loads(json.dumps(build_crd(kind)))
         await kube_admin.apply(f"{CRDS}/{obj['metadata']['name']}", obj, manager="tests", force=True)
     result = HostingFleet(kube_admin, namespace)
-    for path in (result.devices, result.leaves):
+    for path in (result.devices, result.upgrades):
         await until(partial(_is_served, kube_admin, path), what=path)
     await result.prepare()
     await result.entitle()

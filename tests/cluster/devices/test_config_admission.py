@@ -5,7 +5,7 @@ import pytest
 from tests.support.api.device_operations import an_operation
 from tests.support.cluster.plain_api import eventually
 from tests.support.devices.config.configs import a_config, a_plan
-from tests.support.devices.upgrades.admission_policies import rollout_bench
+from tests.support.devices.upgrades.admission_policies import open_policy_harness
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
 
@@ -13,17 +13,17 @@ GRANT = {"grant": {"generation": 1, "state": "Granted"}}
 REPORT = {"plan": a_plan(), "ownership": "x" * 400_000, "attempt": "opaque"}
 
 
-def configs(bench):
-    return f"/apis/config.cisco.vk/v1alpha1/namespaces/{bench.namespace}/iosxeconfigs"
+def configs(harness):
+    return f"/apis/config.cisco.vk/v1alpha1/namespaces/{harness.namespace}/iosxeconfigs"
 
 
-def write_status(bench, role, status):
-    return bench[role].merge(f"{configs(bench)}/access-1/status?dryRun=All", {"status": status})
+def write_status(harness, role, status):
+    return harness[role].merge(f"{configs(harness)}/access-1/status?dryRun=All", {"status": status})
 
 
 @pytest.fixture(scope="module")
-def bench(control_plane):
-    with rollout_bench(control_plane) as made:
+def harness(control_plane):
+    with open_policy_harness(control_plane) as made:
         assert made["admin"].post(configs(made), a_config()).status == 201
         eventually(lambda: write_status(made, "admin", GRANT).status == 403, 30)
         yield made
@@ -42,24 +42,24 @@ def bench(control_plane):
     ],
     ids=lambda value: next(iter(value)) if isinstance(value, dict) else None,
 )
-def test_the_manager_writes_the_grant_and_the_worker_the_rest(bench, role, status, is_allowed):
-    reply = write_status(bench, role, status)
+def test_the_manager_writes_the_grant_and_the_worker_the_rest(harness, role, status, is_allowed):
+    reply = write_status(harness, role, status)
     assert (reply.status, "gitops-ctl-config-status" in reply.message) == ((200, False) if is_allowed else (403, True))
 
 
 @pytest.mark.parametrize("role", ["manager", "network worker"])
-def test_manager_and_worker_see_the_objects_and_cannot_change_a_spec(bench, role):
-    assert bench[role].get(configs(bench)).status == 200
-    assert bench[role].merge(f"{configs(bench)}/access-1", {"spec": {"driftPolicy": "revert"}}).status == 403
+def test_manager_and_worker_see_the_objects_and_cannot_change_a_spec(harness, role):
+    assert harness[role].get(configs(harness)).status == 200
+    assert harness[role].merge(f"{configs(harness)}/access-1", {"spec": {"driftPolicy": "revert"}}).status == 403
 
 
-def test_the_manager_may_check_the_definition(bench):
+def test_the_manager_may_check_the_definition(harness):
     path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/iosxeconfigs.config.cisco.vk"
-    assert bench["manager"].get(path).status == 200
+    assert harness["manager"].get(path).status == 200
 
 
-def test_a_new_object_only_reports(bench):
-    spec = bench["admin"].get(f"{configs(bench)}/access-1").body["spec"]
+def test_a_new_object_only_reports(harness):
+    spec = harness["admin"].get(f"{configs(harness)}/access-1").body["spec"]
     assert (spec["driftPolicy"], spec["driftDetectInterval"], spec["writeStartup"]) == ("report", "5m", True)
 
 
@@ -75,14 +75,14 @@ def test_a_new_object_only_reports(bench):
     ],
     ids=lambda spec: next(iter(spec)),
 )
-def test_the_server_refuses_a_bad_spec(bench, spec):
-    reply = bench["admin"].merge(f"{configs(bench)}/access-1", {"spec": spec})
+def test_the_server_refuses_a_bad_spec(harness, spec):
+    reply = harness["admin"].merge(f"{configs(harness)}/access-1", {"spec": spec})
     assert reply.status == 422
     assert f"spec.{next(iter(spec))}" in reply.message
 
 
-def test_a_diagnostic_command_names_the_authenticated_user_and_only_the_worker_reports(bench):
-    admin, path = bench["admin"], f"/apis/ops.cisco.vk/v1alpha1/namespaces/{bench.namespace}/deviceoperations"
+def test_a_diagnostic_command_names_the_authenticated_user_and_only_the_worker_reports(harness):
+    admin, path = harness["admin"], f"/apis/ops.cisco.vk/v1alpha1/namespaces/{harness.namespace}/deviceoperations"
     review = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
     user = admin.post("/apis/authentication.k8s.io/v1/selfsubjectreviews", review).body["status"]["userInfo"][
         "username"
@@ -92,8 +92,8 @@ def test_a_diagnostic_command_names_the_authenticated_user_and_only_the_worker_r
     assert admin.post(path, an_operation(user=user)).status == 201
     assert admin.merge(f"{path}/check", {"spec": {"requestedBy": "someone-else"}}).status == 422
     answers = {
-        role: bench[role].merge(f"{path}/check/status", {"status": {"phase": "Running"}}).status
+        role: harness[role].merge(f"{path}/check/status", {"status": {"phase": "Running"}}).status
         for role in ("admin", "manager", "unbound worker", "network worker")
     }
     assert answers == {"admin": 403, "manager": 403, "unbound worker": 403, "network worker": 200}
-    assert bench["network worker"].delete(f"{path}/check").status == 200
+    assert harness["network worker"].delete(f"{path}/check").status == 200

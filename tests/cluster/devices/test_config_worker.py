@@ -105,7 +105,7 @@ async def one_device(kube_admin, control_plane, namespace, monkeypatch):
         await kube_admin.apply(f"{CRDS}/{obj['metadata']['name']}", obj, manager="tests", force=True)
     with SwitchServer() as server:
         result = ConfigHall(kube_admin, namespace, server)
-        for path in (result.devices, result.leaves, result.configs):
+        for path in (result.devices, result.upgrades, result.configs):
             await until(partial(_is_served, kube_admin, path), what=path)
         await result.prepare()
         await result.entitle()
@@ -122,7 +122,7 @@ async def test_the_worker_configures_a_switch_and_repairs_drift_with_the_rights_
     one_device, control_plane, tmp_path, audit_log
 ):
     audit_log.mark()
-    judged = PolicyCheckedDevice(
+    evaluated = PolicyCheckedDevice(
         namespace=one_device.namespace,
         device=one_device.name,
         manager=one_device.name,
@@ -131,7 +131,7 @@ async def test_the_worker_configures_a_switch_and_repairs_drift_with_the_rights_
     )
     async with (
         one_device.worker("network", NETWORK_ACCOUNT, control_plane.kubeconfig, tmp_path),
-        policing(control_plane, judged),
+        policing(control_plane, evaluated),
     ):
         await one_device.declare()
         await one_device.wait_for_sync("Change")

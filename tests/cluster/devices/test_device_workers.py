@@ -166,7 +166,7 @@ class FleetWithWorkers(OneDeviceFleet):
         return result
 
     async def rollout(self) -> None:
-        """A campaign whose frozen plan names the device."""
+        """A rollout whose frozen plan names the device."""
         root = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{self.namespace}/iosxesoftwarerollouts"
         await self.admin.create(root, a_rollout(namespace=self.namespace))
         source = {
@@ -191,7 +191,7 @@ async def one_device(
     async with a_switch(tmp_path, None) as switch:
         with NetconfDevice(tmp_path / "netconf", state_file=switch.side.file.path) as netconf:
             result = FleetWithWorkers(kube_admin, namespace, switch=switch, netconf=netconf)
-            for path in (result.devices, result.leaves):
+            for path in (result.devices, result.upgrades):
                 await until(partial(_is_served, kube_admin, path), what=path)
             await result.prepare()
             await result.entitle()
@@ -211,14 +211,14 @@ async def test_both_planes_serve_a_real_switch_with_the_rights_that_the_manager_
         await until(lambda: _logged(tmp_path / "node.log", "GC2132"), what="the policy is missed", timeout_s=120)
         assert not await one_device.is_healthy()
         # From here on the admission policies judge the planes and their manager, too.
-        judged = PolicyCheckedDevice(
+        evaluated = PolicyCheckedDevice(
             namespace=one_device.namespace,
             device=one_device.name,
             manager=one_device.name,
             app=APP_ACCOUNT,
             network=NETWORK_ACCOUNT,
         )
-        async with policing(control_plane, judged):
+        async with policing(control_plane, evaluated):
             await _is_healthy_and_sampled(one_device)
             await _is_preflighted(one_device)
             await _takes_up_a_rotated_secret(one_device)

@@ -68,7 +68,7 @@ class OneDeviceFleet:
         self.name = f"access-{secrets.token_hex(4)}"
         self.mark = {HALL: self.name}
         self.devices = f"/apis/cisco.vk/v1alpha1/namespaces/{namespace}/ciscodevices"
-        self.leaves = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{namespace}/iosxesoftwareupgrades"
+        self.upgrades = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{namespace}/iosxesoftwareupgrades"
         self.leases = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases"
 
     async def entitle(self) -> None:
@@ -167,17 +167,17 @@ class OneDeviceFleet:
 
     async def ask(self) -> str:
         """Take the Lease for a granted upgrade and request maintenance. Return the Lease's path."""
-        leaf: Any = an_upgrade()
+        upgrade: Any = an_upgrade()
         obj = await self.seen()
         annotations = {
             names.DEVICE_UID: obj["metadata"]["uid"],
             names.DEVICE_NAMESPACE: self.namespace,
             names.DEVICE_NAME: self.name,
         }
-        leaf["metadata"] = {"name": "leaf-1", "namespace": self.namespace, "annotations": annotations}
-        made: Any = await self.admin.create(self.leaves, leaf)
+        upgrade["metadata"] = {"name": "leaf-1", "namespace": self.namespace, "annotations": annotations}
+        made: Any = await self.admin.create(self.upgrades, upgrade)
         admission = {"status": {"managerAdmission": an_admission(state="Granted")}}
-        await self.admin.patch_merge(f"{self.leaves}/leaf-1", admission, subresource="status")
+        await self.admin.patch_merge(f"{self.upgrades}/leaf-1", admission, subresource="status")
         uid = made["metadata"]["uid"]
         asked = {
             "request-version": "rollout-v1",
@@ -208,7 +208,7 @@ async def one_device(
         obj: Any = json.loads(json.dumps(build_crd(kind)))
         await kube_admin.apply(f"{CRDS}/{obj['metadata']['name']}", obj, manager="tests", force=True)
     result = OneDeviceFleet(kube_admin, namespace)
-    for path in (result.devices, result.leaves):
+    for path in (result.devices, result.upgrades):
         await until(partial(_is_served, kube_admin, path), what=path)
     await result.prepare()
     await result.entitle()
@@ -236,7 +236,7 @@ async def test_a_device_lives_from_its_guard_to_its_last_lease(one_device: OneDe
     await until(lambda: _has(one_device.session, "Acknowledged"), what="acknowledged")
     assert names.DEVICE_MAINTENANCE in await one_device.taints()
     end = {"phase": "Failed", "completionTime": "2026-02-01T00:30:00Z"}
-    await one_device.admin.patch_merge(f"{one_device.leaves}/leaf-1", {"status": end}, subresource="status")
+    await one_device.admin.patch_merge(f"{one_device.upgrades}/leaf-1", {"status": end}, subresource="status")
     await one_device.admin.patch_merge(lease, {"spec": {"holderIdentity": None}})
     await until(lambda: _has(one_device.session, "Settled"), what="settled")
     await until(lambda: _lacks(one_device.taints, names.DEVICE_MAINTENANCE), what="the guard is gone")

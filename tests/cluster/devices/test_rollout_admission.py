@@ -47,7 +47,7 @@ from tests.support.devices.upgrades.admission_policies import (
     PolicyHarness,
     a_pod,
     a_policy_map,
-    rollout_bench,
+    open_policy_harness,
 )
 from tests.support.devices.upgrades.node_requests import NODES_AND_LEASES
 from tests.support.devices.upgrades.requests import (
@@ -55,9 +55,9 @@ from tests.support.devices.upgrades.requests import (
     DELETE,
     DEVICE_STATUS,
     DEVICES,
-    LEAF_STATUS,
     LEAVES,
     ROLLOUTS,
+    UPGRADE_STATUS,
     Row,
     a_deployment,
     a_token_secret,
@@ -79,8 +79,8 @@ from tests.support.devices.upgrades.requests import (
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
 
 
-def another_image(bench: PolicyHarness) -> dict[str, Any]:
-    (container,) = bench["admin"].get(bench.path("pods", "network-worker")).body["spec"]["containers"]
+def another_image(harness: PolicyHarness) -> dict[str, Any]:
+    (container,) = harness["admin"].get(harness.path("pods", "network-worker")).body["spec"]["containers"]
     return spec(containers=[{**container, "image": "evil"}])
 
 
@@ -178,13 +178,13 @@ REFUSED: dict[str, Row] = {
         "planner", f"{ROLLOUTS}/campaign/status", status(phase="Succeeded"), "rollout-status", "only"
     ),
     "a person writes a leaf's status": Row(
-        "person", f"{LEAVES}/bound/status", LEAF_STATUS, "rollout-status", "network worker"
+        "person", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "network worker"
     ),
     "a person writes a device's status": Row(
         "person", f"{DEVICES}/free/status", DEVICE_STATUS, "rollout-status", "network worker"
     ),
     "the manager ends a leaf": Row(
-        "manager", f"{LEAVES}/bound/status", LEAF_STATUS, "rollout-status", "phase is written by the network"
+        "manager", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "phase is written by the network"
     ),
     "the manager claims": Row(
         "manager",
@@ -213,7 +213,7 @@ REFUSED: dict[str, Row] = {
     "the worker accepts its own sample": Row(
         "network worker",
         f"{DEVICES}/locked/status",
-        lambda bench: status(healthObservation=a_health(acceptedNetwork=a_sample())),
+        lambda harness: status(healthObservation=a_health(acceptedNetwork=a_sample())),
         "rollout-status",
         "healthObservation.acceptedNetwork",
     ),
@@ -225,11 +225,11 @@ REFUSED: dict[str, Row] = {
         "topologyLock",
     ),
     "the account without a Pod writes a leaf": Row(
-        "unbound worker", f"{LEAVES}/bound/status", LEAF_STATUS, "rollout-status", "is bound to no Pod"
+        "unbound worker", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "is bound to no Pod"
     ),
-    "the node worker writes a leaf": Row("app worker", f"{LEAVES}/bound/status", LEAF_STATUS, "", ""),
+    "the node worker writes a leaf": Row("app worker", f"{LEAVES}/bound/status", UPGRADE_STATUS, "", ""),
     "another Pod writes a leaf": Row(
-        "second worker", f"{LEAVES}/bound/status", LEAF_STATUS, "rollout-status", "bound to another worker"
+        "second worker", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "bound to another worker"
     ),
     "another Pod reports in its name": Row(
         "second worker", f"{DEVICES}/free/status", report("network worker"), "rollout-status", "names another Pod"
@@ -352,9 +352,9 @@ REFUSED: dict[str, Row] = {
 
 
 @pytest.fixture(scope="module")
-def bench(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
+def harness(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
     """The server follows a policy when it refuses with its words, and a role when it allows."""
-    with rollout_bench(control_plane) as made:
+    with open_policy_harness(control_plane) as made:
         made.made("admin", "configmaps", a_policy_map())
         for row in {row.policy: row for row in reversed(REFUSED.values()) if row.policy}.values():
             eventually(lambda row=row: row.says in row.send(made).message, 60.0)
@@ -364,69 +364,69 @@ def bench(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
 
 
 @pytest.mark.parametrize("case", ALLOWED)
-def test_it_is_allowed(bench: PolicyHarness, case: str) -> None:
-    assert ALLOWED[case].send(bench).message == ""
+def test_it_is_allowed(harness: PolicyHarness, case: str) -> None:
+    assert ALLOWED[case].send(harness).message == ""
 
 
 @pytest.mark.parametrize("case", REFUSED)
-def test_it_is_refused_and_told_why(bench: PolicyHarness, case: str) -> None:
+def test_it_is_refused_and_told_why(harness: PolicyHarness, case: str) -> None:
     row = REFUSED[case]
-    reply = row.send(bench)
+    reply = row.send(harness)
     assert reply.status in (403, 422), reply.message
     assert row.says in reply.message
     assert not row.policy or f"'gitops-ctl-{row.policy}" in reply.message
 
 
-def test_a_stop_is_followed_by_a_second_one_and_only_git_loosens_it(bench: PolicyHarness) -> None:
-    path = bench.path(ROLLOUTS, "going")
-    assert bench["operator"].merge(path, stop(1, pause=True)).message == ""
-    assert "revision 2" in bench["operator"].merge(path, stop(2, pause=False)).message
-    assert "revision 2" in bench["operator"].merge(path, stop(2, pause=False, cancel=True)).message
-    assert bench["applier"].merge(path, stop(2, AUTHOR, pause=False)).message == ""
-    assert bench["operator"].merge(path, stop(3, cancel=True)).message == ""
+def test_a_stop_is_followed_by_a_second_one_and_only_git_loosens_it(harness: PolicyHarness) -> None:
+    path = harness.path(ROLLOUTS, "going")
+    assert harness["operator"].merge(path, stop(1, pause=True)).message == ""
+    assert "revision 2" in harness["operator"].merge(path, stop(2, pause=False)).message
+    assert "revision 2" in harness["operator"].merge(path, stop(2, pause=False, cancel=True)).message
+    assert harness["applier"].merge(path, stop(2, AUTHOR, pause=False)).message == ""
+    assert harness["operator"].merge(path, stop(3, cancel=True)).message == ""
 
 
-def test_activation_and_invalidation_need_a_verb_of_their_own(bench: PolicyHarness) -> None:
+def test_activation_and_invalidation_need_a_verb_of_their_own(harness: PolicyHarness) -> None:
     name = "prepared"
-    obj = a_rollout(name=name, namespace=bench.namespace, plan=a_plan(strategy="PrepareOnly"))
-    bench.made("applier", ROLLOUTS, obj)
-    path = bench.path(ROLLOUTS, name)
-    bench.recorded("manager", ROLLOUTS, name, frozenPlan=a_frozen_plan(), phase="Succeeded")
-    assert bench["applier"].merge(path, spec(approval=an_approval())).message == ""
+    obj = a_rollout(name=name, namespace=harness.namespace, plan=a_plan(strategy="PrepareOnly"))
+    harness.made("applier", ROLLOUTS, obj)
+    path = harness.path(ROLLOUTS, name)
+    harness.recorded("manager", ROLLOUTS, name, frozenPlan=a_frozen_plan(), phase="Succeeded")
+    assert harness["applier"].merge(path, spec(approval=an_approval())).message == ""
     activation = spec(activationApproval=an_activation())
-    assert "has no verb activate" in bench["planner"].merge(path, activation).message
-    assert "sign the change into Git" in bench["operator"].merge(path, activation).message
-    assert bench["applier"].merge(f"{path}?dryRun=All", activation).message == ""
-    bench.recorded("manager", ROLLOUTS, name, phase="Cancelled")
+    assert "has no verb activate" in harness["planner"].merge(path, activation).message
+    assert "sign the change into Git" in harness["operator"].merge(path, activation).message
+    assert harness["applier"].merge(f"{path}?dryRun=All", activation).message == ""
+    harness.recorded("manager", ROLLOUTS, name, phase="Cancelled")
     cancelled = stop(1, AUTHOR, cancel=True)["spec"]
-    assert bench["applier"].merge(path, {"spec": cancelled}).message == ""
+    assert harness["applier"].merge(path, {"spec": cancelled}).message == ""
     invalidation = spec(preparationInvalidation=an_invalidation())
-    assert "has no verb recover" in bench["planner"].merge(path, invalidation).message
-    assert bench["applier"].merge(path, invalidation).message == ""
+    assert "has no verb recover" in harness["planner"].merge(path, invalidation).message
+    assert harness["applier"].merge(path, invalidation).message == ""
 
 
-def test_an_upgrade_with_a_claim_is_observed_by_whichever_pod_is_there(bench: PolicyHarness) -> None:
-    path = f"{bench.path(LEAVES, 'claimed')}/status"
+def test_an_upgrade_with_a_claim_is_observed_by_whichever_pod_is_there(harness: PolicyHarness) -> None:
+    path = f"{harness.path(LEAVES, 'claimed')}/status"
     claim = status(managedMutationClaims=[a_claim()])
-    assert "bound to another worker" in bench["second worker"].merge(path, claim).message
-    assert bench["network worker"].merge(path, claim).message == ""
-    assert bench["second worker"].merge(path, status(phase="AwaitingReachability")).message == ""
+    assert "bound to another worker" in harness["second worker"].merge(path, claim).message
+    assert harness["network worker"].merge(path, claim).message == ""
+    assert harness["second worker"].merge(path, status(phase="AwaitingReachability")).message == ""
 
 
-def test_a_retired_device_takes_no_new_lock(bench: PolicyHarness) -> None:
-    obj = a_device(name="retired", namespace=bench.namespace, physicalIdentity="foc-retired")
-    bench.made("applier", DEVICES, obj)
-    bench.recorded("manager", DEVICES, "retired", retired=a_retirement())
-    reply = bench["manager"].merge(f"{bench.path(DEVICES, 'retired')}/status", status(topologyLock=a_lock()))
+def test_a_retired_device_takes_no_new_lock(harness: PolicyHarness) -> None:
+    obj = a_device(name="retired", namespace=harness.namespace, physicalIdentity="foc-retired")
+    harness.made("applier", DEVICES, obj)
+    harness.recorded("manager", DEVICES, "retired", retired=a_retirement())
+    reply = harness["manager"].merge(f"{harness.path(DEVICES, 'retired')}/status", status(topologyLock=a_lock()))
     assert "a retired device takes no new lock" in reply.message
 
 
 async def test_the_server_proves_to_the_manager_that_the_policies_are_in_force(
-    bench: PolicyHarness, control_plane: ControlPlaneHandle
+    harness: PolicyHarness, control_plane: ControlPlaneHandle
 ) -> None:
-    config = await load_cluster(control_plane.kubeconfig_for(bench.installation.manager), allow_exec=False)
+    config = await load_cluster(control_plane.kubeconfig_for(harness.installation.manager), allow_exec=False)
     async with KubeClient(config, component="manager", clock=SystemClock()) as client:
-        result = [_seen_here(probe, bench) for probe in build_probes(bench.namespace)]
+        result = [_seen_here(probe, harness) for probe in build_probes(harness.namespace)]
         await verify_denials(client, result)
         # In force for the objects of this chart only: the same write elsewhere is let in.
         for probe in build_probes("default"):
@@ -434,38 +434,38 @@ async def test_the_server_proves_to_the_manager_that_the_policies_are_in_force(
                 await verify_denials(client, [probe])
 
 
-def _seen_here(probe: AdmissionProbe, bench: PolicyHarness) -> AdmissionProbe:
+def _seen_here(probe: AdmissionProbe, harness: PolicyHarness) -> AdmissionProbe:
     """With the label of the objects that have no namespace and that the policies of this chart judge."""
     metadata: Any = probe.manifest["metadata"]
-    labels = {**metadata.get("labels", {}), CHART_LABEL: bench.namespace}
+    labels = {**metadata.get("labels", {}), CHART_LABEL: harness.namespace}
     return replace(probe, manifest={**probe.manifest, "metadata": {**metadata, "labels": labels}})
 
 
-def test_the_policies_that_the_server_keeps_are_those_that_the_manager_asks_for(bench: PolicyHarness) -> None:
+def test_the_policies_that_the_server_keeps_are_those_that_the_manager_asks_for(harness: PolicyHarness) -> None:
     directory = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
     for name, desired in load_shipped_policies().items():
-        live = bench["admin"].get(f"{directory}/{name}{bench.installation.suffix}").body
+        live = harness["admin"].get(f"{directory}/{name}{harness.installation.suffix}").body
         assert check_policy(live, desired) == ""
 
 
-def test_the_ledger_of_a_policy_is_bound_once(bench: PolicyHarness) -> None:
+def test_the_ledger_of_a_policy_is_bound_once(harness: PolicyHarness) -> None:
     """Last, because it stays."""
-    path = bench.path("configmaps", POLICY)
-    assert bench["manager"].merge(path, marks(ledger_uid="first")).message == ""
-    assert "bound once" in bench["manager"].merge(path, marks(ledger_uid="second")).message
-    assert bench["applier"].merge(path, {"data": {"policy.json": "{  }"}}).message == ""
+    path = harness.path("configmaps", POLICY)
+    assert harness["manager"].merge(path, marks(ledger_uid="first")).message == ""
+    assert "bound once" in harness["manager"].merge(path, marks(ledger_uid="second")).message
+    assert harness["applier"].merge(path, {"data": {"policy.json": "{  }"}}).message == ""
     whole: dict[str, Any] = {**a_policy_map("{   }")}
-    assert bench["applier"].apply(path, whole, manager="sync").message == ""
-    assert bench["admin"].get(path).body["metadata"]["annotations"][names.LEDGER_UID] == "first"
+    assert harness["applier"].apply(path, whole, manager="sync").message == ""
+    assert harness["admin"].get(path).body["metadata"]["annotations"][names.LEDGER_UID] == "first"
 
 
-def test_the_server_finds_nothing_wrong_with_the_expressions(bench: PolicyHarness) -> None:
+def test_the_server_finds_nothing_wrong_with_the_expressions(harness: PolicyHarness) -> None:
     """For kinds of its own; it looks at a policy some time after it was made."""
     directory = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
 
     def ours() -> list[dict[str, Any]]:
-        result: list[dict[str, Any]] = bench["admin"].get(directory).body["items"]
-        return [obj for obj in result if obj["metadata"]["name"].endswith(bench.installation.suffix)]
+        result: list[dict[str, Any]] = harness["admin"].get(directory).body["items"]
+        return [obj for obj in result if obj["metadata"]["name"].endswith(harness.installation.suffix)]
 
     eventually(lambda: all("typeChecking" in obj.get("status", {}) for obj in ours()), 60.0)
     warned = {obj["metadata"]["name"]: obj["status"]["typeChecking"].get("expressionWarnings") for obj in ours()}

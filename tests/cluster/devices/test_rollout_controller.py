@@ -154,9 +154,9 @@ class Site:
         ):
             managed, rolling = self._rooms(client)
             planes = FakeDeviceWorkers(workers, namespace=self.namespace, has_controllers=True)
-            leaves = FakeUpgradeWorkers(workers, namespace=self.namespace)
+            upgrades = FakeUpgradeWorkers(workers, namespace=self.namespace)
             rooms = [asyncio.create_task(controller.run()) for controller in (managed, rolling)]
-            others = [asyncio.create_task(item.run(every_s=0.3)) for item in (planes, leaves)]
+            others = [asyncio.create_task(item.run(every_s=0.3)) for item in (planes, upgrades)]
             try:
                 yield self
             finally:
@@ -252,18 +252,18 @@ async def test_a_rollout_lives_from_its_request_to_its_success_under_the_shipped
     assert {item["phase"] for item in status["targets"]} == {"Succeeded"}
     assert not (await site.proposal())["spec"].get("changes")
 
-    leaves = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{site.namespace}/iosxesoftwareupgrades"
+    upgrades = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{site.namespace}/iosxesoftwareupgrades"
     await site.admin.delete(f"{site.rollouts}/spring")
 
     async def is_gone() -> bool:
         return await site.admin.find(f"{site.rollouts}/spring") is None
 
     await until(is_gone, what="the rollout is gone", timeout_s=60.0)
-    for leaf in (await site.admin.list_all(leaves)).items:
-        await site.admin.delete(f"{leaves}/{get_str(leaf, 'metadata', 'name')}")
+    for upgrade in (await site.admin.list_all(upgrades)).items:
+        await site.admin.delete(f"{upgrades}/{get_str(upgrade, 'metadata', 'name')}")
 
     async def are_gone() -> bool:
-        return not (await site.admin.list_all(leaves)).items
+        return not (await site.admin.list_all(upgrades)).items
 
     await until(are_gone, what="its upgrades are let go", timeout_s=60.0)
     await _has_used_every_right_once_the_device_is_gone(site)
@@ -288,8 +288,8 @@ async def _has_used_every_right_once_the_device_is_gone(site: Site) -> None:
     entries = site.audit.entries(user=site.name)
     assert unused(share, [*needs_of(entries), *passed_on]) == []
     # Others' devices live in namespaces that the chart was not told of.
-    told = ("", site.namespace, "kube-node-lease")
-    assert denied(entry for entry in entries if entry.get("objectRef", {}).get("namespace", "") in told) == []
+    reported = ("", site.namespace, "kube-node-lease")
+    assert denied(entry for entry in entries if entry.get("objectRef", {}).get("namespace", "") in reported) == []
 
 
 async def _writes_nothing(audit_log: AuditLog) -> None:

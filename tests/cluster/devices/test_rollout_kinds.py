@@ -30,14 +30,14 @@ from tests.support.api.rollouts import (
     an_upgrade,
 )
 from tests.support.api.transition import PLACES, Call, Stage, Transition
-from tests.support.api.upgrade_transitions import LEAF_STEPS
+from tests.support.api.upgrade_transitions import UPGRADE_STEPS
 from tests.support.api.upgrades import a_full_upgrade
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import MERGE, PlainApi, install_crds
 
 pytestmark = pytest.mark.cluster
 
-STEPS = (*DEVICE_STEPS, *ROLLOUT_STEPS, *LEAF_STEPS)
+STEPS = (*DEVICE_STEPS, *ROLLOUT_STEPS, *UPGRADE_STEPS)
 
 
 @pytest.fixture(scope="module")

@@ -23,7 +23,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     ShiftedClock,
     config_map,
     people,
-    product_world,
+    running_controllers,
 )
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer
 from tests.support.sync.harness import until

@@ -26,7 +26,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     config_map,
     people,
     policy_text,
-    product_world,
+    running_controllers,
 )
 from tests.support.sync.harness import until
 

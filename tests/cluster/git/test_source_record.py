@@ -20,7 +20,7 @@ from gitops_ctl.git.source.reconciler import GitSourceReconciler
 from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.trust.provenance import AcceptedRevisions
-from tests.support.cluster.controllers import SOURCE, RunningControllers, config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import SOURCE, RunningControllers, config_map, people, running_controllers  # noqa: F401
 
 pytestmark = pytest.mark.cluster
 

@@ -7,7 +7,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     RunningControllers,
     config_map,
     people,
-    product_world,
+    running_controllers,
 )
 from tests.support.sync.harness import until
 from tests.support.trust.recovery import ratify, revert
@@ -15,7 +15,7 @@ from tests.support.trust.recovery import ratify, revert
 pytestmark = pytest.mark.cluster
 
 
-async def test_rejected_commits_are_reverted_and_ratified_without_a_force_push(harness: RunningControllers) -> None:
+async def test_rejected_commits_are_reverted_and_endorsed_without_a_force_push(harness: RunningControllers) -> None:
     repo, key = harness.repo, harness.keys[PLATFORM]
     repo.author = f"{PLATFORM} <{PLATFORM}@example.net>"
     first = harness.commit({"site/base.yaml": config_map("base", "unsigned")}, signed=False)

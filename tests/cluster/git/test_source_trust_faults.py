@@ -19,7 +19,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     config_map,
     people,
     policy_text,
-    product_world,
+    running_controllers,
 )
 from tests.support.core.repository.keys import GpgHome, GpgKey, SshKey
 from tests.support.sync.harness import until
@@ -134,9 +134,9 @@ async def test_X03_a_tag_and_its_commit_have_a_stated_verdict_together(
     if reason == "Succeeded":
         assert f"tag object {tag}" in ready["message"]
     else:
-        judged = commit if tagged in (PLATFORM, "lightweight") else tag
-        assert (await harness.source_status())["rejected"]["commit"] == judged
-        assert judged in ready["message"]
+        evaluated = commit if tagged in (PLATFORM, "lightweight") else tag
+        assert (await harness.source_status())["rejected"]["commit"] == evaluated
+        assert evaluated in ready["message"]
 
 
 async def _until_tag(harness: RunningControllers, tag: str) -> Any:

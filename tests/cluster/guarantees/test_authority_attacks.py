@@ -18,7 +18,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     RunningControllers,
     config_map,
     make_keys,
-    product_world,
+    running_controllers,
 )
 from tests.support.core.repository.keys import SshKey
 from tests.support.trust.authorization import (
@@ -250,7 +250,7 @@ async def test_a_merge_of_the_forge_carries_no_consent_that_the_policy_does_not_
     assert await authorization.mode() == "enabled"
 
 
-async def test_a_policy_that_grants_itself_a_right_is_judged_by_the_one_before(
+async def test_a_policy_that_grants_itself_a_right_is_evaluated_by_the_one_before(
     authorization: AuthorizationHarness,
 ) -> None:
     last = await authorization.harness.accepted()

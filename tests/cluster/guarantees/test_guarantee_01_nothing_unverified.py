@@ -16,7 +16,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     config_map,
     people,
     policy_text,
-    product_world,
+    running_controllers,
 )
 
 pytestmark = pytest.mark.cluster
@@ -78,7 +78,7 @@ async def test_guarantee_01_one_path_of_many_is_enough_to_refuse_the_commit(harn
     assert [await harness.config_map(name) for name in ("a", "b", "c")] == [None, None, None]
 
 
-async def test_guarantee_01_a_policy_that_would_authorise_its_own_commit_is_judged_by_the_one_before(
+async def test_guarantee_01_a_policy_that_would_authorise_its_own_commit_is_evaluated_by_the_one_before(
     harness: RunningControllers,
 ) -> None:
     widened = policy_text(harness.keys).replace(

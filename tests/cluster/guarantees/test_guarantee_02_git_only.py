@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE, ANNOTATION_RECREATE
-from tests.support.cluster.controllers import RunningControllers, config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.sync.harness import until
 
 pytestmark = pytest.mark.cluster

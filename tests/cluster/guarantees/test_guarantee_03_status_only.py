@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.cluster.controllers import AUTHOR, RunningControllers, config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import AUTHOR, RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.sync.harness import until
 
 pytestmark = pytest.mark.cluster

@@ -14,8 +14,8 @@ import pytest
 
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from tests.support.cluster.controllers import RunningControllers, config_map, people, product_world  # noqa: F401
-from tests.support.kube.crash import Fuse
+from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
+from tests.support.kube.crash import CrashTrigger
 from tests.support.sync.harness import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(900)]
@@ -31,7 +31,7 @@ class ManagerRuns:
         self.harness = harness
         self._stack = stack
         self._kubeconfig = kubeconfig
-        self.fuse: Fuse | None = None
+        self.fuse: CrashTrigger | None = None
 
     async def begin(self, *, at: int = 0, after: bool = False) -> None:
         """A new process; with `at` it dies at that write."""
@@ -39,7 +39,7 @@ class ManagerRuns:
         config = await load_cluster(self._kubeconfig, allow_exec=False)
         client = KubeClient(config, component=f"product-{secrets.token_hex(3)}")
         self.harness.manager = await self._stack.enter_async_context(client)
-        self.fuse = Fuse(client, at=at, after=after)
+        self.fuse = CrashTrigger(client, at=at, after=after)
         await self.harness.start()
 
     def _is_idle(self) -> bool:

@@ -13,7 +13,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     ShiftedClock,
     config_map,
     people,
-    product_world,
+    running_controllers,
 )
 from tests.support.sync.harness import until
 
@@ -91,7 +91,7 @@ async def test_guarantee_08_a_new_process_with_fresh_lists_writes_nothing(
     assert await versions(harness) == before
 
 
-async def test_guarantee_08_a_refused_commit_is_told_once(harness: RunningControllers, audit_log: AuditLog) -> None:
+async def test_guarantee_08_a_refused_commit_is_reported_once(harness: RunningControllers, audit_log: AuditLog) -> None:
     harness.push({"site/base.yaml": config_map("base", "mine")}, by=AUTHOR)
     await harness.until_reason("PathNotAuthorised")
     await look_again(harness)

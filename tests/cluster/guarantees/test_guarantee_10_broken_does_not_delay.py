@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.cluster.controllers import PLATFORM, RunningControllers, config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import PLATFORM, RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.core.repository.servers import silent_port
 from tests.support.sync.harness import until
 
@@ -78,12 +78,12 @@ async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
     path = await neighbour(harness, "long", ref={"branch": "long"}, limits={"commitsPerPass": 200})
     await no_slower(harness, undisturbed_push_s)
 
-    async def judged() -> bool:
+    async def evaluate() -> bool:
         obj: Any = await harness.admin.get(path)
         conditions = obj.get("status", {}).get("conditions", ())
         return any(item["type"] == "Ready" and item["reason"] == "Unsigned" for item in conditions)
 
-    await until(judged, what="the long one has its verdict, too", timeout_s=60)
+    await until(evaluate, what="the long one has its verdict, too", timeout_s=60)
 
 
 async def test_guarantee_10_a_sync_that_fails_and_one_that_waits_for_it(

@@ -16,7 +16,7 @@ from gitops_ctl.network_controllers.worker.plan.journal import decode_journal
 from gitops_ctl.network_controllers.worker.reconciler import ERROR_RETRY_S
 from tests.support.api.documents import a_sync
 from tests.support.api.write_holds import HOLDS, RELEASED, SYNC_NAME, build_owner_patch
-from tests.support.kube.crash import Crash, Fuse
+from tests.support.kube.crash import Crash, CrashTrigger
 from tests.support.network_controllers.conformance import is_mutation
 from tests.support.network_controllers.engine import (
     TASK_TIMEOUT_S,
@@ -68,7 +68,7 @@ async def test_a_kill_at_each_status_write_repeats_nothing_and_keeps_ownership(
     for step in count(1):
         engine = await start_engine(EXAMPLE)
         await engine.put_config(mode="apply")
-        fuse = Fuse(engine.deps.kube, at=step, after=after)
+        fuse = CrashTrigger(engine.deps.kube, at=step, after=after)
         with suppress(Crash):
             await engine.reconcile()
         if not fuse.blown:

@@ -192,9 +192,9 @@ async def test_S07_an_immutable_field_holds_its_object_until_a_person_consents(s
     result = await site.get("configmaps", "fixed")
     assert (result["data"], result["metadata"]["uid"] != uid) == ({"key": "2"}, True)
     assert result["metadata"]["annotations"]["gitops-ctl.dev/introduced-by"] == "consent=change-approver"
-    (told,) = [note for _, reason, note in site.events if reason == "Recreated"]
+    (reported,) = [note for _, reason, note in site.events if reason == "Recreated"]
     consent = result["metadata"]["annotations"]["gitops-ctl.dev/introduced-commit"].removeprefix("consent=")
-    assert f"(uid {uid}), with the consent of {consent}" in told
+    assert f"(uid {uid}), with the consent of {consent}" in reported
     (spent,) = (await site.status())["recreated"]
     assert (spent["object"], spent["uid"], spent["consentCommit"]) == (
         f"ConfigMap/{site.namespace}/fixed",
@@ -275,7 +275,7 @@ async def test_S08_an_invalid_value_never_deletes_a_healthy_object(site: SyncHar
     assert (await site.get("configmaps", "fixed"))["metadata"]["uid"] == uid
 
 
-async def test_S09_S10_a_definition_and_its_resources_in_one_unit_and_in_two(site: SyncHarness) -> None:
+async def test_S09_S10_a_definition_and_its_resources_in_one_sync_and_in_two(site: SyncHarness) -> None:
     one, two = f"{site.namespace[-6:]}.one.example.net", f"{site.namespace[-6:]}.two.example.net"
     site.push(
         {

@@ -38,7 +38,7 @@ async def test_a_commit_becomes_objects_and_a_status(site: SyncHarness) -> None:
     assert ("Normal", "Succeeded") in [event[:2] for event in site.events]
 
 
-async def test_guarantee_08_R15_an_unchanged_unit_costs_no_call_also_after_a_restart(site: SyncHarness) -> None:
+async def test_guarantee_08_R15_an_unchanged_sync_costs_no_call_also_after_a_restart(site: SyncHarness) -> None:
     site.push(site.config_maps(5))
     await site.sync()
     await site.until_ready()
@@ -144,7 +144,7 @@ async def test_S20_our_marks_are_repaired_and_an_apply_meets_no_second_writer(si
     await until(lambda: _is(site, "n0000", "new 4"))
 
 
-async def test_a_suspended_unit_does_nothing_until_it_is_resumed(site: SyncHarness) -> None:
+async def test_a_suspended_sync_does_nothing_until_it_is_resumed(site: SyncHarness) -> None:
     site.push(site.config_maps(1))
     await site.sync()
     await site.until_ready()
@@ -167,7 +167,7 @@ async def test_a_request_is_answered_in_the_status(site: SyncHarness) -> None:
     assert (await site.status())["lastHandledReconcileAt"] == "now please"
 
 
-async def test_guarantee_10_a_broken_document_object_and_unit_do_not_delay_the_others(site: SyncHarness) -> None:
+async def test_guarantee_10_a_broken_document_object_and_sync_do_not_delay_the_others(site: SyncHarness) -> None:
     refused = site.config_map("n9999").replace("key: '1'", "bad key!: '1'")
     ill = {f"ill/{name}": text for name, text in site.config_maps(3).items()}
     site.push(
@@ -209,7 +209,7 @@ async def test_an_account_without_rights_holds_objects_and_names_the_right(site:
     assert "configmaps" in held["message"]
 
 
-async def test_units_wait_for_the_units_they_depend_on(site: SyncHarness) -> None:
+async def test_syncs_wait_for_the_syncs_they_depend_on(site: SyncHarness) -> None:
     site.push({"base/a.yaml": site.config_map("base"), "app/b.yaml": site.config_map("app")})
     await site.sync("app", path="app", dependsOn=["base"])
     assert "base does not exist" in (await site.until_reason("DependencyNotReady", name="app"))["message"]
@@ -251,7 +251,7 @@ async def test_a_remote_kubeconfig_that_starts_a_program_is_refused_and_others_g
     await site.until_ready("near")
 
 
-async def test_a_unit_for_another_cluster_is_applied_there(site: SyncHarness, control_plane: Any) -> None:
+async def test_a_sync_for_another_cluster_is_applied_there(site: SyncHarness, control_plane: Any) -> None:
     secret = {"metadata": {"name": "remote"}, "stringData": {"kubeconfig": control_plane.kubeconfig.read_text()}}
     await site.admin.create(site.path("secrets"), secret)
     site.push(site.config_maps(2))
@@ -262,7 +262,7 @@ async def test_a_unit_for_another_cluster_is_applied_there(site: SyncHarness, co
 
 
 @pytest.mark.parametrize("policy", ["Orphan", "Delete"])
-async def test_R09_deleting_a_unit_follows_its_policy_also_with_a_broken_source(site: SyncHarness, policy: str) -> None:
+async def test_R09_deleting_a_sync_follows_its_policy_also_with_a_broken_source(site: SyncHarness, policy: str) -> None:
     site.push(site.config_maps(3))
     await site.sync(deletionPolicy=policy, prune={"enabled": True, "allowEmpty": True, "maxPercent": 100})
     await site.until_ready()
@@ -291,7 +291,7 @@ async def suspended_and_deleted(site: SyncHarness) -> None:
     await site.until_reason("Suspended", kind="Stalled")
 
 
-async def test_a_suspended_unit_that_is_deleted_removes_nothing_until_it_is_resumed(site: SyncHarness) -> None:
+async def test_a_suspended_sync_that_is_deleted_removes_nothing_until_it_is_resumed(site: SyncHarness) -> None:
     await suspended_and_deleted(site)
     assert "resume it to delete its objects" in (await site.condition())["message"]
     assert await site.get("configmaps", "n0000") is not None
@@ -304,7 +304,7 @@ async def test_a_suspended_unit_that_is_deleted_removes_nothing_until_it_is_resu
     assert await site.get("configmaps", "n0000") is None
 
 
-async def test_a_suspended_unit_that_is_deleted_does_not_hold_its_namespace_back(site: SyncHarness) -> None:
+async def test_a_suspended_sync_that_is_deleted_does_not_hold_its_namespace_back(site: SyncHarness) -> None:
     await suspended_and_deleted(site)
     await site.admin.delete(f"/api/v1/namespaces/{site.namespace}")
 

@@ -4,7 +4,7 @@ import pytest
 
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.documents.nac.writer import format_yaml
-from tests.support.cluster.controllers import config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import config_map, people, running_controllers  # noqa: F401
 from tests.support.devices.config.nac_checkout import PROJECT, build_config
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until

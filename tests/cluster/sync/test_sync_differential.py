@@ -40,7 +40,7 @@ def content_of(obj: Tree) -> str:
 
 
 @dataclass
-class Twins:
+class SyncPair:
     site: SyncHarness
     control_plane: Any
     objects: list[Tree]
@@ -105,7 +105,7 @@ async def test_the_sync_and_diff_agree_with_kubectl(site: SyncHarness, control_p
     await site.admin.apply(definition, widget_definition(group, "v1").encode(), manager="tests")
     try:
         await until(lambda: is_served(site.admin, site.path("widgets", group=f"{group}/v1")))
-        twins = Twins(site, control_plane, generate_objects(random, COUNT, group=group))
+        twins = SyncPair(site, control_plane, generate_objects(random, COUNT, group=group))
         twins.push()
         await twins.apply_both()
 
@@ -131,7 +131,7 @@ async def test_the_sync_and_diff_agree_with_kubectl(site: SyncHarness, control_p
 
 
 async def test_a_write_between_the_read_and_the_dry_run_is_no_difference(site, control_plane, monkeypatch):
-    twins = Twins(site, control_plane, [{"apiVersion": "v1", "kind": "ConfigMap", "data": {"a": "1"}}] * 2)
+    twins = SyncPair(site, control_plane, [{"apiVersion": "v1", "kind": "ConfigMap", "data": {"a": "1"}}] * 2)
     twins.push()
     await twins.apply_both()
     preview_apply = dry_run.preview_apply

@@ -5,13 +5,13 @@ from typing import Any
 import pytest
 
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.controllers import RunningControllers, people, product_world
+from tests.support.cluster.controllers import RunningControllers, people, running_controllers
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 from tests.support.sync.hooks import finish_job, helm, job
 from tests.support.sync.render.inputs import chart, config_map, sync_document
 
-__all__ = ["people", "product_world"]
+__all__ = ["people", "running_controllers"]
 
 pytestmark = pytest.mark.cluster
 

@@ -44,7 +44,7 @@ async def test_an_object_that_cannot_change_even_by_force_is_made_anew_with_cons
     assert (await site.get("configmaps", "fixed"))["data"] == {"key": "1"}
 
 
-async def test_another_health_expression_judges_an_object_that_did_not_change(site: SyncHarness) -> None:
+async def test_another_health_expression_evaluates_an_object_that_did_not_change(site: SyncHarness) -> None:
     site.push(site.config_maps(1))
     await site.sync(healthChecks=[{"kind": "ConfigMap", "current": "true"}])
     await site.until_ready()

@@ -159,7 +159,7 @@ async def test_a_removal_can_be_taken_back_within_its_delay_and_follows_by_itsel
     await until(is_gone, what="the delay is over")
 
 
-async def test_R03_a_document_that_moves_between_units_is_adopted_and_never_deleted(site: SyncHarness) -> None:
+async def test_R03_a_document_that_moves_between_syncs_is_adopted_and_never_deleted(site: SyncHarness) -> None:
     text = site.config_map("moved")
     site.push({"a/m.yaml": text, "a/stays.yaml": site.config_map("a"), "b/stays.yaml": site.config_map("b")})
     await site.sync("a", path="a", prune=PRUNE)
@@ -178,7 +178,7 @@ async def test_R03_a_document_that_moves_between_units_is_adopted_and_never_dele
         assert "moved" not in {entry["name"] for entry in await site.inventory(source)}
 
 
-async def test_R07_an_object_that_another_unit_lists_stays_when_one_drops_it(site: SyncHarness) -> None:
+async def test_R07_an_object_that_another_sync_lists_stays_when_one_drops_it(site: SyncHarness) -> None:
     text = site.config_map("shared")
     site.push({"a/m.yaml": text, "a/x.yaml": site.config_map("a"), "b/m.yaml": text, "b/x.yaml": site.config_map("b")})
     await site.sync("a", path="a", prune=PRUNE)

@@ -19,7 +19,7 @@ from tests.support.cluster.controllers import (
     RunningControllers,
     people,
     policy_text,
-    product_world,
+    running_controllers,
 )
 from tests.support.core.repository.servers import Authority
 from tests.support.runner.cli import run_cli
@@ -38,7 +38,7 @@ from tests.support.sync.render.inputs import (
 )
 from tests.support.sync.render.server import HOST, serve
 
-__all__ = ["people", "product_world"]
+__all__ = ["people", "running_controllers"]
 
 pytestmark = pytest.mark.cluster
 

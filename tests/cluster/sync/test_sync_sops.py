@@ -6,14 +6,14 @@ import json
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_DECRYPTED, API_VERSION, POLICY_PATH
-from tests.support.cluster.controllers import ADMIN, PLATFORM, people, policy_text, product_world
+from tests.support.cluster.controllers import ADMIN, PLATFORM, people, policy_text, running_controllers
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 from tests.support.logs import captured_logs
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 from tests.support.sync.render.inputs import config_map, kustomization, manifest
 
-__all__ = ["people", "product_world"]
+__all__ = ["people", "running_controllers"]
 
 pytestmark = pytest.mark.cluster
 

@@ -30,7 +30,7 @@ def deployment(site: SyncHarness, *, replicas: int, name: str = "web") -> str:
     return document({"apiVersion": APPS, "kind": "Deployment", "metadata": meta, "spec": spec})
 
 
-async def test_H01_a_fix_is_taken_within_five_seconds_while_the_unit_waits_for_health(site: SyncHarness) -> None:
+async def test_H01_a_fix_is_taken_within_five_seconds_while_the_sync_waits_for_health(site: SyncHarness) -> None:
     site.push({"web.yaml": deployment(site, replicas=1)})
     await site.sync(wait=True, timeout="10m")
     ready = await site.until_reason("Progressing")
@@ -77,7 +77,7 @@ async def test_expressions_decide_health_in_their_order(site: SyncHarness) -> No
     await site.until_ready()
 
 
-async def test_H04_failing_units_do_not_delay_healthy_ones(site: SyncHarness) -> None:
+async def test_H04_failing_syncs_do_not_delay_healthy_ones(site: SyncHarness) -> None:
     names = [f"{kind}-{number:02}" for number in range(20) for kind in ("bad", "good")]
     files = {}
     for name in names:

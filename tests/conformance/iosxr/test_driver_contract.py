@@ -85,11 +85,11 @@ class DriverOnNetconfd(contract.DriverUnderTest):
         self._router = NetconfdRouter(self._request.getfixturevalue(name))
         return super().run(scenario)
 
-    def prepare(self, rig):
-        rig.switch, rig.open_session = self._router, self._router.open_session
-        super().prepare(rig)
+    def prepare(self, harness):
+        harness.switch, harness.open_session = self._router, self._router.open_session
+        super().prepare(harness)
 
-    def edit(self, rig, target, data):
+    def edit(self, harness, target, data):
         payload = self.driver.build_redacted(self.render(data))
         if target == "running":
             self._router.server.edit(payload)

@@ -8,7 +8,7 @@ from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 
-def test_both_judges_refuse_a_value_out_of_range(libyang, netconfd):
+def test_both_validators_refuse_a_value_out_of_range(libyang, netconfd):
     config = build_xml(render_configuration({"ntp": {"broadcastdelay": 10}}, XrProfile()))
     assert libyang.find_error(config) is None
     netconfd.edit(config)

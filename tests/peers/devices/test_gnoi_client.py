@@ -90,15 +90,15 @@ async def test_verify_says_how_the_standby_is(
 
 
 async def test_an_image_is_installed_and_boots(tmp_path: Path, pki: GnoiPki, package: Package) -> None:
-    told: list[InstallProgress] = []
+    reported: list[InstallProgress] = []
     async with a_switch(tmp_path, pki, progressBytes=100_000) as switch:
         async with open_gnoi_session(switch.target, clock=CLOCK) as session:
             outcome = await session.install(
-                order_of(package), FileContent(package.path), limits=terms(tell=told.append)
+                order_of(package), FileContent(package.path), limits=terms(tell=reported.append)
             )
         assert outcome == CallAccepted(NEW, package.size)
-        assert told[-1].sent_bytes == package.size
-        assert 0 < max(each.received_bytes for each in told) <= package.size
+        assert reported[-1].sent_bytes == package.size
+        assert 0 < max(each.received_bytes for each in reported) <= package.size
         assert await activate(switch, NEW) == CallAccepted()
         await until_it_runs(switch, NEW)
         assert switch.mutations == [
@@ -232,7 +232,7 @@ async def test_a_device_that_is_not_provisioned_says_so_in_reads_and_changes(tmp
     assert outcome.kind == "NOT_PROVISIONED"
 
 
-async def test_a_login_that_is_wrong_is_told_apart_and_never_shown(tmp_path: Path, pki: GnoiPki) -> None:
+async def test_a_login_that_is_wrong_is_distinguished_and_never_shown(tmp_path: Path, pki: GnoiPki) -> None:
     async with a_switch(tmp_path, pki) as switch:
         target = switch.target
         wrong = GnoiTarget(target.address, target.port, tls=target.tls, login=Login("network-author", "not-the-one"))
@@ -303,7 +303,7 @@ async def test_a_device_that_reboots_does_not_answer(tmp_path: Path, pki: GnoiPk
 
 
 @pytest.mark.parametrize(
-    ("found", "wanted", "expected"),
+    ("found", "desired", "expected"),
     [
         ("17.18.03", "17.18.03", True),
         ("17.18.03.0.5496", "17.18.03", True),
@@ -313,8 +313,8 @@ async def test_a_device_that_reboots_does_not_answer(tmp_path: Path, pki: GnoiPk
         ("17.18.03", "", False),
     ],
 )
-def test_a_version_matches_when_it_is_the_same_or_longer_by_parts(found: str, wanted: str, expected: bool) -> None:
-    assert matches_target(found, wanted) is expected
+def test_a_version_matches_when_it_is_the_same_or_longer_by_parts(found: str, desired: str, expected: bool) -> None:
+    assert matches_target(found, desired) is expected
 
 
 async def test_many_sessions_leave_no_thread_and_no_connection(tmp_path: Path, pki: GnoiPki) -> None:

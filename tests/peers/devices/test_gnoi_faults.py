@@ -118,7 +118,7 @@ async def test_an_error_in_the_middle_or_at_the_end_is_a_refusal_also_without_de
     assert "no details" in outcome.message
 
 
-async def test_another_version_than_the_wanted_one_shows(tmp_path: Path, pki: GnoiPki, package: Package) -> None:
+async def test_another_version_than_the_desired_one_shows(tmp_path: Path, pki: GnoiPki, package: Package) -> None:
     async with a_switch(tmp_path, pki) as switch:
         switch.fault("validated", on="Install:end", version="17.19.01.0.1")
         outcome = await install(switch, package)
@@ -165,20 +165,20 @@ async def test_a_device_that_stops_reading_stalls_the_transfer(tmp_path: Path, p
     async with a_switch(tmp_path, pki) as switch:
         switch.fault("stall", on="Install:content", at=1, seconds=3600)
         async with open_gnoi_session(switch.target, clock=clock) as session:
-            told: list[int] = []
+            reported: list[int] = []
             running = asyncio.create_task(
                 session.install(
                     order_of(large),
                     FileContent(large.path),
-                    limits=terms(clock=clock, limit_s=7200, tell=lambda progress: told.append(progress.sent_bytes)),
+                    limits=terms(clock=clock, limit_s=7200, tell=lambda progress: reported.append(progress.sent_bytes)),
                 )
             )
             # Until nothing has moved for a while: then it is flow control that holds the client back.
             seen, same = -1, 0
             while same < 25:
                 await asyncio.sleep(0.02)
-                same = same + 1 if told and told[-1] == seen else 0
-                seen = told[-1] if told else -1
+                same = same + 1 if reported and reported[-1] == seen else 0
+                seen = reported[-1] if reported else -1
             assert not running.done()
             while not running.done():
                 await clock.advance(61)
@@ -213,7 +213,7 @@ async def test_a_worker_that_ends_in_the_middle_leaves_one_torn_install(
 
 
 @pytest.mark.parametrize(("kind", "happened"), [("before", False), ("after", True)])
-async def test_D06_a_reply_to_an_activation_that_is_lost_is_unknown_and_only_looking_tells(
+async def test_D06_a_reply_to_an_activation_that_is_lost_is_unknown_and_only_an_observation_settles_it(
     kind: str, happened: bool, tmp_path: Path, pki: GnoiPki, package: Package
 ) -> None:
     async with a_switch(tmp_path, pki) as switch:
@@ -225,7 +225,7 @@ async def test_D06_a_reply_to_an_activation_that_is_lost_is_unknown_and_only_loo
         assert [method for method, _ in switch.mutations] == ["Install", "Activate"]
 
 
-async def test_a_device_that_never_answers_an_activation_is_looked_at(
+async def test_a_device_that_never_answers_an_activation_is_checked(
     tmp_path: Path, pki: GnoiPki, package: Package
 ) -> None:
     async with a_switch(tmp_path, pki) as switch:

@@ -84,7 +84,7 @@ def growth(tmp_path: Path, pki: GnoiPki, *, filler: int) -> int:
     material: TlsMaterial = pki.material()
     with start_switch(tmp_path, serial="FOC2401L0AA", pki=pki) as switch:
         switch.set(supervisors=[{**switch.state()["supervisors"][0], "flashFree": 2**40}])
-        told = {
+        reported = {
             "image": str(package.path),
             "size": package.size,
             "sha256": package.sha256,
@@ -97,7 +97,7 @@ def growth(tmp_path: Path, pki: GnoiPki, *, filler: int) -> int:
             "password": LOGIN.password,
         }
         done = subprocess.run(
-            [sys.executable, "-c", PROGRAM, json.dumps(told)], capture_output=True, text=True, check=False
+            [sys.executable, "-c", PROGRAM, json.dumps(reported)], capture_output=True, text=True, check=False
         )
         assert done.returncode == 0, done.stderr
         result = json.loads(done.stdout)

@@ -115,7 +115,7 @@ async def test_a_device_that_is_silent_is_given_up(pki: GnoiPki) -> None:
                 pass
 
 
-async def test_a_name_that_nobody_knows_is_told(pki: GnoiPki, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_name_that_nobody_knows_is_reported(pki: GnoiPki, monkeypatch: pytest.MonkeyPatch) -> None:
     async def unknown(*_: object, **__: object) -> object:
         raise socket.gaierror(-2, "Name or service not known")
 
@@ -132,7 +132,7 @@ async def test_a_connection_that_is_fine_is_found_so_and_leaves_no_trace(tmp_pat
         assert switch.side.guard.calls == {}
 
 
-async def test_the_end_of_our_certificate_is_judged_by_the_clock_of_the_worker(tmp_path: Path, pki: GnoiPki) -> None:
+async def test_the_end_of_our_certificate_is_evaluated_by_the_clock_of_the_worker(tmp_path: Path, pki: GnoiPki) -> None:
     clock = JumpingClock()
     clock.wall_offset = timedelta(days=4000)
     stranger = replace(GnoiPki(tmp_path / "other").material(), ca=pki.ca)

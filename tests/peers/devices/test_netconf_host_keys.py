@@ -67,7 +67,7 @@ async def test_a_key_of_another_type_is_refused_before_any_authentication(device
     assert AUTHENTICATION not in device.log
 
 
-async def test_another_user_key_is_told_apart_from_another_host_key(device, keys):
+async def test_another_user_key_is_distinguished_from_another_host_key(device, keys):
     device.start(keys["own", "ed25519"])
     client = NetconfClient(limits=QUICK)
     with pytest.raises(BlockedError) as raised:

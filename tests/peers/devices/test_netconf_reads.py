@@ -80,7 +80,7 @@ PARTIAL = [
 ]
 
 
-async def test_every_partial_answer_is_told_as_one_and_the_next_whole_one_counts(device, session):
+async def test_every_partial_answer_is_reported_as_one_and_the_next_whole_one_counts(device, session):
     for name, fault, gap in PARTIAL:
         read = getattr(queries, name)
         device.fault(on="get", **fault)
@@ -128,7 +128,7 @@ async def test_applications_of_either_kind_are_in_the_way(device, session):
     assert (await queries.read_hosted_apps(session)).value.present == (("edge", "RUNNING"),)
 
 
-async def test_a_sample_comes_from_a_whole_look_and_says_when_it_was_not(device, session):
+async def test_a_sample_comes_from_a_whole_observation_and_says_when_it_was_not(device, session):
     by, start = SampleCollector("pod-1", "sha256:" + "b" * 64, "sha256:" + "c" * 64), datetime(2026, 11, 30, tzinfo=UTC)
     look = SampleRun(start, start + timedelta(seconds=1), sequence=1)
     whole = build_sample(await queries.read_connectivity(session), collector=by, run=look)

@@ -146,9 +146,9 @@ class TestFaultsOfReplies:
                 await session.get(etree.fromstring("<interfaces/>"))
             assert (await queries.read_install_state(session)).is_complete
 
-    async def test_all_errors_of_an_answer_are_told(self, device, client):
-        told = [{"tag": "in-use", "message": "held by session 7"}, {"tag": "access-denied", "message": "no"}]
-        device.fault("error", on="get", errors=told)
+    async def test_all_errors_of_an_answer_are_reported(self, device, client):
+        reported = [{"tag": "in-use", "message": "held by session 7"}, {"tag": "access-denied", "message": "no"}]
+        device.fault("error", on="get", errors=reported)
         async with client.session(device.endpoint()) as session:
             with pytest.raises(NetconfRefused, match="held by session 7") as raised:
                 await session.get(etree.fromstring("<interfaces/>"))
@@ -250,7 +250,7 @@ class TestPasswords:
                 assert (await queries.read_install_state(session)).is_complete
 
     @pytest.mark.parametrize("method", ["password", "keyboard-interactive", "publickey"])
-    async def test_a_wrong_password_is_refused_and_not_told(self, file, client, method):
+    async def test_a_wrong_password_is_refused_and_not_reported(self, file, client, method):
         with PasswordServer(file, password="right", method=method) as server:
             with pytest.raises(BlockedError) as raised:
                 async with client.session(server.endpoint(password="Hunter2Hunter2")):

@@ -252,9 +252,11 @@ async def test_offline_verify_says_what_the_reviews_would_have_to_satisfy(
     assert (
         run(["verify", f"{forge.scenario.root.commit}..HEAD", "-C", str(forge.scenario.repo.path), "-o", "json"]) == 1
     )
-    told: Any = json.loads(capsys.readouterr().out)
-    assert told["verdict"] == "NeedsForgeReviews"
-    assert f"needs forge reviews: 1 approving reviews by people of {head}" in told["commits"][0]["refusal"]["message"]
+    reported: Any = json.loads(capsys.readouterr().out)
+    assert reported["verdict"] == "NeedsForgeReviews"
+    assert (
+        f"needs forge reviews: 1 approving reviews by people of {head}" in reported["commits"][0]["refusal"]["message"]
+    )
 
 
 async def test_a_proposal_merged_by_a_people_signed_merge_is_that_people(forge: OnForge, team: Team) -> None:

@@ -308,7 +308,7 @@ def test_a_revoked_key_is_refused_by_us_although_git_accepts_what_it_signed_befo
     assert not ours(repo, commit, ring_of(person("ann", _openpgp(key))))
 
 
-def test_a_key_that_expired_is_refused_by_us_at_first_sight_although_git_accepts_older_signatures(
+def test_a_key_that_expired_is_refused_by_us_at_the_first_seen_time_although_git_accepts_older_signatures(
     tmp_path: Path, home: GpgHome
 ) -> None:
     repo = RepoBuilder(tmp_path / "repo")

@@ -4,7 +4,7 @@ from typing import Any
 
 from tests.support.api.devices import a_drain_session, a_lock, a_node_identity, a_retirement, a_session
 from tests.support.api.documents import with_status
-from tests.support.api.rollouts import LATER, LEAF_UID, OTHER_DIGEST, OTHER_LOCK, a_device
+from tests.support.api.rollouts import LATER, OTHER_DIGEST, OTHER_LOCK, UPGRADE_UID, a_device
 from tests.support.api.transition import Transition
 
 
@@ -54,7 +54,7 @@ _OTHERS = {
 }
 _FORWARD = "a session goes from Acknowledged to Active to Settled"
 _SAME = "a session must not change before it is settled"
-_UPGRADE = {**a_session()["lease"], "holder": f"software-upgrade/{LEAF_UID}"}
+_UPGRADE = {**a_session()["lease"], "holder": f"software-upgrade/{UPGRADE_UID}"}
 _FOREIGN = {**a_session()["lease"], "holder": "software-upgrade/other"}
 
 _HOSTING = {"namespaces": ["edge"], "interface": "Management"}

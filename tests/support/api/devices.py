@@ -7,13 +7,13 @@ from tests.support.api.rollouts import (
     APPROVER,
     DEVICE_UID,
     LATER,
-    LEAF_UID,
     LOCK,
     NODE_UID,
     PLANNER,
     RESERVATION,
     ROLLOUT_UID,
     TOKEN,
+    UPGRADE_UID,
     a_device,
 )
 
@@ -51,8 +51,8 @@ def a_lock(state: str = "Active", **members: Any) -> dict[str, Any]:
 
 def a_session(phase: str = "Acknowledged", **members: Any) -> dict[str, Any]:
     """The session of the only upgrade."""
-    upgrade = {"namespace": "team-a", "name": "to-17-18-switch-1-55f6d2ef", "uid": LEAF_UID}
-    lease = {"namespace": "team-a", "name": "mutation", "uid": "lease-uid", "holder": f"software-upgrade/{LEAF_UID}"}
+    upgrade = {"namespace": "team-a", "name": "to-17-18-switch-1-55f6d2ef", "uid": UPGRADE_UID}
+    lease = {"namespace": "team-a", "name": "mutation", "uid": "lease-uid", "holder": f"software-upgrade/{UPGRADE_UID}"}
     least = {
         "phase": phase,
         "protocolVersion": "rollout-v1",
@@ -73,7 +73,7 @@ def a_session(phase: str = "Acknowledged", **members: Any) -> dict[str, Any]:
 
 def a_drain_session(phase: str = "Active", **members: Any) -> dict[str, Any]:
     """A session for a drain."""
-    lease = {**a_session()["lease"], "holder": f"software-drain/{LEAF_UID}"}
+    lease = {**a_session()["lease"], "holder": f"software-drain/{UPGRADE_UID}"}
     return a_session(
         phase, **{"protocolVersion": "pdb-drain-v1", "purpose": "WorkloadDrain", "lease": lease, **members}
     )
@@ -84,7 +84,7 @@ def a_retirement(**members: Any) -> dict[str, Any]:
     least = {
         "rolloutName": "to-17-18",
         "rolloutUID": ROLLOUT_UID,
-        "leafUID": LEAF_UID,
+        "leafUID": UPGRADE_UID,
         "persons": [PLANNER, APPROVER],
         "commit": COMMIT,
         "at": MOMENT,

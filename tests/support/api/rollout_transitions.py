@@ -5,9 +5,9 @@ from typing import Any
 from tests.support.api.documents import DIGEST, MOMENT, with_status
 from tests.support.api.rollouts import (
     LATER,
-    LEAF_UID,
     OTHER_DIGEST,
     PLANNER,
+    UPGRADE_UID,
     a_control,
     a_frozen_plan,
     a_plan,
@@ -156,18 +156,18 @@ _RECOVERY_STEPS = (
     ),
     _recovered(
         "held may be corrected",
-        {LEAF_UID: "Held"},
+        {UPGRADE_UID: "Held"},
         _BLOCK,
         _FIXED,
         a_recovery(leafUID="x"),
         error="recovery.leafUID",
     ),
-    _recovered("held may go", {LEAF_UID: "Held"}, _BLOCK, None, a_recovery(leafUID="x"), error="recovery.leafUID"),
-    _recovered("accepted", {LEAF_UID: "Accepted"}, _BLOCK, _BLOCK, _FIXED, None, _OTHER_BLOCK, error=_ACCEPTED),
-    _recovered("settled", {LEAF_UID: "Settled"}, _BLOCK, _OTHER_BLOCK, _FIXED, None, error=_ACCEPTED),
+    _recovered("held may go", {UPGRADE_UID: "Held"}, _BLOCK, None, a_recovery(leafUID="x"), error="recovery.leafUID"),
+    _recovered("accepted", {UPGRADE_UID: "Accepted"}, _BLOCK, _BLOCK, _FIXED, None, _OTHER_BLOCK, error=_ACCEPTED),
+    _recovered("settled", {UPGRADE_UID: "Settled"}, _BLOCK, _OTHER_BLOCK, _FIXED, None, error=_ACCEPTED),
     _recovered(
         "settled twice",
-        {LEAF_UID: "Settled", OTHER_LEAF: "Settled"},
+        {UPGRADE_UID: "Settled", OTHER_LEAF: "Settled"},
         _BLOCK,
         _BLOCK,
         _OTHER_BLOCK,
@@ -175,7 +175,7 @@ _RECOVERY_STEPS = (
     ),
     _recovered(
         "settled anew",
-        {LEAF_UID: "Settled"},
+        {UPGRADE_UID: "Settled"},
         None,
         _OTHER_BLOCK,
         _BLOCK,

@@ -13,7 +13,7 @@ OTHER_LOCK = "1b" * 16
 RESERVATION = "55f6d2ef" * 4
 TOKEN = "6f1d1f5e-7f1c-4a5e-9d2c-0d8f5b7a1c2e"
 PLANNER, APPROVER = "network-author", "change-approver"
-DEVICE_UID, NODE_UID, LEAF_UID, ROLLOUT_UID = "device-1-uid", "node-1-uid", "leaf-1-uid", "rollout-uid"
+DEVICE_UID, NODE_UID, UPGRADE_UID, ROLLOUT_UID = "device-1-uid", "node-1-uid", "leaf-1-uid", "rollout-uid"
 SFTP = "sftp://images.example.net/cat9k.bin"
 HTTPS = "https://images.example.net/cat9k.bin"
 
@@ -143,7 +143,7 @@ def a_target_status(**members: Any) -> dict[str, Any]:
         "deviceName": "switch-1",
         "deviceUID": DEVICE_UID,
         "leafName": "to-17-18-switch-1-55f6d2ef",
-        "leafUID": LEAF_UID,
+        "leafUID": UPGRADE_UID,
         "phase": "Running",
         "reason": "ReservationGranted",
         "message": "installs",
@@ -155,13 +155,13 @@ def a_target_status(**members: Any) -> dict[str, Any]:
 def a_recovery(**members: Any) -> dict[str, Any]:
     """The recovery of the only upgrade."""
     claims = [{"stage": "PrimaryInstall", "claimedAt": MOMENT}]
-    return {"leafUID": LEAF_UID, "claims": claims, "outcome": "DeviceRetired", "reason": "burnt", **members}
+    return {"leafUID": UPGRADE_UID, "claims": claims, "outcome": "DeviceRetired", "reason": "burnt", **members}
 
 
 def a_recovery_status(**members: Any) -> dict[str, Any]:
     """What became of it."""
     least = {
-        "leafUID": LEAF_UID,
+        "leafUID": UPGRADE_UID,
         "deviceUID": DEVICE_UID,
         "outcome": "DeviceRetired",
         "state": "Held",
@@ -180,7 +180,7 @@ def an_approval(**members: Any) -> dict[str, Any]:
 
 def receipts() -> list[dict[str, Any]]:
     """The reference to the only receipt."""
-    return [{"deviceUID": DEVICE_UID, "upgradeUID": LEAF_UID, "receiptHash": DIGEST}]
+    return [{"deviceUID": DEVICE_UID, "upgradeUID": UPGRADE_UID, "receiptHash": DIGEST}]
 
 
 def an_activation(**members: Any) -> dict[str, Any]:

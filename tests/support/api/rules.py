@@ -14,7 +14,7 @@ from tests.support.api.rollout_rules import ROLLOUT_CASES
 from tests.support.api.status_rules import STATUS_CASES
 from tests.support.api.talos_rules import TALOS_CASES
 from tests.support.api.topology import TOPOLOGY_CASES
-from tests.support.api.upgrade_rules import LEAF_CASES
+from tests.support.api.upgrade_rules import UPGRADE_CASES
 
 
 def _source(
@@ -453,6 +453,6 @@ CASES = (
     *TOPOLOGY_CASES,
     *ROLLOUT_CASES,
     *DEVICE_CASES,
-    *LEAF_CASES,
+    *UPGRADE_CASES,
     *CONTROLLER_CASES,
 )

@@ -9,7 +9,6 @@ from tests.support.api.rollouts import (
     DEVICE_UID,
     HEX,
     LATER,
-    LEAF_UID,
     LOCK,
     NODE_UID,
     PLANNER,
@@ -17,6 +16,7 @@ from tests.support.api.rollouts import (
     ROLLOUT_UID,
     SFTP,
     TOKEN,
+    UPGRADE_UID,
     an_upgrade,
 )
 
@@ -46,7 +46,7 @@ def an_admission(state: str = "Granted", **members: Any) -> dict[str, Any]:
         "ledgerUID": "ledger-uid",
         "reservationID": RESERVATION,
         "topologyLockID": LOCK,
-        "leafUID": LEAF_UID,
+        "leafUID": UPGRADE_UID,
         "deviceUID": DEVICE_UID,
         "deviceGeneration": 1,
         "physicalIdentity": "foc0000a1b2",
@@ -73,7 +73,7 @@ def a_receipt(**members: Any) -> dict[str, Any]:
     """A receipt with every field; fields given as None are omitted."""
     least = {
         "protocolVersion": "prepare-v1",
-        "upgradeUID": LEAF_UID,
+        "upgradeUID": UPGRADE_UID,
         "deviceUID": DEVICE_UID,
         "nodeUID": NODE_UID,
         "physicalIdentity": "foc0000a1b2",

@@ -304,7 +304,7 @@ def people(tmp_path_factory: pytest.TempPathFactory) -> dict[str, SshKey]:
 
 
 @pytest.fixture(name="harness")
-async def product_world(
+async def running_controllers(
     control_plane: Any, kube_admin: KubeClient, namespace: str, tmp_path: Path, people: dict[str, SshKey]
 ) -> AsyncIterator[RunningControllers]:
     """A tenant with a running product and an accepted root; import it (and `people`) into a test module to use it."""

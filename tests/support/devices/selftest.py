@@ -30,7 +30,7 @@ class Killed(BaseException):
     """Passes every handler of the code under test."""
 
 
-class SelftestRig:
+class SelftestHarness:
     """Takes the place of the NETCONF client.
 
     Attributes:
@@ -124,7 +124,7 @@ def play(scenario, driver="XE", **properties):
     """Run `scenario(rig)`, and return its result."""
 
     async def main():
-        return await scenario(SelftestRig(driver, **properties))
+        return await scenario(SelftestHarness(driver, **properties))
 
     return run_virtually(main())
 

@@ -16,7 +16,7 @@ class Crash(BaseException):
     """Simulates the death of the process."""
 
 
-class Fuse:
+class CrashTrigger:
     """Counts a client's writes and crashes it at write `at` (from 1), before the request or before its response.
 
     Attributes:

@@ -122,14 +122,14 @@ _READ = re.compile(r'\n {12}limit\((.*?)\n(?: {12}\w|\n).*?e_url = (\(.*?\)|".*?
 
 def list_page_limits(paths: Iterable[str]) -> dict[str, int]:
     """Return the largest number in the SDK's description of `limit`, for those paths that have one."""
-    wanted = {re.sub(r"\{\w+\}", "{}", path): path for path in paths}
+    desired = {re.sub(r"\{\w+\}", "{}", path): path for path in paths}
     limits: dict[str, int] = {}
     for release in RELEASES:
         for module in _MODULES:
             for function in (_SDK / "api" / release / f"{module}.py").read_text().split("\n    def "):
                 if (match := _READ.search(function)) and (numbers := re.findall(r"\d+", match[1])):
                     path = re.sub(r"\{\w+\}", "{}", "".join(re.findall(r'"(.*?)"', match[2])))
-                    if path in wanted:
+                    if path in desired:
                         limit = max(map(int, numbers))
-                        limits[wanted[path]] = min(limit, limits.get(wanted[path], limit))
+                        limits[desired[path]] = min(limit, limits.get(desired[path], limit))
     return limits

@@ -41,7 +41,7 @@ async def _allow() -> None:
     return
 
 
-class WriteBench:
+class WriteHarness:
     """Plans a document against a simulator, and sends single operations."""
 
     def __init__(self, case: AdapterCase, simulator: Any, client: ControllerClient) -> None:
@@ -111,7 +111,7 @@ def _is_same(old: Any, new: Any) -> bool:
 
 
 @asynccontextmanager
-async def start_bench(case: AdapterCase, directory: Path) -> AsyncIterator[WriteBench]:
+async def start_harness(case: AdapterCase, directory: Path) -> AsyncIterator[WriteHarness]:
     """Start the simulator, and apply the case's sections to it."""
     async with case.make_simulator(directory / "simulator") as simulator:
         paths = MaterialPaths(directory / "credentials", directory / "ca", directory / "intent")
@@ -122,9 +122,9 @@ async def start_bench(case: AdapterCase, directory: Path) -> AsyncIterator[Write
             parse(NetworkControllerSpec, spec), case.registration.factory(), paths, clock=JumpingClock()
         )
         try:
-            bench = WriteBench(case, simulator, client)
-            bench.declare(case.sections)
-            await bench.converge()
-            yield bench
+            harness = WriteHarness(case, simulator, client)
+            harness.declare(case.sections)
+            await harness.converge()
+            yield harness
         finally:
             await client.close()

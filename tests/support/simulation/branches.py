@@ -83,10 +83,10 @@ class Trunk(FaultPlan):
         return False
 
 
-def _end_of_branch(told: int, outcome: Outcome) -> Never:
+def _end_of_branch(reported: int, outcome: Outcome) -> Never:
     """Tell, and end without whatever the first process has yet to do at its end."""
     try:
-        with open(told, "wb") as response:
+        with open(reported, "wb") as response:
             response.write(pickle.dumps(outcome))
     finally:
         os._exit(0)

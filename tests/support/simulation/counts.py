@@ -17,9 +17,9 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     joined: Counter[str] = Counter()
     reports = [item for result in terminalreporter.stats.values() for item in result]
     for report in (report for report in reports if getattr(report, "when", "") == "teardown"):
-        file, told = report.nodeid.partition("::")[0], dict(report.user_properties)
-        joined[file] += told.get(JOINED, 0)
-        for kind, count in told.get(RUNS, {}).items():
+        file, reported = report.nodeid.partition("::")[0], dict(report.user_properties)
+        joined[file] += reported.get(JOINED, 0)
+        for kind, count in reported.get(RUNS, {}).items():
             runs[file]["two faults" if " and " in kind else kind] += count
     for file, result in sorted(runs.items()):
         parts = ", ".join(f"{count} with {kind}" for kind, count in sorted(result.items()))

@@ -368,7 +368,7 @@ RIGHTS = {
 
 
 @asynccontextmanager
-async def bench(
+async def open_sync_harness(
     admin: KubeClient, manager: KubeClient, namespace: str, directory: Path, *, but: frozenset[str] = frozenset()
 ) -> AsyncIterator[SyncHarness]:
     """A tenant whose account may do everything; the controller is started, and everything cluster-scoped goes afterwards."""
@@ -408,11 +408,11 @@ async def sync_site(
     async with AsyncExitStack() as stack:
         config = await load_cluster(control_plane.kubeconfig, allow_exec=False)
         manager = await stack.enter_async_context(KubeClient(config, component="sync-tests"))
-        yield await stack.enter_async_context(bench(kube_admin, manager, namespace, tmp_path))
+        yield await stack.enter_async_context(open_sync_harness(kube_admin, manager, namespace, tmp_path))
 
 
 @asynccontextmanager
-async def fake_bench(
+async def fake_harness(
     server: FakeApiServer, directory: Path, *, domains: Sequence[str] = ()
 ) -> AsyncIterator[SyncHarness]:
     """The same tenant on the double, whose store the test can look into, snapshot and restore.
@@ -426,4 +426,6 @@ async def fake_bench(
         for name in ("lab", "kube-system"):
             if await admin.find(f"/api/v1/namespaces/{name}") is None:
                 await admin.create("/api/v1/namespaces", {"metadata": {"name": name}})
-        yield await stack.enter_async_context(bench(admin, manager, "lab", directory, but=DOMAINS.difference(domains)))
+        yield await stack.enter_async_context(
+            open_sync_harness(admin, manager, "lab", directory, but=DOMAINS.difference(domains))
+        )

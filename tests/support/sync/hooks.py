@@ -19,7 +19,7 @@ from gitops_ctl.sync.render.objects import build_document_set
 from gitops_ctl.sync.render.upgrade_hooks import RenderOutput
 from gitops_ctl.trust.provenance import AcceptedRevision
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SyncHarness, fake_bench, until
+from tests.support.sync.harness import SyncHarness, fake_harness, until
 from tests.support.sync.render.inputs import manifest
 
 RUN: Any = {"kustomize": {}, "hooks": "Run", "randomValues": "CreateOnce"}
@@ -63,7 +63,7 @@ async def finish_job(client: KubeClient, path: str, *, succeeds: bool = True) ->
 
 
 @dataclass
-class HookBench:
+class HookHarness:
     """A Sync whose render is the text of `push`.
 
     Attributes:
@@ -141,13 +141,13 @@ class HookBench:
 
 
 @asynccontextmanager
-async def open_hook_bench(directory: Path) -> AsyncIterator[HookBench]:
-    async with FakeApiServer() as server, fake_bench(server, directory) as site:
-        bench = HookBench(site, server)
-        await bench.restart()
-        jobs = asyncio.create_task(bench.run_jobs())
+async def open_hook_harness(directory: Path) -> AsyncIterator[HookHarness]:
+    async with FakeApiServer() as server, fake_harness(server, directory) as site:
+        harness = HookHarness(site, server)
+        await harness.restart()
+        jobs = asyncio.create_task(harness.run_jobs())
         try:
-            yield bench
+            yield harness
         finally:
             jobs.cancel()
             with suppress(asyncio.CancelledError):

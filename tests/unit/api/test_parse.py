@@ -108,7 +108,7 @@ def test_long_error_list_is_truncated_and_counted():
 
 
 @pytest.mark.parametrize(
-    ("spec", "told"),
+    ("spec", "reported"),
     [
         ({"url": "http://git.example.net/a"}, "spec.url: must start with https:// or ssh://"),
         ({"url": "https://me:word@git.example.net/a"}, "spec.url: must not hold credentials"),
@@ -128,14 +128,14 @@ def test_long_error_list_is_truncated_and_counted():
         ),
     ],
 )
-def test_invalid_source_is_rejected_with_the_reason(spec, told):
+def test_invalid_source_is_rejected_with_the_reason(spec, reported):
     with pytest.raises(Refused) as refused:
         parse_git_source(a_source(**spec))
-    assert told in refused.value.message
+    assert reported in refused.value.message
 
 
 @pytest.mark.parametrize(
-    ("spec", "told"),
+    ("spec", "reported"),
     [
         ({"path": "clusters//lab"}, "spec.path: "),
         ({"path": "clusters/../x"}, "spec.path: "),
@@ -146,10 +146,10 @@ def test_invalid_source_is_rejected_with_the_reason(spec, told):
         ({"healthChecks": [{"kind": "Job", "name": "a", "failed": "true"}]}, "need the expression current"),
     ],
 )
-def test_invalid_sync_is_rejected_with_the_reason(spec, told):
+def test_invalid_sync_is_rejected_with_the_reason(spec, reported):
     with pytest.raises(Refused) as refused:
         parse_sync(a_sync(**spec))
-    assert told in refused.value.message
+    assert reported in refused.value.message
 
 
 @pytest.mark.parametrize(
@@ -181,7 +181,7 @@ def test_status_is_constructed_with_python_names():
 
 
 @pytest.mark.parametrize(
-    ("members", "told"),
+    ("members", "reported"),
     [
         ({"unknown": 1}, "unknown: Extra inputs are not permitted"),
         ({"metadata": {"name": "a", "labels": {}}}, "metadata.labels: Extra inputs are not permitted"),
@@ -202,10 +202,10 @@ def test_status_is_constructed_with_python_names():
         ({"revoked": [{"fingerprint": "0" * 40, "from": "yesterday"}]}, "revoked[0].from: "),
     ],
 )
-def test_invalid_policy_is_rejected_with_the_reason(members, told):
+def test_invalid_policy_is_rejected_with_the_reason(members, reported):
     with pytest.raises(Refused) as refused:
         parse_trust_policy(a_policy(**members))
-    assert told in refused.value.message
+    assert reported in refused.value.message
     assert refused.value.code is ErrorCode.POLICY_INVALID
 
 
@@ -219,7 +219,7 @@ def test_the_kubernetes_user_of_a_person_has_a_default():
 
 
 @pytest.mark.parametrize(
-    ("members", "told"),
+    ("members", "reported"),
     [
         ({"verb": "merge"}, "verb: "),
         ({"path": "inventory/*.yaml"}, "path: must be one path, no glob"),
@@ -229,8 +229,8 @@ def test_the_kubernetes_user_of_a_person_has_a_default():
         ({"metadata": {"namespace": "a"}}, "metadata.namespace: "),
     ],
 )
-def test_invalid_consent_is_rejected_with_the_reason(members, told):
+def test_invalid_consent_is_rejected_with_the_reason(members, reported):
     assert parse_consent(a_consent()).verb == "trust"
     with pytest.raises(Refused) as refused:
         parse_consent(a_consent(**members))
-    assert told in refused.value.message
+    assert reported in refused.value.message

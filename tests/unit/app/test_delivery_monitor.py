@@ -287,6 +287,6 @@ async def test_the_result_of_the_last_commit_does_not_pass_for_a_new_one(network
     assert await network.settle(commit, watches=False) == [None]
 
     new = replace(old, observed=None, accepted=replace(old.accepted, revision=commit))
-    for judged in (network.monitor.get_delivery(KEY), None):
-        assert select_condition(old, stored, judged).status == "True"
-        assert select_condition(new, stored, judged).status == "Unknown"
+    for evaluated in (network.monitor.get_delivery(KEY), None):
+        assert select_condition(old, stored, evaluated).status == "True"
+        assert select_condition(new, stored, evaluated).status == "Unknown"

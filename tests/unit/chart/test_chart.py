@@ -171,9 +171,9 @@ def test_scheduling_reads_secrets_of_the_worker_namespace_only(objects):
     role = the(objects, "Role", SCHEDULING)
     assert role["metadata"]["namespace"] in ("gpustack-system", "topology")
     assert {"secrets", "configmaps", "nodefeatures"} == {name for rule in role["rules"] for name in rule["resources"]}
-    told = {name: rule["verbs"] for rule in role["rules"] for name in rule["resources"]}
-    assert told["secrets"] == ["get", "list", "watch"]
-    assert told["configmaps"] == ["get", "list", "watch"]
+    reported = {name: rule["verbs"] for rule in role["rules"] for name in rule["resources"]}
+    assert reported["secrets"] == ["get", "list", "watch"]
+    assert reported["configmaps"] == ["get", "list", "watch"]
 
 
 def test_the_worker_namespace_is_made_kept_and_named_once():
@@ -189,15 +189,15 @@ def test_the_worker_namespace_is_made_kept_and_named_once():
 
 
 def test_options_of_scheduling_become_flags_that_the_manager_takes():
-    told = arguments(chart_objects(VALUES["everything"]))
-    assert told[-5:] == [
+    reported = arguments(chart_objects(VALUES["everything"]))
+    assert reported[-5:] == [
         "--worker-namespace=topology",
         "--admission-checks=a",
         "--admission-checks=b",
         "--no-mixed-on-node",
         "--reference-defaults",
     ]
-    with manager.make_context("manager", [text for text in told[1:] if "$" not in text]) as context:
+    with manager.make_context("manager", [text for text in reported[1:] if "$" not in text]) as context:
         assert context.params["admission_checks"] == ("a", "b")
 
 
@@ -242,14 +242,14 @@ def test_no_right_reaches_rbac_or_workloads(objects):
 
 def test_the_rights_of_the_manager_are_these():
     rules = the(chart_objects(), "ClusterRole", "gitops-ctl-manager")["rules"]
-    told = {
+    reported = {
         (group, resource): rule["verbs"]
         for rule in rules
         for group in rule["apiGroups"]
         for resource in rule["resources"]
     }
     look = ["list", "watch"]
-    assert told == {
+    assert reported == {
         ("gitops-ctl.dev", "gitsources"): ["get", *look],
         ("gitops-ctl.dev", "syncs"): ["get", *look, "patch"],
         ("gitops-ctl.dev", "proposals"): [*look, "create", "patch"],
@@ -274,14 +274,14 @@ def test_the_rights_of_the_manager_are_these():
 
 def test_the_rights_of_scheduling_are_these():
     rules = rules_of([obj for obj in chart_objects() if obj["metadata"]["name"] == SCHEDULING])
-    told = {
+    reported = {
         (group, resource): rule["verbs"]
         for rule in rules
         for group in rule["apiGroups"]
         for resource in rule["resources"]
     }
     look = ["list", "watch"]
-    assert told == {
+    assert reported == {
         ("worker.gpustack.ai", "topologysources"): ["get", *look, "patch"],
         ("worker.gpustack.ai", "topologysources/status"): ["patch"],
         ("", "nodes"): [*look, "patch"],
@@ -297,11 +297,11 @@ def test_the_rights_of_scheduling_are_these():
 
 
 def test_every_kind_of_ours_that_is_stored_has_rights():
-    told = {resource for rule in rules_of(chart_objects()) for resource in rule["resources"]}
+    reported = {resource for rule in rules_of(chart_objects()) for resource in rule["resources"]}
     stored = {get_custom_kind(model).plural for model in ALL_KINDS}
     # Read only with managed topology or network controllers, which are off by default: an unused right is not given.
     devices = {"ciscodevices", "deviceoperations", "iosxeconfigs", "iosxesoftwarerollouts", "iosxesoftwareupgrades"}
-    assert stored - told == {
+    assert stored - reported == {
         *devices,
         "iosxrconfigs",
         "deviceconfigs",

@@ -141,8 +141,8 @@ def test_the_worker_roles_that_may_be_bound_are_named_one_by_one(hosts_apps: boo
 def test_values_become_flags_that_the_manager_takes() -> None:
     values = {**ON, "imagePullSecrets": [{"name": "registry"}]}
     [deployment] = [obj for obj in chart_objects(values) if obj["kind"] == "Deployment"]
-    told: list[str] = deployment["spec"]["template"]["spec"]["containers"][0]["args"]
-    with manager.make_context("manager", [text for text in told[1:] if "$" not in text]) as context:
+    reported: list[str] = deployment["spec"]["template"]["spec"]["containers"][0]["args"]
+    with manager.make_context("manager", [text for text in reported[1:] if "$" not in text]) as context:
         assert context.params["managed_topology"] is True
         assert context.params["fleet_policy"] == POLICY_NAME
         assert context.params["network_access"] == "readOnly"
@@ -156,8 +156,8 @@ def test_values_become_flags_that_the_manager_takes() -> None:
 def test_a_boolean_value_becomes_a_flag_without_an_argument(is_on: bool) -> None:
     values = {"managedTopology": ON["managedTopology"] | {"options": {"node-worker-on-demand": is_on}}}
     [deployment] = [obj for obj in chart_objects(values) if obj["kind"] == "Deployment"]
-    told: list[str] = deployment["spec"]["template"]["spec"]["containers"][0]["args"]
-    with manager.make_context("manager", [text for text in told[1:] if "$" not in text]) as context:
+    reported: list[str] = deployment["spec"]["template"]["spec"]["containers"][0]["args"]
+    with manager.make_context("manager", [text for text in reported[1:] if "$" not in text]) as context:
         assert context.params["node_worker_on_demand"] is is_on
 
 

@@ -138,8 +138,8 @@ def test_every_role_that_the_manager_binds_is_shipped_and_may_be_bound() -> None
     assert shipped == set(may_bind) == bound
 
 
-def test_nothing_judges_everybodys_writes_to_kinds_of_kubernetes_until_managed_topology_is_switched_on() -> None:
-    def judged(*, on: bool) -> set[str]:
+def test_nothing_evaluates_everybodys_writes_to_kinds_of_kubernetes_until_managed_topology_is_switched_on() -> None:
+    def evaluate(*, on: bool) -> set[str]:
         bound = {obj["spec"]["policyName"] for obj in rendered(on=on) if obj["kind"].endswith("PolicyBinding")}
         bound -= {"gitops-ctl-installation"}  # it judges the accounts of Syncs only
         return {
@@ -151,8 +151,8 @@ def test_nothing_judges_everybodys_writes_to_kinds_of_kubernetes_until_managed_t
             for resource in rule["resources"]
         }
 
-    assert judged(on=False) == {"configmaps"}
-    assert {"nodes", "nodes/status", "leases", "secrets", "serviceaccounts/token", "pods"} <= judged(on=True)
+    assert evaluate(on=False) == {"configmaps"}
+    assert {"nodes", "nodes/status", "leases", "secrets", "serviceaccounts/token", "pods"} <= evaluate(on=True)
 
 
 def test_a_missing_parameter_can_stop_no_write_elsewhere() -> None:
@@ -177,9 +177,9 @@ def test_what_is_deleted_with_a_namespace_asks_for_no_parameter() -> None:
 
 
 def test_the_accounts_of_the_workers_are_known_to_the_policies_by_their_names() -> None:
-    told = the("ConfigMap", "gitops-ctl-admission")["data"]
-    assert told["appHosting"] == "gitops-ctl-app-hosting"
-    assert told["networkManagement"] == "gitops-ctl-network-management"
+    reported = the("ConfigMap", "gitops-ctl-admission")["data"]
+    assert reported["appHosting"] == "gitops-ctl-app-hosting"
+    assert reported["networkManagement"] == "gitops-ctl-network-management"
 
 
 def test_halves_of_a_status_are_those_of_the_kinds() -> None:

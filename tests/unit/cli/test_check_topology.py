@@ -48,7 +48,7 @@ def found(capsys, *flags):
     return [(problem["file"], problem["line"], problem["code"], problem["message"]) for problem in problems]
 
 
-def test_a_sound_source_and_its_snapshot_pass_in_both_versions(checkout, capsys):
+def test_a_valid_source_and_its_snapshot_pass_in_both_versions(checkout, capsys):
     assert found(capsys) == []
     (checkout / "topology/source.yaml").write_text(SOURCE_DOCUMENT.replace("/v1\n", "/v1alpha1\n"))
     assert found(capsys) == []
@@ -115,8 +115,8 @@ def test_nodes_come_from_a_file_or_from_a_cluster(checkout, capsys):
 
 def test_the_policy_about_references_is_evaluated_with_the_worker_namespace_in_place_of_its_parameter(checkout, capsys):
     policy = find_manifest("policies") / "topology-references.yaml"
-    told = found(capsys, "--policies", str(policy), "--worker-namespace", "topology")
-    assert [message for _, _, _, message in told if message.startswith("policy ")] == [
+    reported = found(capsys, "--policies", str(policy), "--worker-namespace", "topology")
+    assert [message for _, _, _, message in reported if message.startswith("policy ")] == [
         "policy gitops-ctl-topology-references: spec.configMap.configMapRef.namespace must be topology"
     ]
     assert found(capsys, "--policies", str(policy)) == []

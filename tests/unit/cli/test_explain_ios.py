@@ -189,7 +189,7 @@ def test_the_output_for_stdin_passes_check_as_it_is_printed(checkout, monkeypatc
         (("GC1003",), "Code", 0),
     ],
 )
-def test_commands_are_told_from_reasons_and_codes(checkout, arguments, kind, code):
+def test_commands_are_distinguished_from_reasons_and_codes(checkout, arguments, kind, code):
     done = checkout.run("explain", *arguments, "-o", "json")
     assert (json.loads(done.out)["kind"], done.code) == (kind, code)
 

@@ -168,8 +168,8 @@ def test_reconcile_finds_a_device_by_its_name(monkeypatch, capsys, name, code):
     path, asked = IOSXE_CONFIG.path("campus", "access-1"), []
 
     class Cluster:
-        async def find(self, wanted):
-            return a_config(metadata={"name": "access-1", "namespace": "campus"}) if wanted == path else None
+        async def find(self, desired):
+            return a_config(metadata={"name": "access-1", "namespace": "campus"}) if desired == path else None
 
         get = find
 

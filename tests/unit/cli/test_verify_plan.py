@@ -51,9 +51,9 @@ def test_published_objects_of_the_reference_verify(capsys):
         written("node.json", published("projection-hash")),
     ]
     assert run(["verify", "plan", *files]) == 0
-    told = capsys.readouterr().out
-    assert "22 of 22 published values match." in told
-    assert "status.frozenPlan.policy.name" not in told
+    reported = capsys.readouterr().out
+    assert "22 of 22 published values match." in reported
+    assert "status.frozenPlan.policy.name" not in reported
     assert run(["verify", "plan", "-o", "wide", *files]) == 0
     assert "status.frozenPlan.policy.name" in capsys.readouterr().out
 

@@ -63,7 +63,7 @@ def test_the_kind_of_a_crd_may_be_in_lower_case():
     assert ([result.id.kind for result in loaded.documents], loaded.problems) == (["postgresql"], ())
 
 
-def test_names_with_the_signs_that_some_kinds_allow_are_sound():
+def test_names_with_the_signs_that_some_kinds_allow_are_valid():
     role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: 'system:a?b#c'}\n"
     assert load_text(role).problems == ()
 

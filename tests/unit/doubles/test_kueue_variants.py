@@ -25,7 +25,7 @@ POOL = {"example.net/pool": "one"}
 WORKLOADS = f"{BASE}/namespaces/default/workloads"
 
 
-class World:
+class KueueHarness:
     """A server with one pool of hosts with one CPU each, and the stand-in of a version."""
 
     def __init__(self, variant: Variant, hosts: dict[str, str]) -> None:
@@ -69,7 +69,7 @@ def is_admitted(obj: Any) -> bool:
     ("variant", "admits"), [(Variant.V0_17, False), (Variant.UNCONFIRMED_IGNORES_UNDECLARED, True)]
 )
 def test_a_queue_without_groups_may_admit_everything(variant: Variant, admits: bool) -> None:
-    harness = World(variant, {"a1": "a"})
+    harness = KueueHarness(variant, {"a1": "a"})
     harness.queue({})
     assert is_admitted(harness.submit("asks", cpu="64")) is admits
 
@@ -78,7 +78,7 @@ def test_a_queue_without_groups_may_admit_everything(variant: Variant, admits: b
     ("variant", "admits"), [(Variant.V0_17, False), (Variant.UNCONFIRMED_IGNORES_UNDECLARED, True)]
 )
 def test_a_resource_that_no_group_covers_may_be_ignored(variant: Variant, admits: bool) -> None:
-    harness = World(variant, {"a1": "a"})
+    harness = KueueHarness(variant, {"a1": "a"})
     harness.queue({"one": 1})
     assert is_admitted(harness.submit("memory", cpu="1", memory="512Mi")) is admits
 
@@ -87,7 +87,7 @@ def test_a_resource_that_no_group_covers_may_be_ignored(variant: Variant, admits
     ("variant", "twice"), [(Variant.V0_17, False), (Variant.UNCONFIRMED_FORGETS_REMADE_FLAVORS, True)]
 )
 def test_a_flavor_that_is_made_again_may_have_forgotten_its_usage(variant: Variant, twice: bool) -> None:
-    harness = World(variant, {"a1": "a"})
+    harness = KueueHarness(variant, {"a1": "a"})
     harness.queue({"one": 1})
     assert is_admitted(harness.submit("first", cpu="1"))
     harness.merge(f"{BASE}/clusterqueues/queue", {"spec": {"resourceGroups": None}})
@@ -104,7 +104,7 @@ def test_a_flavor_that_is_made_again_may_have_forgotten_its_usage(variant: Varia
     [(Variant.V0_17, {"a1", "b"}), (Variant.UNCONFIRMED_SHUNS_HOSTS_NAMED_LIKE_DOMAINS, {"a1"})],
 )
 def test_a_host_named_like_a_domain_may_never_be_used(variant: Variant, hosts: set[str]) -> None:
-    harness = World(variant, {"a1": "a", "b": "b"})
+    harness = KueueHarness(variant, {"a1": "a", "b": "b"})
     harness.queue({"one": 2})
     placed = [harness.submit(name, cpu="1") for name in ("first", "second")]
     items = [each["status"]["admission"]["podSetAssignments"][0] for each in placed if is_admitted(each)]
@@ -115,7 +115,7 @@ def test_levels_and_labels_may_change_on_main_only() -> None:
     desired = {"spec": {"levels": [{"nodeLabel": "example.net/hall"}, {"nodeLabel": "kubernetes.io/hostname"}]}}
     labels = {"spec": {"nodeLabels": {"example.net/pool": "two"}}}
     name = {"spec": {"topologyName": "two"}}
-    strict, loose = (World(each, {}) for each in (Variant.V0_17, Variant.UNCONFIRMED_MUTABLE_LEVELS))
+    strict, loose = (KueueHarness(each, {}) for each in (Variant.V0_17, Variant.UNCONFIRMED_MUTABLE_LEVELS))
     for path, patch in ((f"{BASE}/topologies/one", desired), (f"{BASE}/resourceflavors/one", labels)):
         with pytest.raises(ValueError, match="immutable"):
             strict.merge(path, patch)
@@ -127,7 +127,7 @@ def test_levels_and_labels_may_change_on_main_only() -> None:
 
 
 def test_a_restart_changes_nothing_that_is_stored() -> None:
-    harness = World(Variant.V0_17, {"a1": "a", "a2": "a"})
+    harness = KueueHarness(Variant.V0_17, {"a1": "a", "a2": "a"})
     harness.queue({"one": 2})
     harness.submit("first", cpu="1")
     harness.kueue.restart()
@@ -137,7 +137,7 @@ def test_a_restart_changes_nothing_that_is_stored() -> None:
 
 
 def test_nothing_happens_while_it_is_away_and_each_step_is_one_write() -> None:
-    harness = World(Variant.V0_17, {"a1": "a"})
+    harness = KueueHarness(Variant.V0_17, {"a1": "a"})
     harness.kueue.settle()
     harness.kueue.away = True
     harness.queue({"one": 1})

@@ -14,9 +14,9 @@ from tests.doubles.apiserver import ApiServer, Request
 from tests.support.api.device_transitions import DEVICE_STEPS
 from tests.support.api.rollout_transitions import ROLLOUT_STEPS
 from tests.support.api.transition import PLACES, Call, Stage, Transition
-from tests.support.api.upgrade_transitions import LEAF_STEPS
+from tests.support.api.upgrade_transitions import UPGRADE_STEPS
 
-STEPS = (*DEVICE_STEPS, *ROLLOUT_STEPS, *LEAF_STEPS)
+STEPS = (*DEVICE_STEPS, *ROLLOUT_STEPS, *UPGRADE_STEPS)
 CRDS = [build_crd(model) for model in ALL_KINDS if model.__name__ in PLACES]
 
 

@@ -173,7 +173,7 @@ async def test_the_kubeconfig_of_a_remote_cluster_may_be_nothing_but_data(
         await load_remote_cluster(yaml.dump(a_kubeconfig(user=user, cluster=cluster)).encode())
 
 
-async def test_also_the_unused_users_of_a_remote_kubeconfig_are_looked_at() -> None:
+async def test_also_the_unused_users_of_a_remote_kubeconfig_are_checked() -> None:
     obj = a_kubeconfig()
     obj["users"].append({"name": "other", "user": {"exec": {"command": "x"}}})
     with pytest.raises(Refused, match="exec"):
@@ -356,8 +356,8 @@ async def test_a_plugin_is_found_beside_its_kubeconfig_is_told_the_cluster_and_i
     extensions = [{"name": "client.authentication.k8s.io/exec", "extension": {"audience": "lab"}}]
     obj = a_kubeconfig(user={"exec": {**plugin, "provideClusterInfo": True}}, cluster={"extensions": extensions})
     await load_cluster(written(tmp_path, obj), allow_exec=True)
-    told = json.loads((tmp_path / "info").read_text())["spec"]["cluster"]
-    assert told == {"server": "https://192.0.2.1:6443", "config": {"audience": "lab"}}
+    reported = json.loads((tmp_path / "info").read_text())["spec"]["cluster"]
+    assert reported == {"server": "https://192.0.2.1:6443", "config": {"audience": "lab"}}
     assert "ABCD" in capfd.readouterr().err
 
 
@@ -370,15 +370,15 @@ async def test_a_helper_that_a_plugin_leaves_behind_is_not_waited_for(tmp_path: 
 
 
 @pytest.mark.parametrize(
-    ("mode", "terminal", "told"), [("Always", True, True), ("Never", True, False), ("", False, False)]
+    ("mode", "terminal", "reported"), [("Always", True, True), ("Never", True, False), ("", False, False)]
 )
 async def test_a_plugin_may_ask_at_a_terminal_unless_its_section_says_never(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mode: str, terminal: bool, told: bool
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mode: str, terminal: bool, reported: bool
 ) -> None:
     monkeypatch.setattr("os.isatty", lambda _: terminal)
     plugin = a_script(tmp_path, 'echo "$KUBERNETES_EXEC_INFO" > info')
     await run_exec_plugin({**plugin, "command": str(tmp_path / "login"), "interactiveMode": mode})
-    assert json.loads((tmp_path / "info").read_text())["spec"] == {"interactive": told}
+    assert json.loads((tmp_path / "info").read_text())["spec"] == {"interactive": reported}
 
 
 @pytest.mark.parametrize(

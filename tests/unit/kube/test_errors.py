@@ -97,7 +97,7 @@ def test_S05_a_field_that_the_server_does_not_know_is_final_and_named_although_t
         "Forbidden: pod updates may not change fields other than `spec.containers[*].image`",
     ],
 )
-def test_immutable_fields_are_told_apart_from_invalid_ones(said: str) -> None:
+def test_immutable_fields_are_distinguished_from_invalid_ones(said: str) -> None:
     causes = [cause("spec.selector", said), cause("spec.replicas", "must be positive")]
     error = classify_response(422, answer(422, "Invalid", causes=causes), subject=APPLY)
     assert isinstance(error, ServerRefused)

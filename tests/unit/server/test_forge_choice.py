@@ -17,7 +17,7 @@ from gitops_ctl.server.system import UpRequest, bring_up
 from tests.support.runner.cli import run_cli
 
 
-class Silent:
+class SilentProgress:
     def update(self, text: str, *, done: int = 0, total: int = 0) -> None:
         pass
 
@@ -27,9 +27,9 @@ async def test_a_system_that_is_up_without_a_forge_is_not_mistaken_for_one_with_
     with directory.lock():
         directory.write_state(SystemState("processes", "https://127.0.0.1:1", "k", "v", os.getpid(), {}))
         with pytest.raises(BlockedError, match="running without a forge") as caught:
-            await bring_up(UpRequest(tmp_path, forge=True), progress=Silent(), clock=SystemClock())
+            await bring_up(UpRequest(tmp_path, forge=True), progress=SilentProgress(), clock=SystemClock())
         assert caught.value.code is ErrorCode.LOCAL_BUSY
-        state = await bring_up(UpRequest(tmp_path), progress=Silent(), clock=SystemClock())
+        state = await bring_up(UpRequest(tmp_path), progress=SilentProgress(), clock=SystemClock())
         assert state.forge == ""
 
 

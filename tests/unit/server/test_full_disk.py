@@ -17,7 +17,7 @@ from tests.support.runner.processes import is_running
 FULL = OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
 
-class Hurried(SystemClock):
+class FastClock(SystemClock):
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(0)
 
@@ -42,7 +42,7 @@ async def test_the_manager_is_kept_after_a_disk_that_was_full(
 
     monkeypatch.setattr(ProcessGroup, "spawn", spawning)
     spec = ProcessSpec("manager", (sys.executable, "-S", "-c", "import signal; signal.pause()"), tmp_path / "log")
-    manager = RestartingProcess(spec, clock=Hurried(), on_change=record)
+    manager = RestartingProcess(spec, clock=FastClock(), on_change=record)
     await manager.start()
     try:
         pid = recorded.get_nowait()

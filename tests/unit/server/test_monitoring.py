@@ -165,7 +165,9 @@ def host(system, file, monkeypatch):
     return made
 
 
-async def test_a_full_disk_and_a_database_that_is_down_are_told_once_although_no_file_can_be_created(host, monkeypatch):
+async def test_a_full_disk_and_a_database_that_is_down_are_reported_once_although_no_file_can_be_created(
+    host, monkeypatch
+):
     await host.supervise(5)
     monkeypatch.setattr(record, "write_private", refuse_write)
     host.free = 0
@@ -181,7 +183,7 @@ async def test_a_full_disk_and_a_database_that_is_down_are_told_once_although_no
     assert host.told[2:] == [("DatabaseDown", True), ("DiskFilling", True)]
 
 
-async def test_a_start_that_keeps_failing_is_told_once_before_the_supervisor_exits(host):
+async def test_a_start_that_keeps_failing_is_reported_once_before_the_supervisor_exits(host):
     for _ in range(3):
         with pytest.raises(TerminalError):
             await host.supervise(0, failure="etcd exited")
@@ -190,7 +192,7 @@ async def test_a_start_that_keeps_failing_is_told_once_before_the_supervisor_exi
     assert host.told[1:] == [("StartFailed", True)]
 
 
-async def test_a_process_that_keeps_failing_is_told_once(host):
+async def test_a_process_that_keeps_failing_is_reported_once(host):
     host.replacements.append(Replacement("etcd", host.clock.wall() - timedelta(days=1), "exited"))
     for _ in range(3):
         host.replacements.append(Replacement("manager", host.clock.wall(), "exited"))
@@ -246,7 +248,7 @@ def test_a_backup_is_old_after_two_missed_runs_or_else_a_week(system, is_schedul
     assert [trouble.is_error for trouble in find_backup_trouble(system, now=now)] == errors
 
 
-async def test_an_old_backup_is_told_unless_a_start_makes_up_for_it(host):
+async def test_an_old_backup_is_reported_unless_a_start_makes_up_for_it(host):
     for seconds in (60, 330):
         LastBackup(host.clock.wall() - timedelta(days=8), "file").save(host.system)
         await host.supervise(seconds)

@@ -52,15 +52,15 @@ async def test_a_signal_is_named(tmp_path: Path) -> None:
 
 async def test_stop_ends_the_youngest_first_and_kills_who_does_not_listen(tmp_path: Path) -> None:
     deaf = "import signal, time; signal.signal(signal.SIGTERM, signal.SIG_IGN); print('ready', flush=True); time.sleep(600)"
-    told = (
+    reported = (
         "import signal, sys, time\n"
         "signal.signal(signal.SIGTERM, lambda *_: sys.exit(print(time.monotonic_ns())))\n"
         "print('ready', flush=True); time.sleep(600)"
     )
     family = ProcessGroup()
-    await family.spawn(spec(tmp_path, "store", told))
+    await family.spawn(spec(tmp_path, "store", reported))
     await family.spawn(spec(tmp_path, "deaf", deaf, grace_s=0.2))
-    await family.spawn(spec(tmp_path, "server", told))
+    await family.spawn(spec(tmp_path, "server", reported))
     await asyncio.to_thread(until, lambda: all(read_log_tail(tmp_path / f"{name}.log") for name in family.pids))
     pids = list(family.pids.values())
     await family.stop()

@@ -17,7 +17,7 @@ from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
 from tests.support.runner.fake_go import FakeGo
 
 
-class StandingClock:
+class ManualClock:
     """A clock that tests advance."""
 
     def __init__(self) -> None:
@@ -28,7 +28,7 @@ class StandingClock:
 
 
 def test_lines_come_when_the_text_changes_and_otherwise_at_intervals() -> None:
-    stream, clock = io.StringIO(), StandingClock()
+    stream, clock = io.StringIO(), ManualClock()
     progress = LineProgress(stream, clock=clock, interval_s=15)  # type: ignore[arg-type]
     progress.update("compiling", done=1, total=9)
     progress.update("compiling", done=2, total=9)

@@ -95,24 +95,24 @@ def test_shared_fields_are_taken_only_on_request_or_from_an_object_with_authorit
     version = "v1" if kind == "ConfigMap" else "gitops-ctl.dev/v1alpha1"
     obj: Any = {"apiVersion": version, "kind": kind, "metadata": {"name": "a", "namespace": "lab"}, "spec": {"a": 1}}
     state = state_of(document(obj), unit=SyncScope(OWNER, take_over_from=named))
-    (wanted,) = state.objects.values()
+    (expected,) = state.objects.values()
     obj["metadata"]["managedFields"] = [
         {"manager": manager, "operation": "Apply", "fieldsV1": {"f:spec": {"f:a": {}}}}
         for manager in ("gitops-ctl", "helm")
     ]
 
-    handover = plan_handover(obj, wanted)
+    handover = plan_handover(obj, expected)
 
     assert handover == (Handover({"f:spec": {"f:a": {}}}, ()) if is_taken else None)
-    assert list_sharing_tools(state, lambda *_: build_view(obj)) == ({} if is_taken else {wanted.id: ("helm",)})
+    assert list_sharing_tools(state, lambda *_: build_view(obj)) == ({} if is_taken else {expected.id: ("helm",)})
 
 
 def test_ignoring_all_annotations_takes_none_of_ours_from_the_cluster() -> None:
     scope = SyncScope(OWNER, ignore_rules=({"paths": ["/metadata/annotations", "/*"]},))
-    wanted = desired(config_map(annotations={"note": "git", "gitops-ctl.dev/prune": "disabled"}), unit=scope)
+    expected = desired(config_map(annotations={"note": "git", "gitops-ctl.dev/prune": "disabled"}), unit=scope)
     noted = {"note": "live", "gitops-ctl.dev/prune": "enabled", "gitops-ctl.dev/introduced-by": "approve=nobody"}
 
-    kept: Any = keep_ignored_fields(wanted, live={"metadata": {"name": "a", "annotations": noted}}).manifest
+    kept: Any = keep_ignored_fields(expected, live={"metadata": {"name": "a", "annotations": noted}}).manifest
 
     assert kept["metadata"]["annotations"] == {"note": "live", "gitops-ctl.dev/prune": "disabled"}
 

@@ -12,7 +12,7 @@ import pytest
 
 from tests.doubles.apiserver import FakeApiServer, Fault
 from tests.support.kube.verbs import WRITE_VERBS
-from tests.support.sync.harness import SyncHarness, fake_bench, until
+from tests.support.sync.harness import SyncHarness, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -55,7 +55,7 @@ WRITES = 15
 
 
 async def test_the_story_without_a_fault(tmp_path: Path) -> None:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.manager.calls.clear()
         await scenario(site)
         assert await harness(site) == EXPECTED
@@ -98,7 +98,7 @@ class Killer:
 @pytest.mark.parametrize("after", [False, True], ids=["before the effect", "after the effect"])
 @pytest.mark.parametrize("at", range(1, WRITES))
 async def test_R05_a_crash_at_any_write_changes_nothing_in_the_end(tmp_path: Path, at: int, after: bool) -> None:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         killer = Killer(site, at=at, after=after)
         watching = asyncio.create_task(killer.watch())
         await scenario(site)
@@ -118,7 +118,7 @@ async def test_R05_a_crash_at_any_write_changes_nothing_in_the_end(tmp_path: Pat
 async def test_S22_lost_replies_conflicts_and_failures_of_the_server_change_nothing_in_the_end(
     tmp_path: Path, fault: Fault, resource: str
 ) -> None:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         for at in (1, 3):
             verb = "patch" if resource != "inventories" else "update"
             server.script(verb=verb, resource=resource, at=at, fault=fault)
@@ -129,7 +129,7 @@ async def test_S22_lost_replies_conflicts_and_failures_of_the_server_change_noth
 
 @pytest.mark.slow
 async def test_H17_a_store_restored_from_a_backup_is_brought_up_to_date_and_nothing_is_pruned(tmp_path: Path) -> None:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.push(site.config_maps(30))
         await site.sync(prune=PRUNE)
         await site.until_ready()

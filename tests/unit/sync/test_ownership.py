@@ -12,7 +12,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SyncHarness, document, fake_bench, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -27,7 +27,7 @@ async def server() -> AsyncIterator[FakeApiServer]:
 
 @pytest.fixture
 async def site(server: FakeApiServer, tmp_path: Path) -> AsyncIterator[SyncHarness]:
-    async with fake_bench(server, tmp_path) as made:
+    async with fake_harness(server, tmp_path) as made:
         yield made
 
 
@@ -138,7 +138,7 @@ async def test_hidden_files_are_no_documents_to_the_guard_of_an_empty_set(site: 
     assert await site.get("configmaps", "n0000")
 
 
-async def test_R07_R12_after_a_restart_a_unit_whose_source_is_not_known_yet_keeps_what_it_applied(
+async def test_R07_R12_after_a_restart_a_sync_whose_source_is_not_known_yet_keeps_what_it_applied(
     site: SyncHarness,
 ) -> None:
     site.push({"a/shared.yaml": site.config_map("shared"), "a/a.yaml": site.config_map("a")})

@@ -76,7 +76,7 @@ def test_R05_an_entry_that_nobody_has_seen_yet_is_applied_again() -> None:
     assert why(plan_object(ONE, facts(seen=None, entries={ONE.id: unfinished}))) is ApplyReason.NEW
 
 
-def test_H19_an_unseen_new_object_is_looked_at_before_it_is_applied() -> None:
+def test_H19_an_unseen_new_object_is_checked_before_it_is_applied() -> None:
     result = plan_object(ONE, facts(seen=UNSEEN, entries={}))
     assert isinstance(result, ApplyAction)
     assert result.read_first
@@ -117,7 +117,7 @@ def test_an_object_that_is_being_deleted_is_waited_for() -> None:
     assert going.effective_reason == "DependencyNotReady"
 
 
-def test_a_held_unit_gets_no_action() -> None:
+def test_a_held_sync_gets_no_action() -> None:
     state = replace(state_of(config_map()), all_held=True)
     planned = plan_sync(SyncPlanInputs(state, {}, lambda _: None, lambda _owner, _item: False))
     assert planned.applies == ()

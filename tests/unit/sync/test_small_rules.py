@@ -132,14 +132,14 @@ def a_sync(name: str, *, revision: str = "r1", ready: str = "True", observed: in
     ],
     ids=["ready", "old revision", "not ready", "old spec", "absent"],
 )
-def test_a_unit_waits_for_dependencies_at_their_newest_revision(tree: dict[str, Any] | None, waits: bool) -> None:
+def test_a_sync_waits_for_dependencies_at_their_newest_revision(tree: dict[str, Any] | None, waits: bool) -> None:
     reasons = list_unready(
         ["base"], namespace="team", find={NamespacedName("team", "base"): tree}.get, newest=lambda _: "r1"
     )
     assert bool(reasons) is waits
 
 
-def test_a_cycle_between_units_is_named() -> None:
+def test_a_cycle_between_syncs_is_named() -> None:
     edges = {"a": ["b"], "b": ["c"], "c": ["a"], "d": ["a"]}
     assert find_cycle("a", edges=edges.__getitem__) == ("a", "b", "c")
     assert find_cycle("d", edges=edges.__getitem__) == ()

@@ -101,7 +101,7 @@ def test_R15_the_same_facts_later_give_the_same_status() -> None:
     assert build_status_patch(first, status(outcome, previous=first, now=NOW + timedelta(hours=1))) is None
 
 
-def test_what_a_pass_did_not_look_at_is_taken_over() -> None:
+def test_what_a_reconcile_did_not_look_at_is_taken_over() -> None:
     before = status(SyncOutcome(**DONE, held=[HELD], requested="now"))
     after = status(SyncOutcome(problem=(ErrorCode.SOURCE_NOT_FOUND, "gone")), previous=before)
     for member in ("held", "counts", "inventory", "lastAttemptedRevision", "lastHandledReconcileAt"):
@@ -137,10 +137,10 @@ def test_a_drifted_object_says_how_many_fields_are_not_listed() -> None:
         assert (len(entry["pointers"]), entry.get("more")) == (shown, more)
 
 
-@pytest.mark.parametrize(("count", "told"), [(0, "0 objects"), (1, "1 object"), (2, "2 objects")])
-def test_one_object_is_no_plural(count: int, told: str) -> None:
+@pytest.mark.parametrize(("count", "reported"), [(0, "0 objects"), (1, "1 object"), (2, "2 objects")])
+def test_one_object_is_no_plural(count: int, reported: str) -> None:
     result: Any = get_condition(status(SyncOutcome(revision=COMMIT, complete=True, objects=count)), "Ready")
-    assert result["message"] == f"applied {told} at {COMMIT}" + (
+    assert result["message"] == f"applied {reported} at {COMMIT}" + (
         "" if count else "; there are no documents under spec.path"
     )
 

@@ -10,13 +10,13 @@ from gitops_ctl.kube.runtime.status import write_status
 from gitops_ctl.sync import reconciler
 from gitops_ctl.sync.pipeline import run_pipeline
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import fake_bench, until
+from tests.support.sync.harness import fake_harness, until
 
 STALE = "0" * 40
 
 
 async def test_H13_a_late_status_of_a_replaced_process_is_put_right(tmp_path: Path) -> None:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         commit = site.push(site.config_maps(1))
         await site.sync()
         await site.until_ready()
@@ -38,8 +38,10 @@ async def test_H13_a_late_status_of_a_replaced_process_is_put_right(tmp_path: Pa
         await site.until_idle()
 
 
-async def test_a_status_of_ours_that_the_watch_shows_before_the_answer_costs_no_second_pass(tmp_path: Path) -> None:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+async def test_a_status_of_ours_that_the_watch_shows_before_the_answer_costs_no_second_reconcile(
+    tmp_path: Path,
+) -> None:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.push(site.config_maps(1))
         await site.sync()
         await site.until_ready()

@@ -16,7 +16,7 @@ from gitops_ctl.sync.desired.changes import RevisionChanges, collect_changes
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.trust.provenance import AcceptedRevision, FieldOrigin, Provenance
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import document, fake_bench, until
+from tests.support.sync.harness import document, fake_harness, until
 
 SOURCE = NamespacedName("team", "network")
 NOW = datetime(2026, 11, 30, tzinfo=UTC)
@@ -31,7 +31,7 @@ def config_map(name, value):
 
 
 async def test_only_the_sync_of_the_changed_directory_loads_applies_and_emits(tmp_path):
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         names = ("north", "south", "west")
         site.push({f"{name}/a.yaml": config_map(name, "1") for name in names})
         for name in names:
@@ -60,7 +60,7 @@ async def test_only_the_sync_of_the_changed_directory_loads_applies_and_emits(tm
     ids=["plain", "reports drift", "checks health"],
 )
 async def test_only_a_result_without_other_inputs_is_carried_over(tmp_path, monkeypatch, spec, runs):
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.push({"north/a.yaml": config_map("north", "1")})
         await site.sync(path="north", targetNamespace=site.namespace, **spec)
         before = await site.until_ready()
@@ -74,7 +74,7 @@ async def test_only_a_result_without_other_inputs_is_carried_over(tmp_path, monk
 
 
 async def test_drift_that_coincides_with_an_unrelated_commit_is_repaired(tmp_path):
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.push({"north/a.yaml": config_map("north", "1")})
         await site.sync(path="north", targetNamespace=site.namespace)
         await site.until_ready()
@@ -91,7 +91,7 @@ async def test_drift_that_coincides_with_an_unrelated_commit_is_repaired(tmp_pat
 
 
 async def test_a_status_write_that_fails_is_repeated(tmp_path, monkeypatch):
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.push({"north/a.yaml": config_map("north", "1")})
         await site.sync(path="north", targetNamespace=site.namespace)
         await site.until_ready()

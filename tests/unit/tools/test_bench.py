@@ -61,7 +61,7 @@ def test_the_report_can_be_stored() -> None:
     assert stored["counts"] == {"requests": {"get x": 1}}
 
 
-def test_the_documents_are_sound_and_each_has_a_path() -> None:
+def test_the_documents_are_valid_and_each_has_a_path() -> None:
     for name, text in (*config_maps(2), *applications(2)):
         loaded = load(text.encode(), file=name)
         assert loaded.problems == ()
@@ -93,7 +93,7 @@ def test_only_requests_of_the_asked_agent_since_the_mark_are_counted(tmp_path: P
     assert audit.counts("ours/1 (manager)") == {"patch syncs/status": 1}
 
 
-def test_growth_is_judged_against_a_straight_line() -> None:
+def test_growth_is_evaluated_against_a_straight_line() -> None:
     usual = {("linear", "s"): 1.0, ("quadratic", "s"): 1.0, ("flat", "MiB"): 0.0}
     large = {("linear", "s"): 10.5, ("quadratic", "s"): 100.0, ("flat", "MiB"): 2.0}
     assert [figure.met for figure in compare_growth("objects", 1000, usual, large)] == [True, False, True]

@@ -59,7 +59,7 @@ def test_a_write_at_rest_misses_the_target_and_evidence_does_not() -> None:
     assert met["the same, most since the start"] is False
 
 
-def test_passes_and_looks_are_read_from_the_metrics() -> None:
+def test_reconciles_and_observations_are_read_from_the_metrics() -> None:
     passes = 'cisco_vk_topology_projection_reconciliations_total{result="Ready"} 40.0\n'
     assert count_reconciles(f"# HELP x\n{passes}{passes.replace('Ready', 'Pending')}other 7\n") == 80.0
     looks = 'gitops_ctl_device_worker_looks_total{duty="sample",result="success"} 7.0\n'
@@ -69,7 +69,7 @@ def test_passes_and_looks_are_read_from_the_metrics() -> None:
     )
 
 
-def test_renewed_evidence_is_told_by_its_time() -> None:
+def test_renewed_evidence_is_recognized_by_its_time() -> None:
     before = observed([observed_ago(100)])
     assert renewals(before, observed([observed_ago(50)])) == 0, "that was not due"
     assert renewals(before, observed([observed_ago(0)])) == 1

@@ -58,11 +58,11 @@ def test_a_signal_ends_the_command_and_the_build_quietly(
     command, group = map(int, process.stdout.readline().split())
     assert group == process.pid, "it stays in the group that a terminal would tell"
     process.send_signal(number)
-    _, told = process.communicate(timeout=DEADLINE_S)
+    _, reported = process.communicate(timeout=DEADLINE_S)
     assert process.returncode == status
     if code == DEAF:
-        assert told == ""
-    assert "beside" not in told, "no traceback of the program around it"
+        assert reported == ""
+    assert "beside" not in reported, "no traceback of the program around it"
     assert is_gone(command)
     written = (tmp_path / "build.log").read_text()
     assert not written or is_gone(int(written))

@@ -59,7 +59,7 @@ async def test_an_archive_with_another_hash_is_refused(npm):
     assert not pinned(archive(api=b"{}")).directory.exists()
 
 
-async def test_a_registry_that_does_not_answer_is_told(npm):
+async def test_a_registry_that_does_not_answer_is_reported(npm):
     with pytest.raises(GitopsError, match="no answer"):
         await load_description(pinned(b""))
 

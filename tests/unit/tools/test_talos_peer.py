@@ -43,7 +43,7 @@ def test_a_worker_has_no_documents_of_control_planes() -> None:
         SimulatedConfig(LEGACY + DOCUMENT + b"enabled: false\n").validate("worker")
 
 
-def test_a_disabled_document_is_not_looked_at_any_further() -> None:
+def test_a_disabled_document_is_not_checked_any_further() -> None:
     assert SimulatedConfig(LEGACY + DOCUMENT + b"enabled: false\nmode: fast\n").validate("controlplane") == []
 
 

@@ -31,9 +31,9 @@ def test_verify_reports_per_commit_who_which_changes_and_which_rule(
         commit,
         scenario.root.commit,
     )
-    (told,) = result["commits"]
-    assert (told["signer"], told["key"], told["subject"]) == ("ann", team["ann"].fingerprint, "add a")
-    assert told["changes"] == [
+    (reported,) = result["commits"]
+    assert (reported["signer"], reported["key"], reported["subject"]) == ("ann", team["ann"].fingerprint, "add a")
+    assert reported["changes"] == [
         {
             "path": A,
             "verb": "edit",
@@ -51,7 +51,7 @@ def test_verify_continues_after_a_rejection_names_all_and_exits_with_1(
     scenario.repo.commit({A: config_map("a")}, signer=team["eve"])
     scenario.repo.commit({A: config_map("a", x="1")})
     result = _json(capsys, "verify", "-C", str(scenario.repo.path), code=1)
-    assert [told["verdict"] for told in result["commits"]] == ["PathNotAuthorised", "Unsigned"]
+    assert [reported["verdict"] for reported in result["commits"]] == ["PathNotAuthorised", "Unsigned"]
     assert result["commits"][0]["refusal"]["person"] == "eve"
     assert result["verdict"] == "PathNotAuthorised"
 
@@ -60,7 +60,7 @@ def test_verify_of_a_range_starts_after_its_first_commit(scenario: TrustScenario
     first = scenario.repo.commit({A: config_map("a")}, signer=team["ann"])
     second = scenario.repo.commit({A: config_map("a", x="1")}, signer=team["ann"])
     result = _json(capsys, "verify", f"{first}..main", "-C", str(scenario.repo.path))
-    assert [told["commit"] for told in result["commits"]] == [second]
+    assert [reported["commit"] for reported in result["commits"]] == [second]
 
 
 def _clone(scenario: TrustScenario, directory: Path) -> RepoBuilder:
@@ -79,7 +79,7 @@ def test_verify_without_a_range_starts_at_the_upstream_branch(
     clone = _clone(scenario, tmp_path / "clone")
     mine = clone.commit({A: config_map("a", x="mine")}, signer=team["ann"])
     result = _json(capsys, "verify", "-C", str(clone.path))
-    assert [told["commit"] for told in result["commits"]] == [mine]
+    assert [reported["commit"] for reported in result["commits"]] == [mine]
 
 
 def test_verify_warns_that_a_revert_does_not_clear_a_pushed_rejection(
@@ -216,7 +216,7 @@ def test_trust_test_says_for_which_kinds_its_yes_does_not_hold(team: Team, tmp_p
     assert _json(capsys, *question, "--kind", kind, code=1)["conditions"] == ""
 
 
-def test_trust_test_names_the_commits_that_another_policy_would_judge_differently(
+def test_trust_test_names_the_commits_that_another_policy_would_evaluate_differently(
     scenario: TrustScenario, team: Team, tmp_path: Path, capsys
 ) -> None:
     lost = scenario.repo.commit({A: config_map("a")}, signer=team["ann"], message="by ann")
@@ -225,15 +225,15 @@ def test_trust_test_names_the_commits_that_another_policy_would_judge_differentl
     other.write_text(team.policy({"author": ["bob"], "approver": ["bob"], "admin": ["adm"]}))
     where = ("--history", f"{scenario.root.commit}..HEAD", "-C", str(scenario.repo.path))
     result = _json(capsys, "trust", "test", *where, "--policy", str(other), code=2)
-    assert (result["different"], [told["differs"] for told in result["commits"]]) == (2, [True, True])
-    assert [(told["verdictNow"], told["verdict"]) for told in result["commits"]] == [
+    assert (result["different"], [reported["differs"] for reported in result["commits"]]) == (2, [True, True])
+    assert [(reported["verdictNow"], reported["verdict"]) for reported in result["commits"]] == [
         ("Accepted", "PathNotAuthorised"),
         ("PathNotAuthorised", "Accepted"),
     ]
     assert run(["trust", "test", *where, "--policy", str(other)]) == 2
-    told = capsys.readouterr()
-    assert "2 commits, 2 with a different verdict" in told.err
-    assert lost[:12] in told.out
+    reported = capsys.readouterr()
+    assert "2 commits, 2 with a different verdict" in reported.err
+    assert lost[:12] in reported.out
 
 
 def test_trust_test_is_content_with_a_policy_that_changes_no_verdict(
@@ -273,7 +273,7 @@ def test_verify_never_calls_a_merge_that_needs_reviews_good_and_says_what_they_m
     assert merged["verdict"] == "Accepted"
 
 
-def test_trust_init_writes_a_sound_policy_from_gits_own_signing_key(tmp_path: Path, team: Team, capsys) -> None:
+def test_trust_init_writes_a_valid_policy_from_gits_own_signing_key(tmp_path: Path, team: Team, capsys) -> None:
     repo = RepoBuilder(tmp_path / "repo")
     for name, value in {
         "gpg.format": "ssh",

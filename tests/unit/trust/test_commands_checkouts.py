@@ -20,7 +20,7 @@ OF_EVE = {"author": ["eve"], "approver": ["eve"], "admin": ["eve"]}
 
 def verdicts(capsys: pytest.CaptureFixture[str], directory: Path, *arguments: str) -> list[str]:
     code = run(["verify", *arguments, "-C", str(directory), "-o", "json"])
-    result = [told["verdict"] for told in json.loads(capsys.readouterr().out)["commits"]]
+    result = [reported["verdict"] for reported in json.loads(capsys.readouterr().out)["commits"]]
     assert code == (0 if set(result) == {"Accepted"} else 1)
     return result
 

@@ -32,14 +32,14 @@ def test_progress_below_one_large_merge_is_kept_between_passes(scenario: TrustSc
         scenario.repo.commit({"clusters/b.yaml": config_map("b", x=str(count))}, signer=team["ann"])
     scenario.repo.switch("main")
     merge = scenario.repo.merge("side", signer=team["ann"])
-    judged = []
+    evaluated = []
     for _ in range(4):
         verdict = scenario.verify(limit=2)
-        judged.append(verdict.judged)
+        evaluated.append(verdict.judged)
         if verdict.verdict == "Accepted":
             break
         assert verdict.accepted == scenario.root.commit
-    assert judged == [2, 2, 2]
+    assert evaluated == [2, 2, 2]
     assert scenario.accepted == merge
 
 

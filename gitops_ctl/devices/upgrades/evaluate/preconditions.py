@@ -248,7 +248,7 @@ def build_lock_claim(rollout: FrozenRollout, target: FrozenTarget) -> LockClaim:
 def check_rollout_unchanged(rollout: FrozenRollout | None, initial: FrozenRollout) -> Blocker | None:
     """Return a blocker unless the rollout is unchanged, approved, and neither paused nor cancelled."""
     if rollout is None or rollout.uid != initial.uid:
-        return Blocker(RolloutBlockReason.CAMPAIGN_CHANGED, f"rollout {initial.name} no longer exists")
+        return Blocker(RolloutBlockReason.ROLLOUT_CHANGED, f"rollout {initial.name} no longer exists")
     changes = (
         (rollout.deleting, "the rollout is being deleted"),
         (rollout.plan_hash != initial.plan_hash or not rollout.approved, "the exact plan is not approved"),
@@ -260,9 +260,7 @@ def check_rollout_unchanged(rollout: FrozenRollout | None, initial: FrozenRollou
         (rollout.transition is not None, "a new policy epoch is about to start"),
         (rollout.effective != initial.effective, f"the policy changed to epoch {rollout.effective.number}"),
     )
-    return next(
-        (Blocker(RolloutBlockReason.CAMPAIGN_CHANGED, message) for changed, message in changes if changed), None
-    )
+    return next((Blocker(RolloutBlockReason.ROLLOUT_CHANGED, message) for changed, message in changes if changed), None)
 
 
 def _check_policy(inputs: TargetInputs, initial: FrozenRollout) -> Blocker | None:

@@ -145,8 +145,8 @@ class UpgradePlan:
         target = self.target
         annotations = {
             names.MANAGED: "true",
-            names.CAMPAIGN_NAMESPACE: rollout.namespace,
-            names.CAMPAIGN_NAME: rollout.name,
+            names.ROLLOUT_NAMESPACE_KEY: rollout.namespace,
+            names.ROLLOUT_NAME_KEY: rollout.name,
             names.CAMPAIGN_UID: rollout.uid,
             names.PLAN_HASH: rollout.plan_hash,
             names.LEDGER_UID: rollout.frozen.ledger_uid,

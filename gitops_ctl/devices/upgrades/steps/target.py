@@ -41,7 +41,7 @@ ROLLOUT_WIDE_REASONS: Final = frozenset(
         RolloutBlockReason.CHILD_CONFLICT,
         RolloutBlockReason.SOURCE_CHANGED,
         RolloutBlockReason.POLICY_CHANGED,
-        RolloutBlockReason.CAMPAIGN_CHANGED,
+        RolloutBlockReason.ROLLOUT_CHANGED,
         RolloutBlockReason.IDENTITY,
     }
 )
@@ -125,7 +125,7 @@ class TargetSteps:
 
         async def authorize() -> Blocker | None:
             if not self.may_start:
-                return Blocker(RolloutBlockReason.CAMPAIGN_CHANGED, "no Pod is evicted while the rollout is stopped")
+                return Blocker(RolloutBlockReason.ROLLOUT_CHANGED, "no Pod is evicted while the rollout is stopped")
             return await check_grantable_if_drained(
                 self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=self.stage.activation(target)
             )

@@ -286,7 +286,7 @@ def _verify_upgrade(obj: JsonObject) -> Iterator[HashCheck]:
     field = f"metadata.annotations[{names.RESERVATION_ID}]"
     yield compare_values(subject, field, annotations.get(names.RESERVATION_ID, ""), reservation, explanation)
     if names.PREPARED_UPGRADE_UID not in annotations:
-        rollout = annotations.get(names.CAMPAIGN_NAME, "")
+        rollout = annotations.get(names.ROLLOUT_NAME_KEY, "")
         name = annotations.get(names.DEVICE_NAME, "")
         computed = child_name(rollout, name, reservation)
         yield compare_values(subject, "metadata.name", get_str(obj, "metadata", "name"), computed, explanation)

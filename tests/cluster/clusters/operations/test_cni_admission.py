@@ -246,10 +246,10 @@ def test_each_field_of_a_record_has_one_writer(
 
 def test_the_message_names_the_field_and_its_writer(client_of: Identity, namespace: str):
     path = an_object_is_there(client_of, namespace, "talosoperations")
-    told = client_of("worker").merge(path, {"status": {"phase": "Succeeded", "requests": [REQUEST]}}).message
-    assert "talosoperations/status: phase, requests is written by the manager only" in told
-    told = client_of("manager").merge(path, {"status": {"claims": [CLAIM]}}).message
-    assert "talosoperations/status: claims is written by the cluster worker only" in told
+    reported = client_of("worker").merge(path, {"status": {"phase": "Succeeded", "requests": [REQUEST]}}).message
+    assert "talosoperations/status: phase, requests is written by the manager only" in reported
+    reported = client_of("manager").merge(path, {"status": {"claims": [CLAIM]}}).message
+    assert "talosoperations/status: claims is written by the cluster worker only" in reported
 
 
 def test_every_field_of_a_status_has_an_owner(client_of: Identity, namespace: str):

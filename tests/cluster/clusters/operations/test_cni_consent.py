@@ -17,7 +17,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     RunningControllers,
     config_map,
     make_keys,
-    product_world,
+    running_controllers,
 )
 from tests.support.core.repository.keys import SshKey
 from tests.support.trust.authorization import (

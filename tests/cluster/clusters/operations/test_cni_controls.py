@@ -16,7 +16,14 @@ import pytest
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_API_VERSION
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
-from tests.support.cluster.controllers import ADMIN, AUTHOR, PLATFORM, RunningControllers, make_keys, product_world  # noqa: F401
+from tests.support.cluster.controllers import (  # noqa: F401
+    ADMIN,
+    AUTHOR,
+    PLATFORM,
+    RunningControllers,
+    make_keys,
+    running_controllers,
+)
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.core.repository.keys import SshKey

@@ -19,7 +19,7 @@ from tests.support.cluster.chart_install import Installation, installed_chart
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle, UserFactory
 from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
 from tests.support.cluster.rbac import denied, is_of_a_switch, needs_of, rights_of, unused
-from tests.support.clusters.operations.harness import CniHarness, make_plane
+from tests.support.clusters.operations.harness import TalosClusterHarness, make_plane
 from tests.support.clusters.operations.simulation.environment import FakeProposals
 from tests.support.sync.harness import until
 from tools.render_install import chart_objects
@@ -69,7 +69,7 @@ def chart(admin: PlainApi) -> Iterator[Installation]:
 
 
 @pytest.fixture
-async def plane(chart: Installation, kube_user: UserFactory) -> AsyncIterator[CniHarness]:
+async def plane(chart: Installation, kube_user: UserFactory) -> AsyncIterator[TalosClusterHarness]:
     namespace = chart.namespace
     groups = ("system:serviceaccounts", f"system:serviceaccounts:{namespace}")
 
@@ -88,7 +88,7 @@ async def plane(chart: Installation, kube_user: UserFactory) -> AsyncIterator[Cn
 
 
 @dataclass
-class AskingDesk(FakeProposals):
+class RequestingProposals(FakeProposals):
     """Also runs the real values lookup, for both places where a cluster can keep its values."""
 
     real: ValuesLookup
@@ -103,9 +103,9 @@ class AskingDesk(FakeProposals):
 
 
 async def test_a_whole_migration_needs_every_right_of_a_migration_and_no_other_and_breaks_no_policy(
-    plane: CniHarness, chart: Installation, audit_log: AuditLog, tmp_path: Path
+    plane: TalosClusterHarness, chart: Installation, audit_log: AuditLog, tmp_path: Path
 ) -> None:
-    plane.desk = AskingDesk(ValuesLookup(plane.client, revisions=plane.revisions, clones=CloneCache(tmp_path)))
+    plane.desk = RequestingProposals(ValuesLookup(plane.client, revisions=plane.revisions, clones=CloneCache(tmp_path)))
     await plane.start()
     await plane.commit()
     await plane.reached("AwaitingCNIChange")
@@ -121,7 +121,7 @@ async def test_a_whole_migration_needs_every_right_of_a_migration_and_no_other_a
     assert unused(filter(is_of_a_switch, rights_of(chart_objects())), needs_of(entries)) == []
 
 
-async def test_the_reconciler_may_not_write_what_is_the_workers(plane: CniHarness) -> None:
+async def test_the_reconciler_may_not_write_what_is_the_workers(plane: TalosClusterHarness) -> None:
     await plane.start()
     await plane.commit()
     operation = await plane.reached("AwaitingCNIChange")

@@ -12,20 +12,22 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevisions
-from tests.support.clusters.operations.harness import CLUSTER, CniHarness, make_plane
+from tests.support.clusters.operations.harness import CLUSTER, TalosClusterHarness, make_plane
 from tests.support.clusters.operations.live_cluster import Live
 from tests.support.sync.harness import install_crds, until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(240)]
 
 
-def live_of(plane: CniHarness) -> Live:
+def live_of(plane: TalosClusterHarness) -> Live:
     assert plane.live is not None
     return plane.live
 
 
 @pytest.fixture
-async def plane(request: pytest.FixtureRequest, kube_admin: KubeClient, namespace: str) -> AsyncIterator[CniHarness]:
+async def plane(
+    request: pytest.FixtureRequest, kube_admin: KubeClient, namespace: str
+) -> AsyncIterator[TalosClusterHarness]:
     await install_crds(kube_admin)
     made = await make_plane(kube_admin, namespace, getattr(request, "param", "replaced"))
     yield made
@@ -33,7 +35,7 @@ async def plane(request: pytest.FixtureRequest, kube_admin: KubeClient, namespac
 
 
 @pytest.mark.parametrize("plane", ["replaced"], indirect=True)
-async def test_both_directions_on_a_real_server_end_with_the_lock_freed(plane: CniHarness) -> None:
+async def test_both_directions_on_a_real_server_end_with_the_lock_freed(plane: TalosClusterHarness) -> None:
     await plane.start()
     await plane.commit()
     waiting = await plane.reached("AwaitingCNIChange")
@@ -62,7 +64,7 @@ async def test_both_directions_on_a_real_server_end_with_the_lock_freed(plane: C
     assert live_of(plane).broken == []
 
 
-async def test_reconciler_and_worker_own_different_fields_of_one_status(plane: CniHarness) -> None:
+async def test_reconciler_and_worker_own_different_fields_of_one_status(plane: TalosClusterHarness) -> None:
     await plane.start()
     await plane.commit()
     waiting = await plane.reached("AwaitingCNIChange")
@@ -77,7 +79,7 @@ async def test_reconciler_and_worker_own_different_fields_of_one_status(plane: C
     assert "f:phase" not in by["gitops-ctl-cni-worker"]
 
 
-async def test_a_killed_reconciler_continues_where_it_was(plane: CniHarness) -> None:
+async def test_a_killed_reconciler_continues_where_it_was(plane: TalosClusterHarness) -> None:
     await plane.start()
     await plane.commit()
     await plane.reached("AwaitingCNIChange")
@@ -93,7 +95,7 @@ async def test_a_killed_reconciler_continues_where_it_was(plane: CniHarness) -> 
     assert len(live_of(plane).effects) == len(set(live_of(plane).effects))
 
 
-async def test_a_migration_that_waits_writes_nothing(plane: CniHarness) -> None:
+async def test_a_migration_that_waits_writes_nothing(plane: TalosClusterHarness) -> None:
     await plane.start()
     await plane.commit()
     await plane.reached("AwaitingCNIChange")
@@ -119,7 +121,9 @@ async def test_a_migration_that_waits_writes_nothing(plane: CniHarness) -> None:
     assert await versions() == before
 
 
-async def test_a_consent_that_was_written_with_kubectl_starts_nothing_and_is_reported(plane: CniHarness) -> None:
+async def test_a_consent_that_was_written_with_kubectl_starts_nothing_and_is_reported(
+    plane: TalosClusterHarness,
+) -> None:
     await plane.commit(target="enabled", annotated=False)
     patch = {
         "metadata": {"annotations": {"ichor.maesh.dev/confirm-kube-proxy-switch": "replaced"}},

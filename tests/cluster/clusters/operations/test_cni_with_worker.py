@@ -12,7 +12,7 @@ import pytest
 from gitops_ctl.clusters.operations.worker.executor import ExecutorTimeouts
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.lab.simulators.target_cluster import CONTROL_PLANES, WORKERS
-from tests.support.clusters.operations.harness import CniHarness
+from tests.support.clusters.operations.harness import TalosClusterHarness
 from tests.support.clusters.operations.simulation.environment import Git
 from tests.support.clusters.operations.target_cluster import (
     APPS,
@@ -32,7 +32,9 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(900)]
 MORE = {"talosconfigSecretRef": {"name": "north-talos"}, "kubeconfigSecretRef": {"name": "north-kube"}}
 
 
-async def start_switch(plane: CniHarness, harness: TargetHarness, target: str, *, consent: str, count: int) -> None:
+async def start_switch(
+    plane: TalosClusterHarness, harness: TargetHarness, target: str, *, consent: str, count: int
+) -> None:
     """Change Cilium once that is requested. Before, the operation has no baseline by which to see the agents restart."""
     await plane.commit(target=target, consent=consent, annotated=True)
     await plane.reached("AwaitingCNIChange", count=count, timeout_s=240)
@@ -45,7 +47,7 @@ async def start_switch(plane: CniHarness, harness: TargetHarness, target: str, *
     await harness.cilium(target == "replaced")
 
 
-async def switched(plane: CniHarness, harness: TargetHarness, target: str, *, consent: str, count: int) -> Any:
+async def switched(plane: TalosClusterHarness, harness: TargetHarness, target: str, *, consent: str, count: int) -> Any:
     """Migrate in one direction, and return the finished operation."""
     await start_switch(plane, harness, target, consent=consent, count=count)
     return await plane.reached("Succeeded", count=count, timeout_s=300)
@@ -54,7 +56,7 @@ async def switched(plane: CniHarness, harness: TargetHarness, target: str, *, co
 async def test_there_and_back_on_real_components(target_harness: TargetHarness) -> None:
     harness = target_harness
     git = Git("enabled", annotated=False, namespace=harness.namespace, more=MORE)
-    plane = CniHarness(harness.own, harness.namespace, git)
+    plane = TalosClusterHarness(harness.own, harness.namespace, git)
     await plane.commit()
     await plane.own()
     harness.start_worker()
@@ -92,7 +94,7 @@ async def test_a_kill_of_both_processes_in_the_middle_changes_nothing_in_the_end
 ) -> None:
     harness = target_harness
     git = Git("enabled", annotated=False, namespace=harness.namespace, more=MORE)
-    plane = CniHarness(harness.own, harness.namespace, git)
+    plane = TalosClusterHarness(harness.own, harness.namespace, git)
     await plane.commit()
     await plane.own()
     worker = harness.start_worker()

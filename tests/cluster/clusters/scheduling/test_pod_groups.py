@@ -8,7 +8,7 @@ import yaml
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.cluster.documents.test_documents_on_server import accepts
-from tests.support.cluster.controllers import config_map, people, product_world  # noqa: F401
+from tests.support.cluster.controllers import config_map, people, running_controllers  # noqa: F401
 from tests.support.documents.builders import document
 from tests.support.sync.harness import until
 

@@ -29,7 +29,7 @@ from tests.support.clusters.talos.harness import (
     IMAGE,
     MachineHarness,
     control_plane_machine,
-    machine_bench,
+    machine_harness,
     one_control_plane,
     one_worker,
     worker_machine,
@@ -56,11 +56,11 @@ def kubeconfig_of_nobody(pki: TalosPki) -> bytes:
 
 class TestReading:
     async def test_it_says_who_it_is(self, control_plane_machine: MachineHarness, worker_machine: MachineHarness):
-        for bench, identity in (
+        for harness, identity in (
             (control_plane_machine, MachineIdentity("v1.14.0", "north-cp-1", "controlplane")),
             (worker_machine, MachineIdentity("v1.14.0", "north-worker-1", "worker")),
         ):
-            async with bench.client() as client:
+            async with harness.client() as client:
                 assert await client.require_identity() == identity
 
     async def test_the_configuration_is_exactly_what_was_submitted(self, control_plane_machine: MachineHarness):
@@ -110,8 +110,8 @@ class TestReading:
 
     async def test_without_the_load_balancer_there_is_none(self, tmp_path):
         config = machine_config(form="none").partition(b"---\napiVersion: v1alpha1\nkind: KubePrismConfig")[0]
-        for bench in machine_bench(tmp_path, config=config):
-            async with bench.client() as client:
+        for harness in machine_harness(tmp_path, config=config):
+            async with harness.client() as client:
                 assert await client.kube_prism() is None
 
     async def test_a_control_plane_gives_the_kubeconfig_and_a_worker_does_not(
@@ -222,30 +222,30 @@ class TestIdentity:
                 await client.require_identity()
 
     async def test_without_an_expectation_nothing_is_applied(self, control_plane_machine: MachineHarness):
-        bench = control_plane_machine
-        config = parse_talosconfig(bench.pki.talosconfig())
-        async with TalosClient.connect(bench.machine.address, talosconfig=config, clock=SystemClock()) as client:
+        harness = control_plane_machine
+        config = parse_talosconfig(harness.pki.talosconfig())
+        async with TalosClient.connect(harness.machine.address, talosconfig=config, clock=SystemClock()) as client:
             with pytest.raises(InternalError):
                 await client.apply_configuration(b"", dry_run=True)
 
     async def test_an_apply_is_not_sent_over_a_connection_that_was_made_after_the_machine_was_identified(
         self, control_plane_machine: MachineHarness
     ):
-        bench = control_plane_machine
-        async with bench.client() as client:
+        harness = control_plane_machine
+        async with harness.client() as client:
             desired = replaced(await client.machine_config("v1alpha1"))
             identity = client.require_identity
 
             async def identified_and_then_gone():
                 result = await identity()
-                bench.machine.listen(False)
-                bench.machine.listen(True)
+                harness.machine.listen(False)
+                harness.machine.listen(True)
                 return result
 
             client.require_identity = identified_and_then_gone  # type: ignore[method-assign]
             with pytest.raises(ApplyUnknown, match="may or may not have been applied"):
                 await client.apply_configuration(desired, dry_run=False)
-        assert bench.machine.applies == []
+        assert harness.machine.applies == []
 
 
 class TestOneCallAtATime:
@@ -309,8 +309,8 @@ async def test_what_cannot_be_forwarded_is_reported(control_plane_machine: Machi
 
 async def test_a_refusal_of_talos_1_13_shows_nothing_of_the_old_configuration(tmp_path) -> None:
     base = machine_config(form="legacy")
-    with contextmanager(machine_bench)(tmp_path, config=base, version="v1.13.9") as bench:
-        async with bench.client() as client:
+    with contextmanager(machine_harness)(tmp_path, config=base, version="v1.13.9") as harness:
+        async with harness.client() as client:
             with pytest.raises(ApplyRefused) as refused:
                 await client.apply_configuration(base.replace(SECRET.encode(), b"another.token"), dry_run=True)
     assert refused.value.errors == ("this config change can't be applied in immediate mode",)

@@ -38,7 +38,7 @@ APPLY = "/machine.MachineService/ApplyConfiguration"
 GET = "/cosi.resource.State/Get"
 
 
-async def applied(bench: MachineHarness, **members: object) -> machine_pb2.ApplyConfiguration:
+async def applied(harness: MachineHarness, **members: object) -> machine_pb2.ApplyConfiguration:
     """Apply once, bypassing the client."""
     request = machine_pb2.ApplyConfigurationRequest(data=WANTED, mode="NO_REBOOT")
     for name, value in members.items():
@@ -46,7 +46,7 @@ async def applied(bench: MachineHarness, **members: object) -> machine_pb2.Apply
             request.try_mode_timeout.CopyFrom(value)  # type: ignore[arg-type]
         else:
             setattr(request, name, value)
-    reply = await bench.raw(APPLY, request, machine_pb2.ApplyConfigurationResponse)
+    reply = await harness.raw(APPLY, request, machine_pb2.ApplyConfigurationResponse)
     (only,) = reply.messages
     return only
 
@@ -195,14 +195,14 @@ class TestOrderOfAnApply:
     async def test_any_other_apply_ends_a_try_even_one_that_does_nothing(
         self, control_plane_machine: MachineHarness, what
     ):
-        bench = control_plane_machine
-        await applied(bench, mode="TRY")
+        harness = control_plane_machine
+        await applied(harness, mode="TRY")
         if what == "dry run":
-            await applied(bench, dry_run=True)
+            await applied(harness, dry_run=True)
         else:
             with pytest.raises(grpc.aio.AioRpcError):
-                await applied(bench, data=b"kind: HostnameConfig\n")
-        state = bench.machine.state()
+                await applied(harness, data=b"kind: HostnameConfig\n")
+        state = harness.machine.state()
         assert (state["trying"], state["active"], state["persistent"]) == (
             False,
             config_hash(WANTED),
@@ -212,14 +212,14 @@ class TestOrderOfAnApply:
     async def test_a_try_is_gone_after_a_reboot_and_a_staged_configuration_takes_effect(
         self, control_plane_machine: MachineHarness
     ):
-        bench = control_plane_machine
-        await applied(bench, mode="TRY")
-        bench.machine.reboot()
-        assert bench.machine.state()["active"] == config_hash(BASE)
-        await applied(bench, mode="STAGED")
-        assert bench.machine.state()["active"] == config_hash(BASE)
-        bench.machine.reboot()
-        assert bench.machine.state()["active"] == config_hash(WANTED)
+        harness = control_plane_machine
+        await applied(harness, mode="TRY")
+        harness.machine.reboot()
+        assert harness.machine.state()["active"] == config_hash(BASE)
+        await applied(harness, mode="STAGED")
+        assert harness.machine.state()["active"] == config_hash(BASE)
+        harness.machine.reboot()
+        assert harness.machine.state()["active"] == config_hash(WANTED)
 
     async def test_the_forgotten_mode_is_refused_and_auto_becomes_no_reboot(
         self, control_plane_machine: MachineHarness

@@ -15,7 +15,7 @@ from gitops_ctl.clusters.talos.manifests import FIELD_MANAGER, INVENTORY_NAME, O
 from gitops_ctl.core.json_value import get_object, get_str
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.clusters.talos.configs import machine_config
-from tests.support.clusters.talos.harness import IMAGE, MachineHarness, machine_bench
+from tests.support.clusters.talos.harness import IMAGE, MachineHarness, machine_harness
 from tests.support.clusters.talos.kube_proxy_lock import kube_proxy_turn
 from tests.support.clusters.talos.peer import ROOT
 
@@ -74,27 +74,29 @@ def objects(control_plane: ControlPlaneHandle) -> Iterator[Objects]:
 
 
 @pytest.fixture
-def bench(tmp_path: Path, control_plane: ControlPlaneHandle, objects: Objects) -> Iterator[MachineHarness]:
-    yield from machine_bench(tmp_path, config=BASE, kubeconfig=control_plane.kubeconfig)
+def harness(tmp_path: Path, control_plane: ControlPlaneHandle, objects: Objects) -> Iterator[MachineHarness]:
+    yield from machine_harness(tmp_path, config=BASE, kubeconfig=control_plane.kubeconfig)
 
 
-def manifest_sync(bench: MachineHarness, plane: ControlPlaneHandle, *options: str) -> subprocess.CompletedProcess[str]:
+def manifest_sync(
+    harness: MachineHarness, plane: ControlPlaneHandle, *options: str
+) -> subprocess.CompletedProcess[str]:
     command = [
         sys.executable,
         "-m",
         "tests.support.clusters.talos.manifest_sync",
-        f"--state={bench.machine.state_file}",
+        f"--state={harness.machine.state_file}",
     ]
     command += [f"--kubeconfig={plane.kubeconfig}", *options]
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=60, check=False)
 
 
-async def switched(bench: MachineHarness, config: bytes) -> None:
-    async with bench.client() as client:
+async def switched(harness: MachineHarness, config: bytes) -> None:
+    async with harness.client() as client:
         await client.apply_configuration(config, dry_run=False)
 
 
-async def test_it_creates_what_it_renders_and_keeps_an_inventory(bench: MachineHarness, objects: Objects):
+async def test_it_creates_what_it_renders_and_keeps_an_inventory(harness: MachineHarness, objects: Objects):
     await eventually(lambda: objects.live(DAEMON_SET), what="the DaemonSet")
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
     assert {item for item in objects.entries() if "ConfigMap" not in item} == {
@@ -109,42 +111,42 @@ async def test_it_creates_what_it_renders_and_keeps_an_inventory(bench: MachineH
     assert len(objects.config_maps()) == 1
 
 
-async def test_disabling_never_deletes(bench: MachineHarness, objects: Objects):
+async def test_disabling_never_deletes(harness: MachineHarness, objects: Objects):
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
     before = objects.live(DAEMON_SET)
-    await switched(bench, WANTED)
-    await eventually(lambda: bench.machine.state()["manifests_applied"] == [], what="a run without kube-proxy")
+    await switched(harness, WANTED)
+    await eventually(lambda: harness.machine.state()["manifests_applied"] == [], what="a run without kube-proxy")
     after = objects.live(DAEMON_SET)
     assert before is not None
     assert after is not None
     assert before["metadata"]["uid"] == after["metadata"]["uid"]
 
 
-async def test_what_was_deleted_stays_away_as_long_as_the_inventory_lists_it(bench: MachineHarness, objects: Objects):
+async def test_what_was_deleted_stays_away_as_long_as_the_inventory_lists_it(harness: MachineHarness, objects: Objects):
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
-    await switched(bench, WANTED)
+    await switched(harness, WANTED)
     objects.delete_all()
-    await switched(bench, BASE)
+    await switched(harness, BASE)
     await eventually(
-        lambda: bench.machine.state()["manifests_applied"] == ["10-kube-proxy"], what="a run with kube-proxy"
+        lambda: harness.machine.state()["manifests_applied"] == ["10-kube-proxy"], what="a run with kube-proxy"
     )
     assert objects.live(DAEMON_SET) is None
     assert objects.live(ACCOUNT) is None
 
 
 async def test_restored_objects_are_accepted_by_the_next_sync(
-    bench: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
+    harness: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
 ):
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
     objects.delete_all()
-    async with bench.client() as client:
+    async with harness.client() as client:
         rendered = await client.kube_proxy_manifests()
     assert rendered is not None
     for obj in rendered:
         name, kind = get_str(obj, "metadata", "name"), get_str(obj, "kind")
         paths = {"DaemonSet": DAEMON_SET, "ServiceAccount": ACCOUNT, "ClusterRoleBinding": BINDING}
         objects.apply(paths.get(kind, f"{CONFIG_MAPS}/{name}"), with_inventory(obj))
-    done = manifest_sync(bench, control_plane, "--inventory-policy=MustMatch")
+    done = manifest_sync(harness, control_plane, "--inventory-policy=MustMatch")
     assert done.returncode == 0, done.stderr
     live = objects.live(DAEMON_SET)
     assert live is not None
@@ -152,27 +154,27 @@ async def test_restored_objects_are_accepted_by_the_next_sync(
 
 
 async def test_a_sync_refuses_objects_without_the_annotation(
-    bench: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
+    harness: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
 ):
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
     objects.delete_all()
     objects.apply(ACCOUNT, {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "kube-proxy"}})
-    done = manifest_sync(bench, control_plane, "--inventory-policy=MustMatch")
+    done = manifest_sync(harness, control_plane, "--inventory-policy=MustMatch")
     assert done.returncode != 0
     assert "inventory policy MustMatch prevents the apply" in done.stderr
 
 
 async def test_a_sync_prunes_what_is_no_longer_rendered_and_then_the_controller_creates_it_again(
-    bench: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
+    harness: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
 ):
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
-    await switched(bench, WANTED)
-    assert manifest_sync(bench, control_plane, "--no-prune").returncode == 0
+    await switched(harness, WANTED)
+    assert manifest_sync(harness, control_plane, "--no-prune").returncode == 0
     assert objects.live(DAEMON_SET) is not None
-    assert manifest_sync(bench, control_plane).returncode == 0
+    assert manifest_sync(harness, control_plane).returncode == 0
     assert objects.entries() == set()
     await eventually(lambda: objects.live(DAEMON_SET) is None, what="the DaemonSet to be gone")
-    await switched(bench, BASE)
+    await switched(harness, BASE)
     await eventually(lambda: objects.live(DAEMON_SET), what="the DaemonSet again")
 
 
@@ -181,18 +183,18 @@ async def test_an_object_that_exists_is_taken_into_the_inventory_unchanged(
 ):
     objects.apply(ACCOUNT, {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "kube-proxy"}})
     before = objects.live(ACCOUNT)
-    for bench in machine_bench(tmp_path, config=BASE, kubeconfig=control_plane.kubeconfig):
-        assert bench.machine.name
+    for harness in machine_harness(tmp_path, config=BASE, kubeconfig=control_plane.kubeconfig):
+        assert harness.machine.name
         await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
         assert objects.live(ACCOUNT) == before
 
 
-async def test_manifests_that_are_rendered_late_are_created_late(bench: MachineHarness, objects: Objects):
+async def test_manifests_that_are_rendered_late_are_created_late(harness: MachineHarness, objects: Objects):
     await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
-    await switched(bench, WANTED)
-    bench.machine.stage(manifests_late_s=1.0)
-    await switched(bench, BASE)
-    async with bench.client() as client:
+    await switched(harness, WANTED)
+    harness.machine.stage(manifests_late_s=1.0)
+    await switched(harness, BASE)
+    async with harness.client() as client:
         assert await client.bootstrap_proxy_enabled() is True
         assert await client.kube_proxy_manifests() is None
         async with asyncio.timeout(20):

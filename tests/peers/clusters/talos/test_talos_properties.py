@@ -37,17 +37,17 @@ async def test_done_is_done_refused_is_untouched_and_only_unknown_may_be_either(
     assert seen == {"done", "refused", "unknown"}
 
 
-async def _walk(bench: MachineHarness, chance: random.Random) -> set[str]:
+async def _walk(harness: MachineHarness, chance: random.Random) -> set[str]:
     """The outcomes of the applies in one run."""
     seen = set()
     for _ in range(30):
-        machine, before = bench.machine, bench.machine.state()
+        machine, before = harness.machine, harness.machine.state()
         machine.clear_faults()
         if chance.random() < 0.7:
             kind, members = chance.choice(FAULTS)
             machine.fault(kind, method=chance.choice(METHODS), **members)
         desired, dry_run = chance.choice(CONFIGS), chance.random() < 0.3
-        outcome = await _outcome(bench, desired, dry_run=dry_run)
+        outcome = await _outcome(harness, desired, dry_run=dry_run)
         machine.clear_faults()
         after = machine.state()
         taken = len(after["applies"]) - len(before["applies"])
@@ -58,8 +58,8 @@ async def _walk(bench: MachineHarness, chance: random.Random) -> set[str]:
     return seen
 
 
-async def _outcome(bench: MachineHarness, desired: bytes, *, dry_run: bool) -> str:
-    async with bench.client() as client:
+async def _outcome(harness: MachineHarness, desired: bytes, *, dry_run: bool) -> str:
+    async with harness.client() as client:
         try:
             await client.apply_configuration(desired, dry_run=dry_run)
         except ApplyUnknown:

@@ -8,19 +8,19 @@ __all__ = ["control_plane_machine", "one_control_plane"]
 
 
 async def test_a_staged_configuration_becomes_active_with_a_reboot(control_plane_machine):
-    bench = control_plane_machine
-    desired = bench.config.replace(b"debug: false", b"debug: true")
-    async with bench.client() as client:
+    harness = control_plane_machine
+    desired = harness.config.replace(b"debug: false", b"debug: true")
+    async with harness.client() as client:
         assert await client.etcd_voters() == ("north-cp-1",)
         boot_id = await client.boot_id()
         await client.apply_configuration(desired, dry_run=False, staged=True)
-        assert await client.machine_config("v1alpha1") == bench.config
+        assert await client.machine_config("v1alpha1") == harness.config
         assert await client.machine_config("persistent") == desired
         await client.reboot()
 
     async def read_after_the_reboot():
         try:
-            async with bench.client() as client:
+            async with harness.client() as client:
                 return await client.boot_id() != boot_id and await client.machine_config("v1alpha1")
         except TransientError:
             return None

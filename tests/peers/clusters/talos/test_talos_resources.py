@@ -25,15 +25,15 @@ MANIFESTS = {"namespace": "controlplane", "type": "Manifests.kubernetes.talos.de
 
 
 @asynccontextmanager
-async def states(bench: MachineHarness) -> AsyncIterator[state_pb2_grpc.StateStub]:
-    config = parse_talosconfig(bench.pki.talosconfig())
-    async with Tunnel(bench.machine.address, talosconfig=config, clock=SystemClock()) as tunnel:
+async def states(harness: MachineHarness) -> AsyncIterator[state_pb2_grpc.StateStub]:
+    config = parse_talosconfig(harness.pki.talosconfig())
+    async with Tunnel(harness.machine.address, talosconfig=config, clock=SystemClock()) as tunnel:
         async with grpc.aio.insecure_channel(tunnel.target) as channel:
             yield state_pb2_grpc.StateStub(channel)
 
 
-async def switched(bench: MachineHarness, mode: str) -> None:
-    async with bench.client() as client:
+async def switched(harness: MachineHarness, mode: str) -> None:
+    async with harness.client() as client:
         base = await client.machine_config("v1alpha1")
         desired = set_kube_proxy_mode(base, mode=mode, contract="v1.14", role="controlplane")  # type: ignore[arg-type]
         await client.apply_configuration(desired, dry_run=False)

@@ -20,7 +20,7 @@ from tests.support.clusters.talos.harness import (
     IMAGE,
     MachineHarness,
     control_plane_machine,
-    machine_bench,
+    machine_harness,
     one_control_plane,
 )
 from tests.support.clusters.talos.pki import TalosPki
@@ -43,14 +43,14 @@ async def _version(client: TalosClient) -> None:
 
 
 async def refusal(
-    bench: MachineHarness,
+    harness: MachineHarness,
     talosconfig: bytes,
     *,
     call: Callable[[TalosClient], Awaitable[None]] = _version,
     **members: object,
 ) -> str:
     """Return why the connection is rejected when `call` is made on it."""
-    async with bench.client(talosconfig, **members) as client:  # type: ignore[arg-type]
+    async with harness.client(talosconfig, **members) as client:  # type: ignore[arg-type]
         with pytest.raises(TlsRefused) as caught:
             await call(client)
     return caught.value.message
@@ -58,23 +58,23 @@ async def refusal(
 
 @pytest.mark.parametrize("elliptic", [False, True], ids=["ed25519", "p256"])
 async def test_certificates_of_both_kinds_are_accepted(tmp_path: Path, elliptic: bool):
-    for bench in machine_bench(tmp_path, elliptic=elliptic):
-        async with bench.client() as client:
+    for harness in machine_harness(tmp_path, elliptic=elliptic):
+        async with harness.client() as client:
             assert await client.version() == "v1.14.0"
 
 
 async def test_a_machine_of_another_authority_is_refused(control_plane_machine: MachineHarness, tmp_path: Path):
-    bench = control_plane_machine
-    talosconfig = bench.pki.talosconfig(trusting=TalosPki(tmp_path / "other"))
-    assert "the certificate of the machine is not accepted" in await refusal(bench, talosconfig)
+    harness = control_plane_machine
+    talosconfig = harness.pki.talosconfig(trusting=TalosPki(tmp_path / "other"))
+    assert "the certificate of the machine is not accepted" in await refusal(harness, talosconfig)
 
 
 async def test_a_client_certificate_of_another_authority_is_refused(
     control_plane_machine: MachineHarness, tmp_path: Path
 ):
-    bench = control_plane_machine
-    talosconfig = TalosPki(tmp_path / "other").talosconfig(trusting=bench.pki)
-    assert "client certificate" in await refusal(bench, talosconfig)
+    harness = control_plane_machine
+    talosconfig = TalosPki(tmp_path / "other").talosconfig(trusting=harness.pki)
+    assert "client certificate" in await refusal(harness, talosconfig)
 
 
 async def test_a_certificate_for_another_host_is_refused(control_plane_machine: MachineHarness):
@@ -84,9 +84,9 @@ async def test_a_certificate_for_another_host_is_refused(control_plane_machine: 
 
 
 async def test_an_expired_client_certificate_is_reported_before_anything_is_sent(control_plane_machine: MachineHarness):
-    bench = control_plane_machine
-    assert "of the talosconfig expired at" in await refusal(bench, bench.pki.talosconfig(expired=True))
-    assert "of the talosconfig expired at" in await refusal(bench, b"", clock=LateClock())
+    harness = control_plane_machine
+    assert "of the talosconfig expired at" in await refusal(harness, harness.pki.talosconfig(expired=True))
+    assert "of the talosconfig expired at" in await refusal(harness, b"", clock=LateClock())
 
 
 @pytest.mark.parametrize("usages", [(SERVER,), (CLIENT, SERVER)], ids=["server", "both"])
@@ -102,24 +102,24 @@ async def test_a_server_that_does_not_agree_on_http2_is_refused(control_plane_ma
 
 async def test_a_server_without_tls_is_refused(control_plane_machine: MachineHarness):
     """The machine's control port speaks plain HTTP."""
-    bench = control_plane_machine
-    message = await refusal(bench, b"", address=bench.machine.admin_address)
+    harness = control_plane_machine
+    message = await refusal(harness, b"", address=harness.machine.admin_address)
     assert message
 
 
 async def test_a_refused_certificate_never_looks_like_a_lost_apply(
     control_plane_machine: MachineHarness, tmp_path: Path
 ):
-    bench = control_plane_machine
-    talosconfig = TalosPki(tmp_path / "other").talosconfig(trusting=bench.pki)
+    harness = control_plane_machine
+    talosconfig = TalosPki(tmp_path / "other").talosconfig(trusting=harness.pki)
     base = machine_config(form="document", image=IMAGE)
 
     async def apply(client: TalosClient) -> None:
         desired = set_kube_proxy_mode(base, mode="replaced", contract="v1.14", role="controlplane")
         await client.apply_configuration(desired, dry_run=False)
 
-    assert "client certificate" in await refusal(bench, talosconfig, call=apply)
-    assert bench.machine.applies == []
+    assert "client certificate" in await refusal(harness, talosconfig, call=apply)
+    assert harness.machine.applies == []
 
 
 async def test_a_port_where_nobody_listens_is_a_machine_that_is_down(tmp_path: Path):

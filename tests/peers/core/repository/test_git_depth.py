@@ -78,7 +78,7 @@ def list_held_commits(tmp_path):
 
 
 @FORKED
-async def test_without_history_to_judge_the_tip_comes_alone(repo, fetch, list_held_commits):
+async def test_without_history_to_evaluate_the_tip_comes_alone(repo, fetch, list_held_commits):
     ids = repo.line(5)
     fetched = await fetch()
     assert (fetched.tip, fetched.shallow, fetched.complete) == (ids[-1], True, True)
@@ -176,23 +176,23 @@ async def test_a_server_that_is_shallow_itself_is_an_error_and_never_a_short_his
 @FORKED
 async def test_a_pull_request_is_checked_on_a_shallow_clone_as_on_the_whole_history(tmp_path, authority, server, began):
     (tmp_path / "srv").mkdir(exist_ok=True)
-    bench = CheckHarness.make(tmp_path / "srv")
-    old = bench.scenario.repo.line(40)
-    bench.scenario.pin(old[-1])
-    bench.accept({"clusters/a.yaml": config_map("a", v="2")})
-    head = bench.head({"clusters/new.yaml": config_map("new")}, signer=bench.team["ann"], at=old[began])
-    bench.scenario.repo.point("refs/pull/1/head", head)
+    harness = CheckHarness.make(tmp_path / "srv")
+    old = harness.scenario.repo.line(40)
+    harness.scenario.pin(old[-1])
+    harness.accept({"clusters/a.yaml": config_map("a", v="2")})
+    head = harness.head({"clusters/new.yaml": config_map("new")}, signer=harness.team["ann"], at=old[began])
+    harness.scenario.repo.point("refs/pull/1/head", head)
     git, copy = ChildTransport(), tmp_path / "copy"
     request = FetchRequest(
         parse_url(server.url("repo/.git")), copy, Ref("branch", "main"), known=old[-1], ca=authority.pem
     )
     assert (await git.fetch(request)).shallow
-    desired = HeadRequest(request, copy, bench.base, old[-1], "gitea", 1, head)
+    desired = HeadRequest(request, copy, harness.base, old[-1], "gitea", 1, head)
 
     async with fetch_head(desired, git=git, clones=CloneCache(tmp_path / "clones")) as repository:
-        report = check_pull(bench.order(head, repository=str(repository)))
+        report = check_pull(harness.order(head, repository=str(repository)))
 
-    assert report == check_pull(bench.order(head))
+    assert report == check_pull(harness.order(head))
     assert (report.commits, report.conflicts, report.findings) == (1, (), ())
 
 

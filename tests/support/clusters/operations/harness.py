@@ -32,7 +32,7 @@ CLUSTER = "north"
 
 
 @dataclass
-class CniHarness:
+class TalosClusterHarness:
     """A cluster, its machines and both processes in one namespace of the real server.
 
     Attributes:
@@ -150,7 +150,7 @@ async def make_plane(
     *,
     worker: KubeClient | None = None,
     applier: KubeClient | None = None,
-) -> CniHarness:
+) -> TalosClusterHarness:
     """The cluster in its old mode, and everything around it; the definitions are there."""
     before = Mode(target).other
     roles = dict.fromkeys(PLANES, "controlplane") | dict.fromkeys(WORKERS, "worker")
@@ -159,7 +159,7 @@ async def make_plane(
     live.written = live.template_written = live.started = now - timedelta(days=1)
     if before is Mode.REPLACED:
         live.value, live.agents_run, live.proxy, live.proxy_pods = "true", "replaced", False, 0
-    plane = CniHarness(client, namespace, Git(target, namespace=namespace), live, worker, applier)
+    plane = TalosClusterHarness(client, namespace, Git(target, namespace=namespace), live, worker, applier)
     writer = applier or client
     old = Git(before.value, annotated=False, namespace=namespace).document()
     await writer.apply(plane.path("talosclusters", CLUSTER), old, manager="gitops-ctl")

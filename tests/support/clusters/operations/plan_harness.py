@@ -185,7 +185,7 @@ class PlanHarness:
         return self.cluster["status"].get("lock")  # type: ignore[no-any-return]
 
 
-def make_bench(
+def make_harness(
     target: str = "replaced", *, planes: Any = PLANES, workers: Any = WORKERS, contract: str = "v1.13"
 ) -> PlanHarness:
     """A cluster in the other mode, with field and consent for the target in the accepted revision."""

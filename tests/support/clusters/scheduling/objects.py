@@ -88,8 +88,8 @@ def source(*levels, name="hall", live=True, **status):
         return obj
     metadata |= {"uid": UID, "generation": 1, "annotations": owned("worker.gpustack.ai/TopologySource", name)}
     ready = {"type": "Ready", **READY}
-    told = {"lastSuccessfulRevision": "hall-7/1", "lastSuccessfulRefreshTime": "2031-04-02T05:30:00Z", **status}
-    return {**obj, "status": {"conditions": [ready], **told}}
+    reported = {"lastSuccessfulRevision": "hall-7/1", "lastSuccessfulRefreshTime": "2031-04-02T05:30:00Z", **status}
+    return {**obj, "status": {"conditions": [ready], **reported}}
 
 
 def snapshot(revision, nodes, *, name="hall"):

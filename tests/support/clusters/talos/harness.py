@@ -57,7 +57,7 @@ class MachineHarness:
                 return await call(request, metadata=metadata, timeout=10)
 
 
-def machine_bench(
+def machine_harness(
     directory: Path, *, role: str = "controlplane", config: bytes | None = None, **members: Any
 ) -> Iterator[MachineHarness]:
     """Start a machine, and end it."""
@@ -72,31 +72,31 @@ def machine_bench(
         yield MachineHarness(machine, pki, text)
 
 
-def shared_bench(bench: MachineHarness) -> MachineHarness:
+def shared_harness(harness: MachineHarness) -> MachineHarness:
     """The machine of a module, as new for the next test."""
-    bench.machine.reset(bench.config)
-    return bench
+    harness.machine.reset(harness.config)
+    return harness
 
 
 @pytest.fixture(scope="module")
 def one_control_plane(tmp_path_factory: pytest.TempPathFactory) -> Iterator[MachineHarness]:
     """A control plane whose kube-proxy is enabled, in the document form; one for all tests of a module."""
-    yield from machine_bench(tmp_path_factory.mktemp("control-plane"))
+    yield from machine_harness(tmp_path_factory.mktemp("control-plane"))
 
 
 @pytest.fixture(scope="module")
 def one_worker(tmp_path_factory: pytest.TempPathFactory) -> Iterator[MachineHarness]:
     """A worker; one for all tests of a module."""
-    yield from machine_bench(tmp_path_factory.mktemp("worker"), role="worker")
+    yield from machine_harness(tmp_path_factory.mktemp("worker"), role="worker")
 
 
 @pytest.fixture
 def control_plane_machine(one_control_plane: MachineHarness) -> MachineHarness:
     """The control plane of the module, as new."""
-    return shared_bench(one_control_plane)
+    return shared_harness(one_control_plane)
 
 
 @pytest.fixture
 def worker_machine(one_worker: MachineHarness) -> MachineHarness:
     """The worker of the module, as new."""
-    return shared_bench(one_worker)
+    return shared_harness(one_worker)

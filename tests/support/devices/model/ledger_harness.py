@@ -100,17 +100,17 @@ class LedgerHarness:
 
 
 @asynccontextmanager
-async def ledger_bench(ledger: Callable[[str], Ledger] | None = None) -> AsyncIterator[LedgerHarness]:
+async def open_ledger_harness(ledger: Callable[[str], Ledger] | None = None) -> AsyncIterator[LedgerHarness]:
     """A server with a namespace and a ledger, blank when `ledger` is None."""
-    bench = LedgerHarness(ApiServer(seed=7, lag=0), JumpingClock())
-    async with bench.client(faulty=False) as client:
+    harness = LedgerHarness(ApiServer(seed=7, lag=0), JumpingClock())
+    async with harness.client(faulty=False) as client:
         space = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}}
         await client.create("/api/v1/namespaces", space)
         annotations = {"topology.cisco.vk/managed-ledger": "true"}
         obj: Any = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": LEDGER, "annotations": annotations}}
         made: Any = await client.create(PATH, obj)
-        bench.uid = made["metadata"]["uid"]
+        harness.uid = made["metadata"]["uid"]
         if ledger is not None:
-            text = encode_ledger(ledger(bench.uid))
+            text = encode_ledger(ledger(harness.uid))
             await client.patch_merge(f"{PATH}/{LEDGER}", {"data": {"ledger.json": text}})
-        yield bench
+        yield harness

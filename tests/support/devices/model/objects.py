@@ -276,8 +276,8 @@ def build_upgrade(device=None, **status):
             "resourceVersion": "200",
             "annotations": {
                 names.MANAGED: "true",
-                names.CAMPAIGN_NAMESPACE: "plant",
-                names.CAMPAIGN_NAME: "campaign",
+                names.ROLLOUT_NAMESPACE_KEY: "plant",
+                names.ROLLOUT_NAME_KEY: "campaign",
                 names.CAMPAIGN_UID: identity["campaignUID"],
                 names.PLAN_HASH: identity["planHash"],
                 names.LEDGER_UID: identity["ledgerUID"],

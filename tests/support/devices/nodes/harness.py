@@ -182,9 +182,9 @@ class DeviceHarness:
         status: Any = (await self.seen(device)).get("status", {})
         good = {each["type"] for each in status.get("conditions", ()) if each["status"] == "True"}
         health = status.get("healthObservation", {}).get("conditionObservations", ())
-        told = {each["type"] for each in health if each["status"] == "True"}
+        reported = {each["type"] for each in health if each["status"] == "True"}
         required = set(names.REQUIRED_CONDITIONS)
-        return required <= good and required <= told and names.MAINTENANCE_READY in good
+        return required <= good and required <= reported and names.MAINTENANCE_READY in good
 
     async def until(
         self, holds: Callable[[], Coroutine[Any, Any, bool]], *, what: str, timeout_s: float = 300.0

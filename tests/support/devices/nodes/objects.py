@@ -10,7 +10,7 @@ from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
 
 Tree = dict[str, Any]
 NOW = datetime(2026, 2, 1, tzinfo=UTC)
-NAMESPACE, DEVICE_UID, NODE_UID, LEAF_UID = "campus", "device-uid-1", "node-uid-1", "leaf-uid-1"
+NAMESPACE, DEVICE_UID, NODE_UID, UPGRADE_UID = "campus", "device-uid-1", "node-uid-1", "leaf-uid-1"
 APP_ACCOUNT, NETWORK_ACCOUNT = "fleet-app-hosting", "fleet-network-management"
 REGION, ZONE = names.REGION, names.ZONE
 POLICY: Tree = {
@@ -116,7 +116,7 @@ def node(name: str = "access-1", *, uid: str = NODE_UID, **annotations: str) -> 
     }
 
 
-def lease(holder: str = f"software-upgrade/{LEAF_UID}", *, name: str = "access-1", **request: str) -> Tree:
+def lease(holder: str = f"software-upgrade/{UPGRADE_UID}", *, name: str = "access-1", **request: str) -> Tree:
     """The mutation Lease with a good request; a field that is given as empty is left out."""
     asked = {
         "request-version": "rollout-v1",
@@ -124,7 +124,7 @@ def lease(holder: str = f"software-upgrade/{LEAF_UID}", *, name: str = "access-1
         "requested-at": "2026-02-01T00:00:00Z",
         "operation-namespace": NAMESPACE,
         "operation-name": "leaf-1",
-        "operation-uid": LEAF_UID,
+        "operation-uid": UPGRADE_UID,
         "control-revision": "0",
         "purpose": "SoftwareMutation",
         **request,
@@ -154,7 +154,7 @@ def build_upgrade(*, admission: str = "Granted", **status: Any) -> Tree:
         "metadata": {
             "name": "leaf-1",
             "namespace": NAMESPACE,
-            "uid": LEAF_UID,
+            "uid": UPGRADE_UID,
             "annotations": {
                 names.DEVICE_UID: DEVICE_UID,
                 names.DEVICE_NAMESPACE: NAMESPACE,

@@ -100,9 +100,9 @@ async def policing(control_plane: ControlPlaneHandle, judged: PolicyCheckedDevic
 def _wait(api: PlainApi, judged: PolicyCheckedDevice) -> None:
     """Wait until a user with every permission is denied."""
     person = api.acting_as("network-author@example.net", "system:masters")
-    leaves = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{judged.namespace}/iosxesoftwareupgrades?dryRun=All"
-    leaf = an_upgrade(namespace=judged.namespace)
-    eventually(lambda: "created by the manager" in person.post(leaves, leaf).message, 60)
+    upgrades = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{judged.namespace}/iosxesoftwareupgrades?dryRun=All"
+    upgrade = an_upgrade(namespace=judged.namespace)
+    eventually(lambda: "created by the manager" in person.post(upgrades, upgrade).message, 60)
     if judged.device:
         node, probe = f"/api/v1/nodes/{judged.device}?dryRun=All", {"metadata": {"labels": {"probe": "a"}}}
         eventually(lambda: "change the CiscoDevice" in person.merge(node, probe).message, 60)

@@ -73,9 +73,9 @@ class IdentitySimulation(RolloutSimulation):
         run_virtually(self._reconcile_workers(Process(self, "manager")))
         self._run_controllers()
         self.is_frozen = False
-        self.laws: IdentityInvariants = IdentityInvariants(self)
+        self.invariants: IdentityInvariants = IdentityInvariants(self)
         dispatch = self.api._dispatch
-        self.api._dispatch = lambda request: self.laws.before_request(request) or dispatch(request)  # type: ignore[method-assign]
+        self.api._dispatch = lambda request: self.invariants.before_request(request) or dispatch(request)  # type: ignore[method-assign]
 
     # ---- what users do ----
 
@@ -85,7 +85,7 @@ class IdentitySimulation(RolloutSimulation):
             await self._meanwhile(["manager", "rest"] * 3 if action == HANDOFF else ["manager"])
 
     def _do(self, action: str) -> None:
-        self.laws.action, self.laws.old_account = action, self.get_uid(NETWORK)
+        self.invariants.action, self.invariants.old_account = action, self.get_uid(NETWORK)
         if action == NEW_EPOCH:
             for account in (NETWORK, APP):
                 self.change(ACCOUNTS, account, "metadata", "annotations", ACCOUNT_EPOCH, to=None)
@@ -106,7 +106,7 @@ class IdentitySimulation(RolloutSimulation):
         stops: list[bool] = []
         await super().finish(until=lambda: bool(stops.append(until())) or stops[-1])  # type: ignore[func-returns-value]
         if not stops[-1]:
-            self.laws.at_end()
+            self.invariants.at_end()
 
     # ---- the manager ----
 
@@ -121,11 +121,11 @@ class IdentitySimulation(RolloutSimulation):
 
     async def _reconcile(self) -> None:
         first, process = len(self.points), Process(self, "manager")
-        if self.laws.action == HANDOFF:
+        if self.invariants.action == HANDOFF:
             handoff = DeviceHandoff(process.client, emit=_ignore, require_leader=_ignore)
             await self._guarded(partial(handoff.advance, self.stored(DEVICES, DEVICE)))
-        elif self.laws.action:
-            await self._guarded(partial(self._reconcile_workers, process, quarantine=self.laws.action == EXPOSE))
+        elif self.invariants.action:
+            await self._guarded(partial(self._reconcile_workers, process, quarantine=self.invariants.action == EXPOSE))
         self.own_points.update(self.points[first:])
 
     async def _reconcile_workers(self, process: Process, *, quarantine: bool = False) -> None:
@@ -238,11 +238,11 @@ class IdentityInvariants(RolloutInvariants):
         old_account: the UID of the network account at that time.
     """
 
-    _world: IdentitySimulation
+    _simulation: IdentitySimulation
 
     def memory(self) -> Mapping[str, Any]:
         """The access objects are here because the fingerprint of a checkpoint does not cover them."""
-        store = self._world.api.store
+        store = self._simulation.api.store
         access = [
             (key, obj["metadata"]["uid"], obj["metadata"].get("annotations"))
             for kind in _ACCESS
@@ -254,12 +254,12 @@ class IdentityInvariants(RolloutInvariants):
         super().remember(memory)
         self.action: str = memory.get("action", "")
         self.old_account: str = memory.get("old_account", "")
-        self._phase = self._world.phase
+        self._phase = self._simulation.phase
 
     def before_request(self, request: Request) -> None:
         if request.method != "DELETE":
             return
-        harness, target, options = self._world, target_of(request.path), json.loads(request.body)
+        harness, target, options = self._simulation, target_of(request.path), json.loads(request.body)
         self.require("uid" in options.get("preconditions", {}), f"{request.path} is deleted by name")
         self.require("gracePeriodSeconds" not in options, f"{request.path} is deleted by force")
         self.require(target.plural not in ("nodes", "pods", "persistentvolumeclaims"), f"{request.path} is deleted")
@@ -272,7 +272,7 @@ class IdentityInvariants(RolloutInvariants):
 
     def after_write(self, actor: str) -> None:
         super().after_write(actor)
-        harness, phases = self._world, list(HandoffPhase)
+        harness, phases = self._simulation, list(HandoffPhase)
         self.require(harness.node["spec"].get("unschedulable"), "the foreign cordon is removed")
         for account in (NETWORK, APP):
             pod, uid = harness.stored(PODS, account), harness.get_uid(account)
@@ -291,7 +291,7 @@ class IdentityInvariants(RolloutInvariants):
             )
 
     def before_mutation(self, device: str, stages: set[str]) -> None:
-        self.require(not self._world.phase.is_released, "a released device is changed")
+        self.require(not self._simulation.phase.is_released, "a released device is changed")
         super().before_mutation(device, stages)
 
     @property
@@ -299,7 +299,7 @@ class IdentityInvariants(RolloutInvariants):
         return bool(self._sent)
 
     def at_end(self) -> None:
-        harness = self._world
+        harness = self._simulation
         if self.action == HANDOFF:
             marks, device = harness.node["metadata"]["annotations"], harness.stored(DEVICES, DEVICE)
             self.require(harness.phase is HandoffPhase.COMPLETE, f"the handoff ends in {harness.phase!r}")
@@ -328,8 +328,8 @@ class IdentitySearch(Search):
         return [at for at in own if at.turn in turns]
 
     def _may_end(self, end: End, events: Sequence[Event]) -> bool:
-        laws = self.harness.laws
-        if laws.action == HANDOFF and not laws.has_sent:
+        invariants = self.harness.invariants
+        if invariants.action == HANDOFF and not invariants.has_sent:
             return not end.held  # the device left before the rollout took it
         # A quarantine cuts off a mutation from the write of its claim on, which is the point before the journal's record.
         cut = {at for at, following in pairwise(self.points) if at.in_flight or following.verb == "claimed"}

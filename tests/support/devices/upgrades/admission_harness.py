@@ -72,7 +72,7 @@ GATED = {
     "network": {"enabled": True, "requireCompleteEvidence": True, "requiredInterfaces": [INTERFACE]},
 }
 """`health` of a plan with a network gate."""
-_campaign_of = Fact(lambda stored: parse_frozen_rollout(copied(stored)), most=100)
+_parse_rollout = Fact(lambda stored: parse_frozen_rollout(copied(stored)), most=100)
 
 
 def a_sample(**changes: Any) -> dict[str, Any]:
@@ -239,21 +239,21 @@ class AdmissionHarness:
 
     def acknowledge(self, name: str = "edge-1", state: str = "Pending", **changes: Any) -> None:
         """Acknowledge the upgrade's admission and control, as the worker would."""
-        leaf = self.upgrade(name)
+        upgrade = self.upgrade(name)
         seen = {
             "observedAdmissionState": state,
-            "observedPolicyEpoch": leaf["status"]["managerAdmission"]["policyEpoch"],
-            "observedControlRevision": leaf["status"]["managerControl"]["revision"],
+            "observedPolicyEpoch": upgrade["status"]["managerAdmission"]["policyEpoch"],
+            "observedControlRevision": upgrade["status"]["managerControl"]["revision"],
             "observedWorkerConfigRevision": REVISION,
             "effectiveState": "Ready",
             "updatedAt": ago(0),
         }
-        self.change(LEAVES, leaf["metadata"]["name"], "status", "workerControl", to={**seen, **changes})
+        self.change(LEAVES, upgrade["metadata"]["name"], "status", "workerControl", to={**seen, **changes})
 
     def claim(self, name: str = "edge-1", stage: str = "PrimaryInstall") -> None:
         """The worker claims a stage."""
-        leaf = self.upgrade(name)
-        admission = leaf["status"]["managerAdmission"]
+        upgrade = self.upgrade(name)
+        admission = upgrade["status"]["managerAdmission"]
         claim = {
             "stage": stage,
             "reservationID": admission["reservationID"],
@@ -261,16 +261,16 @@ class AdmissionHarness:
             "controlRevision": admission["controlRevision"],
             "claimedAt": to_rfc3339(self.clock.wall()),
         }
-        claims = [*leaf["status"].get("managedMutationClaims", []), claim]
-        self.change(LEAVES, leaf["metadata"]["name"], "status", "managedMutationClaims", to=claims)
+        claims = [*upgrade["status"].get("managedMutationClaims", []), claim]
+        self.change(LEAVES, upgrade["metadata"]["name"], "status", "managedMutationClaims", to=claims)
 
     def finish(self, name: str = "edge-1", phase: str = "Succeeded", *, settled: bool = True) -> None:
         """The worker ends the upgrade."""
-        leaf = self.upgrade(name)
-        status = {**leaf["status"], "phase": phase, "completionTime": to_rfc3339(self.clock.wall())}
+        upgrade = self.upgrade(name)
+        status = {**upgrade["status"], "phase": phase, "completionTime": to_rfc3339(self.clock.wall())}
         if settled:
             status["conditions"] = [_build_settled(self.clock)]
-        self.put(LEAVES, {**leaf, "status": status})
+        self.put(LEAVES, {**upgrade, "status": status})
 
     def heal(self, name: str = "edge-1") -> None:
         """New evidence of health, seen now."""
@@ -302,7 +302,7 @@ class AdmissionHarness:
         yield self._held
 
     def ports(self, client: KubeClient) -> StepDependencies:
-        async def secrets(_campaign: FrozenRollout) -> Mapping[str, SourceSecret]:
+        async def secrets(_rollout: FrozenRollout) -> Mapping[str, SourceSecret]:
             return self.secrets
 
         return StepDependencies(
@@ -326,7 +326,7 @@ class AdmissionHarness:
 
     def campaign(self, name: str = "spring") -> FrozenRollout:
         stored = self.api.store.get(ROLLOUTS, (NAMESPACE, name))
-        result = None if stored is None else _campaign_of(stored)
+        result = None if stored is None else _parse_rollout(stored)
         assert result is not None
         return result
 
@@ -354,8 +354,8 @@ class AdmissionHarness:
         return self.get_object(LEAVES, self.target(name).child_name)
 
     def admission(self, name: str = "edge-1") -> Any:
-        leaf = self.upgrade(name)
-        return {} if leaf is None else leaf.get("status", {}).get("managerAdmission", {})
+        upgrade = self.upgrade(name)
+        return {} if upgrade is None else upgrade.get("status", {}).get("managerAdmission", {})
 
     def states(self) -> list[str]:
         return [str(record.state) for record in self.ledger.reservations]
@@ -401,10 +401,10 @@ def assert_consistent(harness: AdmissionHarness) -> None:
         lock = harness.lock(record.device_uid.removesuffix("-uid"))
         assert lock is not None
         assert (lock["reservationID"], lock["acquisitionID"]) == (record.id, record.topology_lock_id)
-    for _, leaf in harness.api.store.all(LEAVES):
-        admission = leaf.get("status", {}).get("managerAdmission", {})
+    for _, upgrade in harness.api.store.all(LEAVES):
+        admission = upgrade.get("status", {}).get("managerAdmission", {})
         if admission.get("state") == "Granted":
             record = harness.ledger.get(admission["reservationID"])
             assert record is not None
-            assert record.child_uid == leaf["metadata"]["uid"]
+            assert record.child_uid == upgrade["metadata"]["uid"]
             assert record.topology_lock_id == admission["topologyLockID"]

@@ -117,7 +117,7 @@ def _allowed(send: Callable[[], Reply], *, deadline_s: float = 30.0) -> Reply:
 
 
 @contextmanager
-def rollout_bench(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
+def open_policy_harness(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
     """Set up everything, and remove it at the end. The policies take a moment to become effective."""
     with ExitStack() as stack:
         admin = PlainApi(control_plane)
@@ -131,52 +131,54 @@ def rollout_bench(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
             "managedTopology": {"enabled": True, "namespaces": [namespace]},
             "admission": {"restorers": ["restorer@example.net"]},
         }
-        bench = PolicyHarness(stack.enter_context(installed_chart(admin, namespace, values)), {"admin": admin})
-        _identities(bench, control_plane, stack)
-        _rights(bench)
-        _workers(bench, control_plane, stack)
-        _objects(bench)
-        yield bench
+        harness = PolicyHarness(stack.enter_context(installed_chart(admin, namespace, values)), {"admin": admin})
+        _identities(harness, control_plane, stack)
+        _rights(harness)
+        _workers(harness, control_plane, stack)
+        _objects(harness)
+        yield harness
 
 
-def _identities(bench: PolicyHarness, control_plane: ControlPlaneHandle, stack: ExitStack) -> None:
-    accounts = ("system:serviceaccounts", f"system:serviceaccounts:{bench.namespace}")
+def _identities(harness: PolicyHarness, control_plane: ControlPlaneHandle, stack: ExitStack) -> None:
+    accounts = ("system:serviceaccounts", f"system:serviceaccounts:{harness.namespace}")
     people = {
-        "manager": (bench.installation.manager, accounts),
-        "applier": (bench.account("applier"), accounts),
-        "planner": (bench.account("planner"), accounts),
-        "unbound worker": (bench.account(NETWORK), accounts),
+        "manager": (harness.installation.manager, accounts),
+        "applier": (harness.account("applier"), accounts),
+        "planner": (harness.account("planner"), accounts),
+        "unbound worker": (harness.account(NETWORK), accounts),
         "person": (AUTHOR, ()),
         "operator": (OPERATOR, ()),
         "keeper": (BREAKGLASS, ()),
         "restorer": ("restorer@example.net", ()),
-        "kubelet": (f"system:node:{bench.host}", ("system:nodes",)),
+        "kubelet": (f"system:node:{harness.host}", ("system:nodes",)),
     }
     for role, (user, groups) in people.items():
         context = build_client_context(control_plane.directory, control_plane.kubeconfig_for(user, groups))
-        bench.clients[role] = PlainApi(_Server(control_plane.url, context))
-        stack.callback(bench[role].close)
+        harness.clients[role] = PlainApi(_Server(control_plane.url, context))
+        stack.callback(harness[role].close)
     for role in ("replicaset-controller", "node-controller", "generic-garbage-collector"):
-        bench.clients[role] = bench["admin"].acting_as(f"system:serviceaccount:kube-system:{role}", "system:masters")
-        stack.callback(bench[role].close)
+        harness.clients[role] = harness["admin"].acting_as(
+            f"system:serviceaccount:kube-system:{role}", "system:masters"
+        )
+        stack.callback(harness[role].close)
 
 
-def _bind(bench: PolicyHarness, name: str, role: str, *users: str, everywhere: bool = False) -> None:
+def _bind(harness: PolicyHarness, name: str, role: str, *users: str, everywhere: bool = False) -> None:
     subjects = [{"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": user} for user in users]
     reference = {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": role}
-    own = f"{bench.namespace}-{name}" if everywhere else name
+    own = f"{harness.namespace}-{name}" if everywhere else name
     obj = {"metadata": {"name": own}, "roleRef": reference, "subjects": subjects}
-    path = f"{_RBAC}/clusterrolebindings" if everywhere else bench.path("rolebindings")
-    reply = bench["admin"].post(path, obj)
+    path = f"{_RBAC}/clusterrolebindings" if everywhere else harness.path("rolebindings")
+    reply = harness["admin"].post(path, obj)
     assert reply.status == 201, reply.message
 
 
-def _rights(bench: PolicyHarness) -> None:
+def _rights(harness: PolicyHarness) -> None:
     """Bind the roles as an administrator would. Users get every plain verb, so that only policies deny them."""
-    suffix = bench.installation.suffix
+    suffix = harness.installation.suffix
     for role in _DELEGATED:
-        _bind(bench, role, f"gitops-ctl-{role}{suffix}", bench.account("applier"))
-    _bind(bench, "ledger", f"gitops-ctl-topology-ledger-breakglass{suffix}", BREAKGLASS)
+        _bind(harness, role, f"gitops-ctl-{role}{suffix}", harness.account("applier"))
+    _bind(harness, "ledger", f"gitops-ctl-topology-ledger-breakglass{suffix}", BREAKGLASS)
     rules = [
         {"apiGroups": ["cisco.vk", "ops.cisco.vk"], "resources": ["*"], "verbs": _WRITE},
         {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": _WRITE},
@@ -196,14 +198,16 @@ def _rights(bench: PolicyHarness) -> None:
             "verbs": _WRITE,
         },
     ]
-    plain = f"{bench.namespace}-plain"
-    assert bench["admin"].post(f"{_RBAC}/clusterroles", {"metadata": {"name": plain}, "rules": rules}).status == 201
-    people = (AUTHOR, OPERATOR, "restorer@example.net", bench.account("planner"), bench.account(NETWORK))
-    _bind(bench, "plain", plain, *people, everywhere=True)
+    plain = f"{harness.namespace}-plain"
+    assert harness["admin"].post(f"{_RBAC}/clusterroles", {"metadata": {"name": plain}, "rules": rules}).status == 201
+    people = (AUTHOR, OPERATOR, "restorer@example.net", harness.account("planner"), harness.account(NETWORK))
+    _bind(harness, "plain", plain, *people, everywhere=True)
     control = {"apiGroups": ["ops.cisco.vk"], "resources": ["iosxesoftwarerollouts"], "verbs": ["control"]}
-    stop = f"{bench.namespace}-stop"
-    assert bench["admin"].post(f"{_RBAC}/clusterroles", {"metadata": {"name": stop}, "rules": [control]}).status == 201
-    _bind(bench, "stop", stop, OPERATOR)
+    stop = f"{harness.namespace}-stop"
+    assert (
+        harness["admin"].post(f"{_RBAC}/clusterroles", {"metadata": {"name": stop}, "rules": [control]}).status == 201
+    )
+    _bind(harness, "stop", stop, OPERATOR)
     for worker, account, everywhere in (
         ("network-management-read-write", NETWORK, False),
         ("network-management-lease-read-write", NETWORK, False),
@@ -214,24 +218,24 @@ def _rights(bench: PolicyHarness) -> None:
     ):
         shipped = "network-management-lease-read-write" if worker == "heartbeats" else worker
         role = f"cisco-virtual-kubelet-{shipped}{suffix}"
-        _bind(bench, worker, role, bench.account(account), everywhere=everywhere)
+        _bind(harness, worker, role, harness.account(account), everywhere=everywhere)
 
 
-def _workers(bench: PolicyHarness, control_plane: ControlPlaneHandle, stack: ExitStack) -> None:
+def _workers(harness: PolicyHarness, control_plane: ControlPlaneHandle, stack: ExitStack) -> None:
     """A Pod for each plane, made by a controller on a Node of its own, and the token that its kubelet gets for it."""
-    host = {"metadata": {"name": bench.host, "labels": {CHART_LABEL: bench.namespace}}}
-    assert bench["admin"].post("/api/v1/nodes", host).status == 201
+    host = {"metadata": {"name": harness.host, "labels": {CHART_LABEL: harness.namespace}}}
+    assert harness["admin"].post("/api/v1/nodes", host).status == 201
     for role, account in (("app worker", APP), ("network worker", NETWORK), ("second worker", NETWORK)):
         if role != "second worker":
-            bench.made("manager", "serviceaccounts", {"metadata": {"name": account}})
+            harness.made("manager", "serviceaccounts", {"metadata": {"name": account}})
         name = role.replace(" ", "-")
-        bench.made("replicaset-controller", "pods", a_pod(name, account, node=bench.host))
-        bench.pods[role] = bench.uids[name]
-        path, request = f"{bench.path('serviceaccounts', account)}/token", a_token_request(name, bench.uids[name])
-        reply = _allowed(partial(bench["kubelet"].post, path, request))
+        harness.made("replicaset-controller", "pods", a_pod(name, account, node=harness.host))
+        harness.pods[role] = harness.uids[name]
+        path, request = f"{harness.path('serviceaccounts', account)}/token", a_token_request(name, harness.uids[name])
+        reply = _allowed(partial(harness["kubelet"].post, path, request))
         context = ssl.create_default_context(cafile=str(control_plane.directory.certs / "ca.crt"))
-        bench.clients[role] = PlainApi(_Server(control_plane.url, context), token=reply.body["status"]["token"])
-        stack.callback(bench[role].close)
+        harness.clients[role] = PlainApi(_Server(control_plane.url, context), token=reply.body["status"]["token"])
+        stack.callback(harness[role].close)
 
 
 def a_pod(name: str, account: str, *, node: str = "") -> dict[str, Any]:
@@ -248,49 +252,49 @@ def a_token_request(pod: str, uid: str) -> dict[str, Any]:
     return {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {"audiences": [], **bound}}
 
 
-def a_binding(bench: PolicyHarness, **members: str) -> dict[str, str]:
+def a_binding(harness: PolicyHarness, **members: str) -> dict[str, str]:
     """The annotations of an upgrade for the locked device."""
     result = {
         **dict.fromkeys(("campaign-uid", "plan-hash", "ledger-uid", "reservation-id", "device-uid", "node-uid"), "x"),
         "managed": "true",
-        "campaign-namespace": bench.namespace,
+        "campaign-namespace": harness.namespace,
         "campaign-name": "campaign",
-        "device-namespace": bench.namespace,
+        "device-namespace": harness.namespace,
         "device-name": "locked",
         "device-generation": "1",
-        "node-name": bench.node,
-        "worker-username": bench.account(NETWORK),
-        "network-worker-username": bench.account(NETWORK),
-        "network-worker-pod-uid": bench.pods["network worker"],
+        "node-name": harness.node,
+        "worker-username": harness.account(NETWORK),
+        "network-worker-username": harness.account(NETWORK),
+        "network-worker-pod-uid": harness.pods["network worker"],
         "worker-protocol": "rollout-v1",
     }
     both = {**result, **{key.replace("_", "-"): value for key, value in members.items()}}
     return {f"topology.cisco.vk/{key}": value for key, value in both.items()}
 
 
-def build_upgrade(bench: PolicyHarness, name: str, **members: str) -> dict[str, Any]:
+def build_upgrade(harness: PolicyHarness, name: str, **members: str) -> dict[str, Any]:
     """An upgrade as the manager makes one."""
-    obj = an_upgrade(name=name, namespace=bench.namespace)
+    obj = an_upgrade(name=name, namespace=harness.namespace)
     labels = {names.CAMPAIGN_UID: "x"}
-    metadata = {"annotations": a_binding(bench, **members), "labels": labels, "finalizers": [names.UPGRADE_FINALIZER]}
+    metadata = {"annotations": a_binding(harness, **members), "labels": labels, "finalizers": [names.UPGRADE_FINALIZER]}
     return {**obj, "metadata": {**obj["metadata"], **metadata}}
 
 
-def a_device_node(bench: PolicyHarness, name: str) -> dict[str, Any]:
+def a_device_node(harness: PolicyHarness, name: str) -> dict[str, Any]:
     """A Node as the manager makes one."""
     marks = {
         names.MANAGED: "true",
-        names.DEVICE_NAMESPACE: bench.namespace,
+        names.DEVICE_NAMESPACE: harness.namespace,
         names.DEVICE_NAME: "locked",
         names.DEVICE_UID: "x",
-        names.WORKER_USERNAME: bench.account(APP),
+        names.WORKER_USERNAME: harness.account(APP),
         names.WORKER_PROTOCOL: names.PROTOCOL,
-        names.APP_WORKER_USERNAME: bench.account(APP),
-        names.APP_WORKER_POD_UID: bench.pods["app worker"],
-        names.NETWORK_WORKER_USERNAME: bench.account(NETWORK),
+        names.APP_WORKER_USERNAME: harness.account(APP),
+        names.APP_WORKER_POD_UID: harness.pods["app worker"],
+        names.NETWORK_WORKER_USERNAME: harness.account(NETWORK),
     }
     labels = {
-        CHART_LABEL: bench.namespace,
+        CHART_LABEL: harness.namespace,
         names.PROVIDER: names.PROVIDER_APPHOSTING,
         names.NODE_TYPE: "virtual-kubelet",
     }
@@ -298,14 +302,14 @@ def a_device_node(bench: PolicyHarness, name: str) -> dict[str, Any]:
     return {"metadata": {"name": name, "labels": labels, "annotations": marks}, "spec": {"taints": [taint]}}
 
 
-def a_lease(bench: PolicyHarness, name: str, *, purpose: str, account: str) -> dict[str, Any]:
+def a_lease(harness: PolicyHarness, name: str, *, purpose: str, account: str) -> dict[str, Any]:
     """A Lease as the manager makes one."""
     marks = {
         names.LEASE_PURPOSE: purpose,
-        names.DEVICE_NAMESPACE: bench.namespace,
-        names.WORKER_USERNAME: bench.account(account),
+        names.DEVICE_NAMESPACE: harness.namespace,
+        names.WORKER_USERNAME: harness.account(account),
     }
-    labels = {names.LEASE_DEVICE: "cvk-device-1", CHART_LABEL: bench.namespace}
+    labels = {names.LEASE_DEVICE: "cvk-device-1", CHART_LABEL: harness.namespace}
     return {"metadata": {"name": name, "labels": labels, "annotations": marks}, "spec": {}}
 
 
@@ -320,36 +324,36 @@ def a_policy_map(content: str = "{}") -> dict[str, Any]:
     }
 
 
-def _objects(bench: PolicyHarness) -> None:
+def _objects(harness: PolicyHarness) -> None:
     """Create a rollout with a published plan; a locked device, a free one and one in a session; upgrades; a Node; Leases."""
-    space = bench.namespace
+    space = harness.namespace
     for name in ("campaign", "going"):
-        bench.made("applier", "iosxesoftwarerollouts", a_rollout(name=name, namespace=space))
+        harness.made("applier", "iosxesoftwarerollouts", a_rollout(name=name, namespace=space))
         finalizers = {"metadata": {"finalizers": [names.ROLLOUT_FINALIZER]}}
-        _allowed(partial(bench["manager"].merge, bench.path("iosxesoftwarerollouts", name), finalizers))
-    bench.recorded(
+        _allowed(partial(harness["manager"].merge, harness.path("iosxesoftwarerollouts", name), finalizers))
+    harness.recorded(
         "manager", "iosxesoftwarerollouts", "campaign", frozenPlan=a_frozen_plan(), targets=[a_target_status()]
     )
     for name in ("locked", "free", "busy"):
         obj = a_device(name=name, namespace=space, physicalIdentity=f"foc-{name}")
         labels = {"topology.kubernetes.io/zone": "hall-1", "note": "a"}
-        bench.made("applier", "ciscodevices", {**obj, "metadata": {**obj["metadata"], "labels": labels}})
+        harness.made("applier", "ciscodevices", {**obj, "metadata": {**obj["metadata"], "labels": labels}})
     identity = a_node_identity()
     health = a_health(network=None, acceptedNetwork=None)
     lock = a_lock(campaignNamespace=space, campaignName="campaign")
-    bench.recorded(
+    harness.recorded(
         "manager", "ciscodevices", "locked", nodeIdentity=identity, topologyLock=lock, healthObservation=health
     )
-    bench.recorded("manager", "ciscodevices", "busy", nodeIdentity=identity, maintenanceSession=a_session("Active"))
+    harness.recorded("manager", "ciscodevices", "busy", nodeIdentity=identity, maintenanceSession=a_session("Active"))
     for name, pod in (("bound", "network worker"), ("claimed", "network worker"), ("open", "network worker")):
-        bench.made(
-            "manager", "iosxesoftwareupgrades", build_upgrade(bench, name, network_worker_pod_uid=bench.pods[pod])
+        harness.made(
+            "manager", "iosxesoftwareupgrades", build_upgrade(harness, name, network_worker_pod_uid=harness.pods[pod])
         )
-        bench.recorded("manager", "iosxesoftwareupgrades", name, managerAdmission=an_admission("Pending"))
-    bench.made("manager", "nodes", a_device_node(bench, bench.node))
-    bench.made("manager", "leases", a_lease(bench, "mutation", purpose="device-mutation", account=NETWORK))
-    bench.made("manager", "leases", a_lease(bench, "heartbeat", purpose="node-heartbeat", account=APP))
-    bench.made("person", "leases", {"metadata": {"name": FOREIGN_LEASE}, "spec": {"holderIdentity": "somebody"}})
+        harness.recorded("manager", "iosxesoftwareupgrades", name, managerAdmission=an_admission("Pending"))
+    harness.made("manager", "nodes", a_device_node(harness, harness.node))
+    harness.made("manager", "leases", a_lease(harness, "mutation", purpose="device-mutation", account=NETWORK))
+    harness.made("manager", "leases", a_lease(harness, "heartbeat", purpose="node-heartbeat", account=APP))
+    harness.made("person", "leases", {"metadata": {"name": FOREIGN_LEASE}, "spec": {"holderIdentity": "somebody"}})
 
 
 def _remove_the_rest(admin: PlainApi, namespace: str) -> None:

@@ -91,8 +91,8 @@ class CrashWalk:
 class _Recorded:
     """NETCONF sessions that report their mutating call."""
 
-    def __init__(self, sessions: Any, told: Callable[[str], Awaitable[None]]) -> None:
-        self._sessions, self._told = sessions, told
+    def __init__(self, sessions: Any, reported: Callable[[str], Awaitable[None]]) -> None:
+        self._sessions, self._told = sessions, reported
         self.away = sessions.away
 
     @asynccontextmanager
@@ -102,8 +102,8 @@ class _Recorded:
 
 
 class _RecordedSession:
-    def __init__(self, session: Any, told: Callable[[str], Awaitable[None]]) -> None:
-        self._session, self._told = session, told
+    def __init__(self, session: Any, reported: Callable[[str], Awaitable[None]]) -> None:
+        self._session, self._told = session, reported
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._session, name)

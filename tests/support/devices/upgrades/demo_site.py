@@ -199,7 +199,7 @@ class Site:
             )
 
         try:
-            await self.harness.wait_until(f"the rollout is {rollout}, its leaves are {upgrades}", is_so)
+            await self.harness.wait_until(f"the rollout is {rollout}, its upgrades are {upgrades}", is_so)
         finally:
             self.explain()
 

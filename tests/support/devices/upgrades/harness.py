@@ -87,8 +87,8 @@ class RolloutHarness(DeviceHarness):
     @contextlib.asynccontextmanager
     async def living(self) -> AsyncIterator["RolloutHarness"]:
         async with super().living(), direct_client(self.api, component="leaf-worker", clock=self.clock) as client:
-            self.leaf_workers = FakeUpgradeWorkers(client, namespace=NAMESPACE)
-            working = asyncio.create_task(self.leaf_workers.run())
+            self.upgrade_workers = FakeUpgradeWorkers(client, namespace=NAMESPACE)
+            working = asyncio.create_task(self.upgrade_workers.run())
             try:
                 yield self
             finally:

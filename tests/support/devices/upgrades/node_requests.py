@@ -23,14 +23,14 @@ UNGUARDED: dict[str, Any] = spec(taints=[])
 GUARDS_ANEW = spec(taints=[{"key": names.UNINITIALIZED, "value": "false", "effect": "NoSchedule"}])
 
 
-def half_a_lease(bench: PolicyHarness) -> dict[str, Any]:
-    obj = new_lease(bench)
+def half_a_lease(harness: PolicyHarness) -> dict[str, Any]:
+    obj = new_lease(harness)
     del obj["metadata"]["annotations"][names.LEASE_PURPOSE]
     return obj
 
 
-def new_plain_lease(bench: PolicyHarness) -> dict[str, Any]:
-    return {"metadata": {"name": f"plain-{bench.namespace}"}, "spec": {"holderIdentity": "x"}}
+def new_plain_lease(harness: PolicyHarness) -> dict[str, Any]:
+    return {"metadata": {"name": f"plain-{harness.namespace}"}, "spec": {"holderIdentity": "x"}}
 
 
 NODES_AND_LEASES: dict[str, Row] = {

@@ -43,12 +43,12 @@ class Row:
     policy: str = ""
     says: str = ""
 
-    def send(self, bench: PolicyHarness) -> Reply:
+    def send(self, harness: PolicyHarness) -> Reply:
         """Send it as a dry run."""
         plural, _, rest = self.what.partition("/")
-        name, _, subresource = rest.replace("NODE", bench.node).replace("HOST", bench.host).partition("/")
-        path = f"{bench.path(plural, name)}{'/' + subresource if subresource else ''}?dryRun=All"
-        client, body = bench[self.who], self.body(bench) if callable(self.body) else self.body
+        name, _, subresource = rest.replace("NODE", harness.node).replace("HOST", harness.host).partition("/")
+        path = f"{harness.path(plural, name)}{'/' + subresource if subresource else ''}?dryRun=All"
+        client, body = harness[self.who], self.body(harness) if callable(self.body) else self.body
         if body is None:
             return client.delete(path)
         return client.post(path, body) if not name or subresource == "token" else client.merge(path, body)
@@ -78,39 +78,39 @@ def stop(revision: int, user: str = OPERATOR, **members: Any) -> dict[str, Any]:
 
 
 def report(pod: str) -> Callable[[PolicyHarness], dict[str, Any]]:
-    def body(bench: PolicyHarness) -> dict[str, Any]:
+    def body(harness: PolicyHarness) -> dict[str, Any]:
         journal = {"id": "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1", "sequence": 0, "state": "Ready"}
-        seen = {"podUID": bench.pods[pod], "observedRevision": DIGEST, "loadedAt": MOMENT}
+        seen = {"podUID": harness.pods[pod], "observedRevision": DIGEST, "loadedAt": MOMENT}
         return status(workerReport={**seen, "materialValid": True, "journal": journal})
 
     return body
 
 
 def sample(pod: str) -> Callable[[PolicyHarness], dict[str, Any]]:
-    return lambda bench: status(healthObservation={"network": a_sample(workerPodUID=bench.pods[pod])})
+    return lambda harness: status(healthObservation={"network": a_sample(workerPodUID=harness.pods[pod])})
 
 
 def preflight(pod: str) -> Callable[[PolicyHarness], dict[str, Any]]:
-    return lambda bench: status(preflight=[a_preflight(workerPodUID=bench.pods[pod])])
+    return lambda harness: status(preflight=[a_preflight(workerPodUID=harness.pods[pod])])
 
 
 def asking(*without: str, **members: str) -> Callable[[PolicyHarness], dict[str, Any]]:
     """A worker takes the Lease for an upgrade and asks for maintenance."""
 
-    def body(bench: PolicyHarness) -> dict[str, Any]:
+    def body(harness: PolicyHarness) -> dict[str, Any]:
         asked = {
             "request-version": "rollout-v1",
             "session-token": "0a" * 16,
             "requested-at": MOMENT,
-            "operation-namespace": bench.namespace,
+            "operation-namespace": harness.namespace,
             "operation-name": "bound",
-            "operation-uid": bench.uids["bound"],
+            "operation-uid": harness.uids["bound"],
             "control-revision": "0",
             "purpose": "SoftwareMutation",
             **{key.replace("_", "-"): value for key, value in members.items()},
         }
         kept = {f"{names.MAINTENANCE}{key}": value for key, value in asked.items() if key not in without}
-        held = {"holderIdentity": f"software-upgrade/{bench.uids['bound']}", "leaseDurationSeconds": 3600}
+        held = {"holderIdentity": f"software-upgrade/{harness.uids['bound']}", "leaseDurationSeconds": 3600}
         return {"metadata": {"annotations": kept}, "spec": held}
 
     return body
@@ -125,45 +125,45 @@ def letting_go() -> dict[str, Any]:
 
 
 def new_rollout(**blocks: Any) -> Callable[[PolicyHarness], dict[str, Any]]:
-    return lambda bench: a_rollout(name="new", namespace=bench.namespace, **blocks)
+    return lambda harness: a_rollout(name="new", namespace=harness.namespace, **blocks)
 
 
-def new_device(bench: PolicyHarness) -> dict[str, Any]:
-    return a_device(name="new", namespace=bench.namespace)
+def new_device(harness: PolicyHarness) -> dict[str, Any]:
+    return a_device(name="new", namespace=harness.namespace)
 
 
-def new_upgrade(bench: PolicyHarness) -> dict[str, Any]:
-    return build_upgrade(bench, "new")
+def new_upgrade(harness: PolicyHarness) -> dict[str, Any]:
+    return build_upgrade(harness, "new")
 
 
-def build_partial_upgrade(bench: PolicyHarness) -> dict[str, Any]:
-    obj = build_upgrade(bench, "new")
+def build_partial_upgrade(harness: PolicyHarness) -> dict[str, Any]:
+    obj = build_upgrade(harness, "new")
     del obj["metadata"]["annotations"][names.LEDGER_UID]
     return obj
 
 
-def new_node(bench: PolicyHarness) -> dict[str, Any]:
-    return a_device_node(bench, f"new-{bench.namespace}")
+def new_node(harness: PolicyHarness) -> dict[str, Any]:
+    return a_device_node(harness, f"new-{harness.namespace}")
 
 
-def half_a_node(bench: PolicyHarness) -> dict[str, Any]:
-    obj = new_node(bench)
+def half_a_node(harness: PolicyHarness) -> dict[str, Any]:
+    obj = new_node(harness)
     del obj["metadata"]["annotations"][names.DEVICE_UID]
     return obj
 
 
-def unmanaged_node(bench: PolicyHarness) -> dict[str, Any]:
-    obj = new_node(bench)
+def unmanaged_node(harness: PolicyHarness) -> dict[str, Any]:
+    obj = new_node(harness)
     del obj["metadata"]["annotations"]
     return obj
 
 
-def new_lease(bench: PolicyHarness) -> dict[str, Any]:
-    return a_lease(bench, "new", purpose="device-mutation", account=NETWORK)
+def new_lease(harness: PolicyHarness) -> dict[str, Any]:
+    return a_lease(harness, "new", purpose="device-mutation", account=NETWORK)
 
 
 def for_pod(name: str = "") -> Callable[[PolicyHarness], dict[str, Any]]:
-    return lambda bench: a_token_request(name, bench.uids.get(name, ""))
+    return lambda harness: a_token_request(name, harness.uids.get(name, ""))
 
 
 def a_deployment(account: str) -> dict[str, Any]:
@@ -188,7 +188,7 @@ SILENT = status(
     conditions=[{"type": "Ready", "status": "Unknown", "lastHeartbeatTime": MOMENT, "lastTransitionTime": MOMENT}]
 )
 DEVICE_STATUS = status(phase="Ready")
-LEAF_STATUS = status(phase="Transferring")
+UPGRADE_STATUS = status(phase="Transferring")
 
 ALLOWED: dict[str, Row] = {
     # What comes from Git.
@@ -230,7 +230,7 @@ ALLOWED: dict[str, Row] = {
     "the manager makes a Deployment of a worker": Row("manager", "deployments", a_deployment(NETWORK)),
     "the manager frees a rollout": Row("manager", f"{ROLLOUTS}/going", {"metadata": {"finalizers": []}}),
     # The workers.
-    "the network worker writes its leaf": Row("network worker", f"{LEAVES}/bound/status", LEAF_STATUS),
+    "the network worker writes its leaf": Row("network worker", f"{LEAVES}/bound/status", UPGRADE_STATUS),
     "the network worker reports": Row("network worker", f"{DEVICES}/locked/status", report("network worker")),
     "the network worker samples": Row("network worker", f"{DEVICES}/locked/status", sample("network worker")),
     "the network worker checks": Row("network worker", f"{DEVICES}/free/status", preflight("network worker")),
@@ -259,7 +259,7 @@ ALLOWED: dict[str, Row] = {
     ),
     "a kubelet gets a token for its Pod": Row("kubelet", f"serviceaccounts/{NETWORK}/token", for_pod("network-worker")),
     "a ReplicaSet makes a worker's Pod": Row(
-        "replicaset-controller", "pods", lambda bench: a_pod("other", NETWORK, node=bench.host)
+        "replicaset-controller", "pods", lambda harness: a_pod("other", NETWORK, node=harness.host)
     ),
     "a person makes a Node that nobody manages": Row("person", "nodes", unmanaged_node),
     "a person gets a token of another account": Row("person", "serviceaccounts/default/token", for_pod()),
@@ -269,6 +269,6 @@ ALLOWED: dict[str, Row] = {
     "a restore writes both halves of a leaf": Row(
         "restorer",
         f"{LEAVES}/bound/status",
-        {"status": {**LEAF_STATUS["status"], "managerControl": a_manager_control()}},
+        {"status": {**UPGRADE_STATUS["status"], "managerControl": a_manager_control()}},
     ),
 }

@@ -113,7 +113,7 @@ class GiteaHandle:
         """One plain call of the API as that account, apart from the client under test."""
         return self._send(method, path=f"/v1{path}", tree=tree, headers={"Authorization": self.login_of(user)})
 
-    def tell_push(self, project: str, *, ref: str, old: str, new: str, user: str) -> None:
+    def notify_push(self, project: str, *, ref: str, old: str, new: str, user: str) -> None:
         """What the hook `post-receive` says to the server (Gitea's cmd/hook.go)."""
         pusher = {"UserID": self.account_id(user), "UserName": user}
         tree = {"RefFullNames": [ref], "OldCommitIDs": [old], "NewCommitIDs": [new], **pusher}
@@ -236,7 +236,7 @@ class GiteaRepo:
         old = git(there, "for-each-ref", "--format=%(objectname)", ref).strip() or _NO_COMMIT
         if old != commit:
             git(there, "fetch", "--quiet", "--no-write-fetch-head", str(source), f"+{commit}:{ref}")
-            self.server.tell_push(self.project, ref=ref, old=old, new=commit, user=user)
+            self.server.notify_push(self.project, ref=ref, old=old, new=commit, user=user)
 
     def push(
         self,

@@ -157,8 +157,8 @@ class FakeGitlab:
     def _paged(self, query: Mapping[str, str], status: int, values: list[Tree]) -> HttpResponse:
         size, number = min(int(query.get("per_page", "20")), self.most_per_page), int(query.get("page", "1"))
         more = str(number + 1) if number * size < len(values) else ""
-        told = {"x-next-page": more, "x-page": str(number), "x-per-page": str(size), "x-total": str(len(values))}
-        return _json(status, values[(number - 1) * size : number * size], **told)
+        reported = {"x-next-page": more, "x-page": str(number), "x-per-page": str(size), "x-total": str(len(values))}
+        return _json(status, values[(number - 1) * size : number * size], **reported)
 
     def _tick(self) -> int:
         self._ticks += 1

@@ -36,7 +36,7 @@ class Pull:
         return self.heads[-1] in self.approved
 
 
-class Referee:
+class PullRequestInvariants:
     """Checks the invariants whenever the test waits.
 
     Attributes:

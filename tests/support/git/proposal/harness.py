@@ -141,8 +141,8 @@ class ProposalHarness:
         return self.asked().first_branch
 
     def asked(self, **more: Any) -> ProposalRequest:
-        told = MessageInputs(SUBJECT, PURPOSE, self.why, self.edits, (), "", "", None)
-        return ProposalRequest(told, self.operation, **{**self.options, **more})
+        reported = MessageInputs(SUBJECT, PURPOSE, self.why, self.edits, (), "", "", None)
+        return ProposalRequest(reported, self.operation, **{**self.options, **more})
 
     def watch(self, point: Callable[[str, str], None]) -> None:
         """`point` sees each I/O of the next passes."""

@@ -69,7 +69,7 @@ class AttachmentRoutes:
         edits = [edit for edit in self._classic.edits if set(edit.templates) & set(templates)]
         if is_edited and not edits:
             raise build_refusal("EXPIRED", "no edit is open", "Template edit request has expired")
-        wanted, is_valid = {}, True
+        desired, is_valid = {}, True
         for template, entry in zip(templates, entries, strict=True):
             is_valid &= template.body["configType"] in _CONFIG_TYPES[request.match_info["name"].rstrip("/")]
             for row in entry["device"]:
@@ -77,11 +77,11 @@ class AttachmentRoutes:
                 if device.group_id or device.model not in ("", template.body["deviceType"]):
                     raise build_refusal("INVALID_DEVICE", "the device is in a configuration group, or another model")
                 values, is_complete = self._read_values(template, row, is_edited=is_edited)
-                wanted[device.chassis_id] = template, values
+                desired[device.chassis_id] = template, values
                 is_valid &= is_complete
 
         def send(device: Router) -> str:
-            template, values = wanted[device.chassis_id]
+            template, values = desired[device.chassis_id]
             result = push(device)
             if result != "failure":
                 device.template_id, device.values = template.id, values
@@ -92,7 +92,7 @@ class AttachmentRoutes:
         def end(task: Task) -> None:
             self._classic.close(edits, keep=is_edited and task.has_effect)
 
-        return self._start(Task("attach", list(map(self._find_device, wanted)), send, is_valid, end))
+        return self._start(Task("attach", list(map(self._find_device, desired)), send, is_valid, end))
 
     async def _detach(self, request: web.Request) -> web.Response:
         def release(device: Router) -> str:

@@ -74,7 +74,7 @@ def pack_chart(version: str) -> bytes:
 
 
 @dataclass(frozen=True, kw_only=True)
-class _BenchStore(RemoteStore):
+class _HarnessStore(RemoteStore):
     """Reads Git repositories from local clones, so that no name is looked up."""
 
     git: RemoteStore
@@ -87,7 +87,7 @@ class _BenchStore(RemoteStore):
 
 
 @dataclass
-class MigrationBench:
+class MigrateHarness:
     """A checkout to migrate. `requests` records what was asked of the chart repository, and of what is `served`."""
 
     root: Path
@@ -115,7 +115,7 @@ class MigrationBench:
 
     def migrate(self, *paths: str, offline: bool = False, force: bool = False, **options: Any) -> Migration:
         git = LocalChartStore(self.root.with_name("remotes"), repositories=find_repositories(self.clones))
-        remotes = _BenchStore(git.directory, get=self._get, is_offline=offline, git=git)
+        remotes = _HarnessStore(git.directory, get=self._get, is_offline=offline, git=git)
         chosen = replace(MigrateOptions(urls=(f"{URL}.git",)), **options)
         tools = build_tools(self.root, remotes)
         migration = plan_migration(self.root, paths=paths, options=chosen, tools=tools, force=force)
@@ -134,6 +134,6 @@ def list_places(migration: Migration, severity: str) -> set[tuple[str, int]]:
     return {(item.file, item.line) for item in findings if item.severity == severity}
 
 
-def find_line(bench: MigrationBench, file: str, text: str) -> tuple[str, int]:
-    lines = (bench.root / file).read_text().splitlines()
+def find_line(harness: MigrateHarness, file: str, text: str) -> tuple[str, int]:
+    lines = (harness.root / file).read_text().splitlines()
     return file, next(number for number, line in enumerate(lines, start=1) if text in line)

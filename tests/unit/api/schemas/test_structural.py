@@ -70,11 +70,11 @@ ROWS = {
 }
 
 
-@pytest.mark.parametrize(("schema", "told"), ROWS.values(), ids=ROWS)
-def test_non_structural_schema_is_rejected_with_its_path(schema, told):
+@pytest.mark.parametrize(("schema", "reported"), ROWS.values(), ids=ROWS)
+def test_non_structural_schema_is_rejected_with_its_path(schema, reported):
     with pytest.raises(NotStructural) as refused:
         check_structural(an_object(spec=an_object(member=schema)))
-    assert any(problem.startswith("schema.spec.member") and told in problem for problem in refused.value.problems)
+    assert any(problem.startswith("schema.spec.member") and reported in problem for problem in refused.value.problems)
 
 
 @pytest.mark.parametrize(
@@ -158,12 +158,12 @@ class Pair(Model):
 
 
 @pytest.mark.parametrize(
-    ("model", "told"),
+    ("model", "reported"),
     [(Nested, "refers to itself"), (Union, "a union of several types"), (Pair, "prefixItems")],
     ids=["recursion", "union", "tuple"],
 )
-def test_model_without_structural_form_is_rejected(model, told):
-    with pytest.raises(NotStructural, match=told):
+def test_model_without_structural_form_is_rejected(model, reported):
+    with pytest.raises(NotStructural, match=reported):
         check_structural({"type": "object", "properties": properties_of(model)})
 
 
@@ -186,10 +186,10 @@ class UnboundedKind(Model):
 def test_every_string_list_map_and_number_needs_a_bound():
     with pytest.raises(NotStructural) as refused:
         build_structural_schema(UnboundedKind)
-    told = "; ".join(refused.value.problems)
+    reported = "; ".join(refused.value.problems)
     for path in ("spec.text: has no maxLength", "spec.items: has no maxItems", "spec.number: has no maximum"):
-        assert path in told
-    assert "spec.more: has no maxProperties" in told
+        assert path in reported
+    assert "spec.more: has no maxProperties" in reported
 
 
 class Computed(Model):

@@ -19,7 +19,7 @@ def build_text(policy="revert"):
 
 
 @pytest.mark.parametrize(
-    ("command", "policy", "plan", "told"),
+    ("command", "policy", "plan", "reported"),
     [
         ("management-change", "revert", a_plan(**NEEDED), ""),
         ("management-change", "report", a_plan(**NEEDED), "driftPolicy"),
@@ -31,15 +31,15 @@ def build_text(policy="revert"):
     ],
     ids=["needed", "report", "other plan", "old plan", "blocked", "other consent", "no halt"],
 )
-def test_a_consent_is_written_only_if_the_device_waits_for_it(tmp_path, capsys, command, policy, plan, told):
+def test_a_consent_is_written_only_if_the_device_waits_for_it(tmp_path, capsys, command, policy, plan, reported):
     file = tmp_path / "access-1.yaml"
     file.write_text(build_text(policy))
     live = a_config(metadata={"namespace": "campus", "generation": 1}, driftPolicy=policy) | {"status": {"plan": plan}}
     with listed_cluster(tmp_path, {}, reads={PATH: live}) as kubeconfig:
         arguments = ["consent", command, DIGEST, str(file), "--kubeconfig", str(kubeconfig)]
-        assert (run(arguments), DIGEST in file.read_text()) == ((1, False) if told else (2, True))
-        assert told in capsys.readouterr().err
-        assert run([*arguments, "--no-check"]) == (2 if told else 0)
+        assert (run(arguments), DIGEST in file.read_text()) == ((1, False) if reported else (2, True))
+        assert reported in capsys.readouterr().err
+        assert run([*arguments, "--no-check"]) == (2 if reported else 0)
 
 
 @pytest.mark.parametrize(("restore", "code"), [("Held", 2), ("Released", 1)])

@@ -27,9 +27,9 @@ def test_a_consent_stands_on_its_document(command, tree, annotation, capsys):
     file = Path("it.yaml")
     file.write_text(yaml.safe_dump(tree, sort_keys=False))
     assert run(["consent", command, DIGEST, "it.yaml"]) == 2
-    told = capsys.readouterr().out
-    assert f"+    {annotation}: {DIGEST}" in told
-    assert "git commit -S" in told
+    reported = capsys.readouterr().out
+    assert f"+    {annotation}: {DIGEST}" in reported
+    assert "git commit -S" in reported
     written = yaml.safe_load(file.read_text())
     assert written["metadata"].pop("annotations") == {annotation: DIGEST}
     assert written == tree
@@ -43,9 +43,9 @@ def test_what_is_no_digest_is_rejected(command, capsys):
     Path("both.yaml").write_text(yaml.safe_dump_all(trees, sort_keys=False))
     before = Path("both.yaml").read_text()
     assert run(["consent", command, "sha256:00", "both.yaml"]) == 1
-    told = capsys.readouterr().err
-    assert "GC1021" in told
-    assert "64 hex digits" in told
+    reported = capsys.readouterr().err
+    assert "GC1021" in reported
+    assert "64 hex digits" in reported
     assert Path("both.yaml").read_text() == before
 
 

@@ -43,10 +43,10 @@ def item(action: DiffAction, name: str = "a", **more: object) -> DiffItem:
 
 
 def test_an_object_that_is_not_there_is_created_one_that_differs_is_changed_the_rest_is_the_same() -> None:
-    wanted = desired()
-    assert build_compared_item(wanted, None, LIVE).action is DiffAction.CREATE
-    assert build_compared_item(wanted, LIVE, LIVE).action is DiffAction.SAME
-    changed = build_compared_item(wanted, LIVE, {**LIVE, "data": {"key": "2"}})
+    expected = desired()
+    assert build_compared_item(expected, None, LIVE).action is DiffAction.CREATE
+    assert build_compared_item(expected, LIVE, LIVE).action is DiffAction.SAME
+    changed = build_compared_item(expected, LIVE, {**LIVE, "data": {"key": "2"}})
     assert (changed.action, changed.changes) == (DiffAction.CHANGE, (FieldDifference("/data/key", "1", "2"),))
     assert changed.location == "site.yaml:2"
 

@@ -87,7 +87,9 @@ def test_a_stopped_server_is_checked_if_the_kubeconfig_names_it(tmp_path, monkey
     assert outcomes.get("service") == ("Problem" if is_this_server else None)
 
 
-def test_the_kubeconfig_of_an_earlier_installation_is_told_from_a_stopped_server(tmp_path, monkeypatch, capsys):
+def test_the_kubeconfig_of_an_earlier_installation_is_distinguished_from_a_stopped_server(
+    tmp_path, monkeypatch, capsys
+):
     async def refuse_certificate(*_args, **_options):
         error = aiohttp.ClientConnectorCertificateError(Mock(), ssl.SSLCertVerificationError())
         raise translate_client_error(error, Mock(subject="list")) from error

@@ -14,7 +14,7 @@ from gitops_ctl.sync.explain.model import with_declared_spec
 from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.documents import a_sync
-from tests.support.sync.harness import SyncHarness, document, fake_bench
+from tests.support.sync.harness import SyncHarness, document, fake_harness
 
 
 def own(**spec: Any) -> dict[str, str]:
@@ -24,7 +24,7 @@ def own(**spec: Any) -> dict[str, str]:
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
     """A Sync that applies itself and one ConfigMap."""
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as made:
         await made.sync(path="site")
         made.push({**own(prune={"enabled": True}), "site/a.yaml": made.config_map("a")})
         await made.until_ready()

@@ -271,8 +271,8 @@ def test_foreign_text_moves_no_cursor_and_forges_no_line(
     form: OutputFormat, capsys: pytest.CaptureFixture[str]
 ) -> None:
     text = "a\x1b]0;title\x07\nforged"
-    told: JsonObject = {"message": text, "path": text, "pointers": [text]}
-    item: JsonObject = {"kind": "Sync", "name": text, "rejected": told, "held": [told], "drift": [told]}
+    reported: JsonObject = {"message": text, "path": text, "pointers": [text]}
+    item: JsonObject = {"kind": "Sync", "name": text, "rejected": reported, "held": [reported], "drift": [reported]}
     _print_table([item], form=form, repaint=False)
     lines = capsys.readouterr().out.split("\n")
     assert all(line.isprintable() and not line.startswith("forged") for line in lines)

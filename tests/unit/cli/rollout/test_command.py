@@ -59,9 +59,9 @@ def test_a_pause_takes_the_next_revision_and_leaves_the_rest_of_the_file_alone(a
     assert run(["rollout", "pause", "to-17-18", "--reason", "storm in zone a"]) == 2
     assert spec()["control"] == {"revision": 7, "pause": True, "cancel": False, "reason": "storm in zone a"}
     assert Path("rollout.yaml").read_text().startswith(DOCUMENT)
-    told = capsys.readouterr().out
-    assert "This pauses team-a/to-17-18, with control revision 7." in told
-    assert "git commit -S" in told
+    reported = capsys.readouterr().out
+    assert "This pauses team-a/to-17-18, with control revision 7." in reported
+    assert "git commit -S" in reported
 
 
 def test_an_upgrade_for_one_device_is_controlled_like_a_rollout(api):
@@ -242,7 +242,7 @@ def test_a_recovery_that_a_sync_would_hold_is_refused_here(api, capsys):
     assert "is already Accepted" in capsys.readouterr().err
 
 
-def test_a_checkout_without_the_rollout_and_a_cluster_without_it_are_told_apart(api, capsys):
+def test_a_checkout_without_the_rollout_and_a_cluster_without_it_are_distinguished(api, capsys):
     assert run(["rollout", "pause", "winter"]) == 1
     assert "declares no IOSXESoftwareRollout winter" in capsys.readouterr().err
     Path("rollout.yaml").write_text(DOCUMENT.replace("to-17-18 ", "winter "))

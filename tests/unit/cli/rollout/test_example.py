@@ -28,9 +28,9 @@ def test_every_document_passes_without_a_warning(capsys):
 
 def test_the_rollout_plans_twelve_devices_with_two_canaries_in_two_zones(capsys):
     assert run(["plan", "rollout", ROLLOUT, "--offline"]) == 2
-    told = capsys.readouterr().out
-    assert "12 devices to 17.18.03 by Reload: 2 canaries first, then 10 more after a resume." in told
-    lines = [line.split() for line in told.splitlines() if line.startswith("access-")]
+    reported = capsys.readouterr().out
+    assert "12 devices to 17.18.03 by Reload: 2 canaries first, then 10 more after a resume." in reported
+    lines = [line.split() for line in reported.splitlines() if line.startswith("access-")]
     assert [words[0] for words in lines if words[2] == "canary"] == ["access-a1", "access-b1"]
 
 

@@ -109,12 +109,12 @@ def test_a_plan_over_files_names_waves_sources_and_who_is_out(capsys):
     spare = {**labels_of("edge-8"), "topology.cisco.vk/managed": "no"}
     devices = [*fleet(2), device("edge-3", zone="b"), device("edge-8", labels=spare)]
     assert run(["plan", "rollout", "spring.yaml", *files(devices)]) == 2
-    told = [line.split() for line in capsys.readouterr().out.splitlines()]
-    assert told[1][:6] == ["edge-1", "In", "canary", "c9300", "a", "17.12.4"]
-    assert told[2][:5] == ["edge-2", "In", "1", "c9300", "a"]
-    assert told[3][:5] == ["edge-3", "In", "1", "c9300", "north"]
-    assert told[4][:2] == ["edge-8", "Out"]
-    lines = [" ".join(words) for words in told]
+    reported = [line.split() for line in capsys.readouterr().out.splitlines()]
+    assert reported[1][:6] == ["edge-1", "In", "canary", "c9300", "a", "17.12.4"]
+    assert reported[2][:5] == ["edge-2", "In", "1", "c9300", "a"]
+    assert reported[3][:5] == ["edge-3", "In", "1", "c9300", "north"]
+    assert reported[4][:2] == ["edge-8", "Out"]
+    lines = [" ".join(words) for words in reported]
     assert "3 devices to 17.18.03 by Reload: 1 canary first, then 2 more after a resume." in lines
     assert (
         "Budgets: 1 transfer and 1 unavailable at a time. Soak: 600 s after a canary, 300 s after any other." in lines
@@ -123,7 +123,7 @@ def test_a_plan_over_files_names_waves_sources_and_who_is_out(capsys):
     assert "Plan hash: available once the rollout exists, because it includes the UID." in lines
 
 
-def test_who_blocks_and_why_is_told_and_the_exit_code_says_so(capsys):
+def test_who_blocks_and_why_is_reported_and_the_exit_code_says_so(capsys):
     devices = fleet(3)
     devices[2]["status"]["phase"] = "Error"
     assert run(["plan", "rollout", "spring.yaml", "-o", "json", *files(devices)]) == 1
@@ -140,10 +140,10 @@ def test_the_documents_of_a_checkout_alone_say_what_they_can(capsys):
     devices = [document(obj) for obj in fleet(2)]
     Path("devices.yaml").write_text(yaml.safe_dump_all([*devices, policy()]))
     assert run(["plan", "rollout", "spring.yaml", "--offline"]) == 2
-    told = capsys.readouterr().out
-    assert "2 devices to 17.18.03 by Reload: 1 canary first, then 1 more after a resume." in told
-    assert "Not checked: the live state of the devices and their Nodes." in told
-    assert "hash" not in told
+    reported = capsys.readouterr().out
+    assert "2 devices to 17.18.03 by Reload: 1 canary first, then 1 more after a resume." in reported
+    assert "Not checked: the live state of the devices and their Nodes." in reported
+    assert "hash" not in reported
 
 
 def test_a_document_with_another_image_family_blocks_offline_too(capsys):

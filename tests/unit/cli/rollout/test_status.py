@@ -63,7 +63,7 @@ def test_an_upgrade_of_another_rollout_is_not_taken_for_one_of_this():
     ],
     ids=["succeeded", "cancelled", "failed", "awaiting", "paused", "replan", "planning"],
 )
-def test_only_what_no_waiting_mends_is_an_error(status, ready):
+def test_only_what_no_waiting_fixes_is_an_error(status, ready):
     result = rollout_summary(a_moving_rollout(**status), {})
     assert result["ready"] == ready
     assert is_in_progress(result) is (ready == "Unknown")

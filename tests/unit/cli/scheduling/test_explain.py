@@ -60,10 +60,10 @@ def bare_cluster(tmp_path_factory):
 
 def test_a_node_is_explained(full_cluster, capsys):
     assert run(["explain", "node", "a", "--kubeconfig", full_cluster]) == 0
-    told = capsys.readouterr().out
-    assert "revision hall-7/1" in told
-    assert ZONED in told
-    assert f"serves it through flavor {ZONED_FLAVOR}" in told
+    reported = capsys.readouterr().out
+    assert "revision hall-7/1" in reported
+    assert ZONED in reported
+    assert f"serves it through flavor {ZONED_FLAVOR}" in reported
 
 
 def test_a_queue_is_explained_in_json(full_cluster, capsys):
@@ -108,16 +108,16 @@ def test_a_manager_whose_options_cannot_be_read_is_reported(tmp_path, full_clust
     reads = {**READS, DEPLOYMENT: deployed("--short-staleness=newer")}
     with listed_cluster(tmp_path, OBJECTS, reads=reads) as kubeconfig:
         assert run(["explain", "queue", "pool", "--kubeconfig", str(kubeconfig)]) == 0
-    told = capsys.readouterr().err
-    assert "note: cannot read the manager's options" in told
-    assert "newer" in told
+    reported = capsys.readouterr().err
+    assert "note: cannot read the manager's options" in reported
+    assert "newer" in reported
 
 
 def test_a_node_without_sources_and_kueue_is_explained_too(bare_cluster, capsys):
     assert run(["explain", "node", "b", "--kubeconfig", bare_cluster]) == 0
-    told = capsys.readouterr().out
-    assert "0 sources apply but exactly one is needed" in told
-    assert "no managed queue has the Node in its pool" in told
+    reported = capsys.readouterr().out
+    assert "0 sources apply but exactly one is needed" in reported
+    assert "no managed queue has the Node in its pool" in reported
 
 
 @pytest.mark.parametrize(
@@ -133,8 +133,8 @@ def test_a_node_without_sources_and_kueue_is_explained_too(bare_cluster, capsys)
 )
 def test_a_name_that_is_not_there_is_one_clear_error(full_cluster, capsys, arguments, texts):
     assert run(["explain", *arguments, "--kubeconfig", full_cluster]) == 1
-    told = capsys.readouterr().err
-    assert [text for text in texts if text not in told] == []
+    reported = capsys.readouterr().err
+    assert [text for text in texts if text not in reported] == []
 
 
 def test_a_queue_is_asked_for_where_kueue_is_not_installed(bare_cluster, capsys):

@@ -37,7 +37,7 @@ def snapshot(*nodes, zone="z1"):
     )
 
 
-def told(*texts, nodes=("n1",), live=(), features=(), options=None):
+def reported(*texts, nodes=("n1",), live=(), features=(), options=None):
     documents = [
         document for place, text in enumerate(texts) for document in load(text.encode(), file=f"{place}.yaml").documents
     ]
@@ -54,7 +54,7 @@ def told(*texts, nodes=("n1",), live=(), features=(), options=None):
 
 
 def test_what_passes_is_not_reported():
-    assert told(SOURCE, snapshot("n1")) == []
+    assert reported(SOURCE, snapshot("n1")) == []
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_what_passes_is_not_reported():
     ids=["unknown-node", "other-zone"],
 )
 def test_rules_that_need_nodes_are_reported_at_the_source(text, rule):
-    ((name, reason, message),) = told(SOURCE, text)
+    ((name, reason, message),) = reported(SOURCE, text)
     assert (name, reason) == ("hall-7", "SnapshotInvalid")
     assert rule in message
 
@@ -85,29 +85,29 @@ def test_a_large_removal_is_reported_with_the_digest_that_agrees_to_it():
         for node in nodes
     ]
     given = {"nodes": nodes, "live": [stored], "features": features}
-    ((_, reason, message),) = told(SOURCE, snapshot("n0"), **given)
+    ((_, reason, message),) = reported(SOURCE, snapshot("n0"), **given)
     assert reason == "SnapshotInvalid"
     assert "would remove 7 of 8 NodeFeatures" in message
     digest = message.partition("allow-node-drop: ")[2].partition(";")[0]
     agreed = SOURCE.replace(
         "{name: hall-7}\nspec", f'{{name: hall-7, annotations: {{gitops-ctl.dev/allow-node-drop: "{digest}"}}}}\nspec'
     )
-    assert told(agreed, snapshot("n0"), **given) == []
-    assert told(SOURCE, snapshot("n0"), options=SchedulingOptions.upstream_defaults(), **given) == []
+    assert reported(agreed, snapshot("n0"), **given) == []
+    assert reported(SOURCE, snapshot("n0"), options=SchedulingOptions.upstream_defaults(), **given) == []
 
 
 def test_a_conflict_with_a_source_of_the_cluster_is_reported():
     spec = load(SOURCE.encode(), file="a").documents[0].tree["spec"]
     other = {"kind": "TopologySource", "metadata": {"name": "other", "uid": "90ce"}, "spec": spec}
-    assert told(SOURCE, snapshot("n1"), live=[other]) == [
+    assert reported(SOURCE, snapshot("n1"), live=[other]) == [
         ("hall-7", "OverlappingSources", "other sources write to the same Nodes: other")
     ]
 
 
 def test_what_a_document_error_holds_already_is_not_evaluated_again():
-    assert told(SOURCE.replace(RACK, "kubernetes.io/hostname"), snapshot("gone")) == []
-    assert told(SOURCE, snapshot("gone").replace("revision: r1", 'revision: " "')) == []
-    assert told(SOURCE) == []
+    assert reported(SOURCE.replace(RACK, "kubernetes.io/hostname"), snapshot("gone")) == []
+    assert reported(SOURCE, snapshot("gone").replace("revision: r1", 'revision: " "')) == []
+    assert reported(SOURCE) == []
 
 
 def test_a_finding_is_shown_with_its_place_and_holds_nothing():

@@ -77,13 +77,13 @@ def given(tmp_path, form=as_list, **more):
 def test_a_new_level_names_nodes_flavors_the_drain_and_who_is_evicted(tmp_path, capsys, form):
     committed()
     assert run(["plan", "topology", *given(tmp_path, form)]) == 2
-    told = capsys.readouterr().out
-    assert f"{ZONED} -> {RACKED}" in told
-    assert "gitops-ctl.dev/allow-drain: sha256:" in told
-    assert "default/train-1" in told
+    reported = capsys.readouterr().out
+    assert f"{ZONED} -> {RACKED}" in reported
+    assert "gitops-ctl.dev/allow-drain: sha256:" in reported
+    assert "default/train-1" in reported
     assert (
         "2 Nodes would change profile; 1 flavor would be created and 1 deleted; 1 queue would drain; "
-        "2 Workloads would be evicted." in told
+        "2 Workloads would be evicted." in reported
     )
 
 
@@ -127,9 +127,9 @@ def test_a_node_that_moves_has_a_row(tmp_path, capsys):
     committed(levels=(REGION, ZONE), racks=False)
     rewritten("hall7", "hall8")
     assert run(["plan", "topology", *given(tmp_path)]) == 2
-    told = capsys.readouterr().out
-    assert f"Node a labels {ZONE}: hall7 -> hall8" in " ".join(told.split())
-    assert "1 Node would be relabelled; 0 Nodes would change profile" in told
+    reported = capsys.readouterr().out
+    assert f"Node a labels {ZONE}: hall7 -> hall8" in " ".join(reported.split())
+    assert "1 Node would be relabelled; 0 Nodes would change profile" in reported
     assert run(["plan", "topology", "-o", "json", *given(tmp_path)]) == 2
     assert json.loads(capsys.readouterr().out)["labels"] == [
         {"node": "a", "key": ZONE, "before": "hall7", "after": "hall8"}
@@ -142,19 +142,19 @@ def test_a_move_is_not_hidden_behind_a_new_level(tmp_path, capsys):
     committed()
     rewritten("hall7", "hall8")
     assert run(["plan", "topology", *given(tmp_path)]) == 2
-    told = capsys.readouterr().out
-    assert f"{ZONE}: hall7 -> hall8" in told
-    assert "1 Node would be relabelled; 2 Nodes would change profile" in told
+    reported = capsys.readouterr().out
+    assert f"{ZONE}: hall7 -> hall8" in reported
+    assert "1 Node would be relabelled; 2 Nodes would change profile" in reported
 
 
 def test_a_source_that_would_be_stale_says_what_follows(tmp_path, capsys):
     committed(levels=(REGION, ZONE), racks=False)
     rewritten(" a:", " ghost:")
     assert run(["plan", "topology", *given(tmp_path, sources=(source(REGION, ZONE, sourceKind="ConfigMap"),))]) == 2
-    told = capsys.readouterr().out
-    assert "would be Stale, and lose its labels when maxStaleness is over and its flavors are idle; line " in told
-    assert "node ghost does not exist" in told
-    assert "1 source would not be Ready" in told
+    reported = capsys.readouterr().out
+    assert "would be Stale, and lose its labels when maxStaleness is over and its flavors are idle; line " in reported
+    assert "node ghost does not exist" in reported
+    assert "1 source would not be Ready" in reported
 
 
 def test_a_snapshot_that_is_deleted_is_seen_with_the_config_maps(tmp_path, capsys):
@@ -169,13 +169,13 @@ def test_the_last_source_of_a_sync_is_taken_to_stay_until_the_sync_is_named(tmp_
     marks = owned("kueue.x-k8s.io/ClusterQueue", "pool", owner="cluster/team/lab/queues")
     cluster = given(tmp_path, queues=(queue(nodes("a", "b"), reserved=2, marks=marks),))
     assert run(["plan", "topology", *cluster]) == 0
-    told = " ".join(capsys.readouterr().out.split())
-    assert "TopologySource hall elsewhere not declared here and assumed to stay" in told
-    assert "ClusterQueue pool elsewhere not declared here and assumed to stay" in told
+    reported = " ".join(capsys.readouterr().out.split())
+    assert "TopologySource hall elsewhere not declared here and assumed to stay" in reported
+    assert "ClusterQueue pool elsewhere not declared here and assumed to stay" in reported
     assert run(["plan", "topology", "--sync", "team/lab", *cluster]) == 2
-    told = " ".join(capsys.readouterr().out.split())
-    assert "TopologySource hall goes" in told
-    assert "ClusterQueue pool drain" in told
+    reported = " ".join(capsys.readouterr().out.split())
+    assert "TopologySource hall goes" in reported
+    assert "ClusterQueue pool drain" in reported
     assert "NAMESPACE/NAME" in refused("--sync", "lab", *cluster, capsys=capsys)
 
 
@@ -205,17 +205,17 @@ def test_a_job_that_requires_a_level_which_its_queue_does_not_have_is_named(tmp_
     }
     committed(local_queue(), job)
     assert run(["plan", "topology", *given(tmp_path)]) == 2
-    told = capsys.readouterr().out
-    assert "requires topology.gpustack.ai/block, which no flavor of queue pool would have" in told
-    assert "Job.batch/default/train" in told
+    reported = capsys.readouterr().out
+    assert "requires topology.gpustack.ai/block, which no flavor of queue pool would have" in reported
+    assert "Job.batch/default/train" in reported
 
 
 def test_options_of_the_manager_count(tmp_path, capsys):
     committed()
     assert run(["plan", "topology", "--worker-namespace", "elsewhere", *given(tmp_path)]) == 1
-    told = capsys.readouterr().err
-    assert "GC1017" in told
-    assert "must be elsewhere" in told
+    reported = capsys.readouterr().err
+    assert "GC1017" in reported
+    assert "must be elsewhere" in reported
 
 
 def test_without_drain_when_no_flavors_a_busy_queue_without_a_pool_is_kept_and_nobody_evicted(tmp_path, capsys):
@@ -241,17 +241,17 @@ def refused(*arguments, capsys):
 
 def test_a_document_with_an_error_is_named_with_its_place_and_the_way_to_all_of_them(tmp_path, capsys):
     committed(levels=("kubernetes.io/hostname",))
-    told = refused(*given(tmp_path), capsys=capsys)
-    assert "error GC1017 rule" in told
-    assert "hall.yaml:" in told
-    assert "gitops-ctl check" in told
+    reported = refused(*given(tmp_path), capsys=capsys)
+    assert "error GC1017 rule" in reported
+    assert "hall.yaml:" in reported
+    assert "gitops-ctl check" in reported
 
 
 def test_a_snapshot_with_an_error_is_named_at_its_line(tmp_path, capsys):
     committed(levels=(REGION, ZONE))
-    told = refused(*given(tmp_path), capsys=capsys)
-    assert "is not one of spec.levels" in told
-    assert "snapshot.yaml:" in told
+    reported = refused(*given(tmp_path), capsys=capsys)
+    assert "is not one of spec.levels" in reported
+    assert "snapshot.yaml:" in reported
 
 
 def test_a_wrong_key_passes_neither_the_plan_nor_the_check(tmp_path, capsys):
@@ -285,20 +285,20 @@ def test_a_file_that_kubectl_did_not_write_is_one_clear_error(tmp_path, capsys, 
     committed()
     file = tmp_path / "nodes.yaml"
     file.write_bytes(text.encode("latin-1"))
-    told = refused("--nodes", str(file), capsys=capsys)
-    assert "error GC9002 usage" in told
-    assert why in told
-    assert str(file) in told
-    assert "kubectl get nodes -o yaml" in told
+    reported = refused("--nodes", str(file), capsys=capsys)
+    assert "error GC9002 usage" in reported
+    assert why in reported
+    assert str(file) in reported
+    assert "kubectl get nodes -o yaml" in reported
 
 
 def test_files_without_nodes_are_a_mistake(tmp_path, capsys):
     committed()
     file = tmp_path / "queues.yaml"
     file.write_text(as_list(LIVE["queues"]))
-    told = refused("--queues", str(file), capsys=capsys)
-    assert "--queues without --nodes" in told
-    assert "add --nodes FILE" in told
+    reported = refused("--queues", str(file), capsys=capsys)
+    assert "--queues without --nodes" in reported
+    assert "add --nodes FILE" in reported
 
 
 def test_a_file_that_is_not_there_is_a_mistake(capsys):

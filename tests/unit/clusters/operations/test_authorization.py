@@ -31,7 +31,7 @@ from tests.support.clusters.operations.simulation.environment import (
 KEY = NamespacedName(NAMESPACE, SOURCE)
 
 
-class Bench:
+class AuthorizationHarness:
     """A reader over an in-memory store, and the content of Git."""
 
     def __init__(self, client: KubeClient) -> None:
@@ -59,54 +59,54 @@ class Bench:
 
 
 @pytest.fixture
-async def bench() -> AsyncIterator[Bench]:
+async def harness() -> AsyncIterator[AuthorizationHarness]:
     api = ApiServer(seed=5)
     api.restore(first_store("replaced"))
     async with direct_client(api, component="tests", clock=SystemClock()) as client:
-        yield Bench(client)
+        yield AuthorizationHarness(client)
 
 
-async def test_field_consent_and_introducer_come_from_git(bench: Bench) -> None:
-    bench.publish()
-    result = await bench.reader.read(await bench.live())
-    assert (result.revision, result.mode, result.consent) == (bench.git.commit, "replaced", "replaced")
+async def test_field_consent_and_introducer_come_from_git(harness: AuthorizationHarness) -> None:
+    harness.publish()
+    result = await harness.reader.read(await harness.live())
+    assert (result.revision, result.mode, result.consent) == (harness.git.commit, "replaced", "replaced")
     assert result.introduced == ConsentCommit("a" * 40, "network-author")
     assert (result.source, result.file, result.held) == (SOURCE, "clusters/north.json", "")
 
 
-async def test_the_documents_of_a_revision_are_read_once(bench: Bench) -> None:
-    bench.publish()
-    obj = await bench.live()
+async def test_the_documents_of_a_revision_are_read_once(harness: AuthorizationHarness) -> None:
+    harness.publish()
+    obj = await harness.live()
     for _ in range(3):
-        await bench.reader.read(obj)
-    assert bench.reads == 1
-    bench.git.commit_next()
-    bench.publish()
-    await bench.reader.read(obj)
-    assert bench.reads == 2
+        await harness.reader.read(obj)
+    assert harness.reads == 1
+    harness.git.commit_next()
+    harness.publish()
+    await harness.reader.read(obj)
+    assert harness.reads == 2
 
 
-async def test_another_directory_of_the_same_commit_is_read_again(bench: Bench) -> None:
-    bench.publish()
-    obj = await bench.live()
-    assert (await bench.reader.read(obj)).introduced is not None
-    bench.paths.add("others")
+async def test_another_directory_of_the_same_commit_is_read_again(harness: AuthorizationHarness) -> None:
+    harness.publish()
+    obj = await harness.live()
+    assert (await harness.reader.read(obj)).introduced is not None
+    harness.paths.add("others")
     path = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}"
-    await bench.client.patch_merge(path, {"spec": {"path": "others"}})
-    result = await bench.reader.read(obj)
+    await harness.client.patch_merge(path, {"spec": {"path": "others"}})
+    result = await harness.reader.read(obj)
     assert (result.revision, result.introduced) == ("", None)
     assert "does not declare it" in result.unavailable_reason
 
 
-async def test_a_consent_by_a_user_without_the_verb_introduces_nothing(bench: Bench) -> None:
-    bench.publish(provenance=Provenance())
-    assert (await bench.reader.read(await bench.live())).introduced is None
+async def test_a_consent_by_a_user_without_the_verb_introduces_nothing(harness: AuthorizationHarness) -> None:
+    harness.publish(provenance=Provenance())
+    assert (await harness.reader.read(await harness.live())).introduced is None
 
 
-async def test_a_void_consent_introduces_nothing_and_says_why(bench: Bench) -> None:
-    [document] = bench.git.documents().documents
-    bench.publish(provenance=Provenance(void={(document.place, CONSENT): "the key of network-author is revoked"}))
-    result = await bench.reader.read(await bench.live())
+async def test_a_void_consent_introduces_nothing_and_says_why(harness: AuthorizationHarness) -> None:
+    [document] = harness.git.documents().documents
+    harness.publish(provenance=Provenance(void={(document.place, CONSENT): "the key of network-author is revoked"}))
+    result = await harness.reader.read(await harness.live())
     assert result.introduced is None
     assert result.void_reason == "the key of network-author is revoked"
 
@@ -115,37 +115,44 @@ async def test_a_void_consent_introduces_nothing_and_says_why(bench: Bench) -> N
     ("changes", "why"),
     [({"effects_allowed": False}, "the accepted commit itself is now rejected"), ({"trusted": False}, "has no trust")],
 )
-async def test_a_revision_without_effects_authorises_nothing(bench: Bench, changes: Any, why: str) -> None:
-    bench.publish(**changes)
-    result = await bench.reader.read(await bench.live())
+async def test_a_revision_without_effects_authorises_nothing(
+    harness: AuthorizationHarness, changes: Any, why: str
+) -> None:
+    harness.publish(**changes)
+    result = await harness.reader.read(await harness.live())
     assert result.revision == ""
     assert why in result.unavailable_reason
 
 
 @pytest.mark.parametrize("allowed", [True, False])
-async def test_a_refused_commit_is_distinguished_from_an_absent_one(bench: Bench, allowed: bool) -> None:
-    reader, obj = DeclarationReader(bench.client, revisions=bench.revisions, read=bench._read), await bench.live()
+async def test_a_refused_commit_is_distinguished_from_an_absent_one(
+    harness: AuthorizationHarness, allowed: bool
+) -> None:
+    reader, obj = (
+        DeclarationReader(harness.client, revisions=harness.revisions, read=harness._read),
+        await harness.live(),
+    )
     unknown = await reader.read(obj)
     assert (unknown.is_known, unknown.revision) == (False, None)
-    bench.publish(effects_allowed=allowed)
+    harness.publish(effects_allowed=allowed)
     result = await reader.read(obj)
     assert (result.is_known, result.revision is None, result.document is None) == (True, False, not allowed)
 
 
-async def test_a_source_that_is_not_observed_yet_has_no_reason(bench: Bench) -> None:
-    result = await bench.reader.read(await bench.live())
+async def test_a_source_that_is_not_observed_yet_has_no_reason(harness: AuthorizationHarness) -> None:
+    result = await harness.reader.read(await harness.live())
     assert (result.revision, result.unavailable_reason) == ("", "")
 
 
-async def test_a_mark_that_names_another_object_counts_for_nothing(bench: Bench) -> None:
-    bench.publish()
+async def test_a_mark_that_names_another_object_counts_for_nothing(harness: AuthorizationHarness) -> None:
+    harness.publish()
     mark = f"uid/{NAMESPACE}/{SOURCE}/{SYNC}:ichor.maesh.dev/TalosCluster:{NAMESPACE}/south"
-    obj = await bench.live(mark=mark)
+    obj = await harness.live(mark=mark)
     assert parse_owner(obj) is None
-    assert (await bench.reader.read(obj)).unavailable_reason == "no Sync applied this TalosCluster"
+    assert (await harness.reader.read(obj)).unavailable_reason == "no Sync applied this TalosCluster"
 
 
-async def test_a_mark_of_a_sync_that_does_not_have_the_object_counts_for_nothing(bench: Bench) -> None:
+async def test_a_mark_of_a_sync_that_does_not_have_the_object_counts_for_nothing(harness: AuthorizationHarness) -> None:
     """A user who may edit the object copies an owner annotation that points to a repository with the consent."""
     other = {
         "apiVersion": API_VERSION,
@@ -153,63 +160,67 @@ async def test_a_mark_of_a_sync_that_does_not_have_the_object_counts_for_nothing
         "metadata": {"name": "mine", "namespace": NAMESPACE},
         "spec": {"sourceRef": {"name": SOURCE}, "serviceAccountName": "applier", "path": "clusters"},
     }
-    await bench.client.create(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs", other)
-    bench.publish()
+    await harness.client.create(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs", other)
+    harness.publish()
     mark = f"uid/{NAMESPACE}/{SOURCE}/mine:ichor.maesh.dev/TalosCluster:{NAMESPACE}/{CLUSTER}"
-    result = await bench.reader.read(await bench.live(mark=mark))
+    result = await harness.reader.read(await harness.live(mark=mark))
     assert result.revision == ""
     assert "does not manage it" in result.unavailable_reason
 
 
-async def test_a_mark_with_another_source_than_the_sync_follows_counts_for_nothing(bench: Bench) -> None:
-    bench.publish()
+async def test_a_mark_with_another_source_than_the_sync_follows_counts_for_nothing(
+    harness: AuthorizationHarness,
+) -> None:
+    harness.publish()
     mark = f"uid/{NAMESPACE}/branch/{SYNC}:ichor.maesh.dev/TalosCluster:{NAMESPACE}/{CLUSTER}"
-    assert (await bench.reader.read(await bench.live(mark=mark))).revision == ""
+    assert (await harness.reader.read(await harness.live(mark=mark))).revision == ""
 
 
-async def test_a_sync_that_applies_to_another_cluster_stands_behind_nothing_here(bench: Bench) -> None:
+async def test_a_sync_that_applies_to_another_cluster_stands_behind_nothing_here(harness: AuthorizationHarness) -> None:
     """Its consents apply to the remote object, even if a user copied that object with its annotation."""
-    bench.publish()
+    harness.publish()
     path = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}"
-    await bench.client.patch_merge(path, {"spec": {"kubeConfigSecretRef": {"name": "elsewhere"}}})
-    result = await bench.reader.read(await bench.live())
+    await harness.client.patch_merge(path, {"spec": {"kubeConfigSecretRef": {"name": "elsewhere"}}})
+    result = await harness.reader.read(await harness.live())
     assert (result.revision, result.introduced) == ("", None)
     assert "another cluster" in result.unavailable_reason
 
 
-async def test_a_cluster_that_the_revision_does_not_declare_is_reported(bench: Bench) -> None:
-    bench.publish()
-    obj = await bench.live()
+async def test_a_cluster_that_the_revision_does_not_declare_is_reported(harness: AuthorizationHarness) -> None:
+    harness.publish()
+    obj = await harness.live()
     stored = {**obj, "metadata": {**obj["metadata"], "namespace": "elsewhere"}}
-    assert (await bench.reader.read(stored)).revision == ""
+    assert (await harness.reader.read(stored)).revision == ""
 
 
-async def test_a_control_counts_only_where_git_and_cluster_say_the_same_and_a_user_may(bench: Bench) -> None:
-    bench.git.steering = {"resume": 2, "cancel": True}
-    bench.publish()
-    both = await bench.reader.read(await bench.live())
+async def test_a_control_counts_only_where_git_and_cluster_say_the_same_and_a_user_may(
+    harness: AuthorizationHarness,
+) -> None:
+    harness.git.steering = {"resume": 2, "cancel": True}
+    harness.publish()
+    both = await harness.reader.read(await harness.live())
     assert both.controls == OperationControls(2, cancel=True)
-    other = await bench.reader.read(await bench.live(operation={"resume": 7, "cancel": True, "breakLock": True}))
+    other = await harness.reader.read(await harness.live(operation={"resume": 7, "cancel": True, "breakLock": True}))
     assert other.controls == OperationControls(0, cancel=True)
-    bench.publish(provenance=Provenance())
-    assert (await bench.reader.read(await bench.live())).controls == OperationControls()
+    harness.publish(provenance=Provenance())
+    assert (await harness.reader.read(await harness.live())).controls == OperationControls()
 
 
 async def test_a_cancel_of_a_commit_that_is_held_counts_and_one_that_only_the_cluster_has_does_not(
-    bench: Bench,
+    harness: AuthorizationHarness,
 ) -> None:
-    bench.git.steering = {"resume": 2, "cancel": True, "breakLock": True}
-    bench.publish()
-    assert (await bench.reader.read(await bench.live(operation={}))).controls == OperationControls(cancel=True)
-    bench.publish(provenance=Provenance())
-    assert (await bench.reader.read(await bench.live(operation={}))).controls == OperationControls()
-    bench.git.commit_next(steering={})
-    bench.publish()
-    assert (await bench.reader.read(await bench.live(operation={"cancel": True}))).controls == OperationControls()
+    harness.git.steering = {"resume": 2, "cancel": True, "breakLock": True}
+    harness.publish()
+    assert (await harness.reader.read(await harness.live(operation={}))).controls == OperationControls(cancel=True)
+    harness.publish(provenance=Provenance())
+    assert (await harness.reader.read(await harness.live(operation={}))).controls == OperationControls()
+    harness.git.commit_next(steering={})
+    harness.publish()
+    assert (await harness.reader.read(await harness.live(operation={"cancel": True}))).controls == OperationControls()
 
 
-async def test_an_object_that_the_sync_holds_is_reported_with_its_reason(bench: Bench) -> None:
-    bench.publish()
+async def test_an_object_that_the_sync_holds_is_reported_with_its_reason(harness: AuthorizationHarness) -> None:
+    harness.publish()
     held = {
         "object": f"TalosCluster.ichor.maesh.dev/{NAMESPACE}/{CLUSTER}",
         "reason": "ConsentMissing",
@@ -217,14 +228,14 @@ async def test_an_object_that_the_sync_holds_is_reported_with_its_reason(bench: 
         "since": "2026-03-01T08:00:00Z",
     }
     path = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}"
-    await bench.client.patch_merge(path, {"status": {"held": [held]}}, subresource="status")
-    assert (await bench.reader.read(await bench.live())).held == "ConsentMissing: not yet"
+    await harness.client.patch_merge(path, {"status": {"held": [held]}}, subresource="status")
+    assert (await harness.reader.read(await harness.live())).held == "ConsentMissing: not yet"
 
 
 @pytest.mark.parametrize("reason", HOLDS)
-async def test_a_pause_or_a_suspended_sync_allows_no_effect(bench, reason):
-    bench.publish()
-    obj = await bench.live()
-    for patch, revision in ((HOLDS[reason], ""), (RELEASED, bench.git.commit)):
-        await bench.client.patch_merge(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}", patch)
-        assert (await bench.reader.read(obj)).revision == revision
+async def test_a_pause_or_a_suspended_sync_allows_no_effect(harness, reason):
+    harness.publish()
+    obj = await harness.live()
+    for patch, revision in ((HOLDS[reason], ""), (RELEASED, harness.git.commit)):
+        await harness.client.patch_merge(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}", patch)
+        assert (await harness.reader.read(obj)).revision == revision

@@ -35,7 +35,7 @@ CLUSTERS = ("north", "south")
 OURS = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}"
 
 
-class Bench:
+class ControllerHarness:
     """Two clusters in one repository, each with its own control plane."""
 
     def __init__(self, client: KubeClient, api: ApiServer, clock: LoopClock) -> None:
@@ -99,7 +99,7 @@ class Bench:
         raise AssertionError(self.phases())
 
 
-def played(scenario: Callable[[Bench], Coroutine[Any, Any, None]]) -> None:
+def played(scenario: Callable[[ControllerHarness], Coroutine[Any, Any, None]]) -> None:
     """Run a scenario on a separate store and event loop."""
 
     async def play() -> None:
@@ -107,11 +107,11 @@ def played(scenario: Callable[[Bench], Coroutine[Any, Any, None]]) -> None:
         api = ApiServer(seed=9, now=clock.wall)
         api.restore(first_store("replaced"))
         async with direct_client(api, component="tests", clock=clock) as client:
-            bench = Bench(client, api, clock)
-            await bench.begin()
-            running = asyncio.create_task(bench.controller.run())
-            await scenario(bench)
-            bench.controller.stop()
+            harness = ControllerHarness(client, api, clock)
+            await harness.begin()
+            running = asyncio.create_task(harness.controller.run())
+            await scenario(harness)
+            harness.controller.stop()
             await asyncio.wait_for(running, 60)
 
     run_virtually(play())
@@ -119,11 +119,11 @@ def played(scenario: Callable[[Bench], Coroutine[Any, Any, None]]) -> None:
 
 @pytest.mark.slow
 def test_guarantee_10_a_cluster_without_a_worker_does_not_delay_another_one() -> None:
-    async def scenario(bench: Bench) -> None:
-        bench.publish()
+    async def scenario(harness: ControllerHarness) -> None:
+        harness.publish()
         live = Live(BEGIN, {"south-1": LiveMachine("south-1", "controlplane", "enabled")})
         only = ModelWorker(
-            _OnlySouth(bench.client), namespace=NAMESPACE, cluster="south", live=live, wall=bench.clock.wall
+            _OnlySouth(harness.client), namespace=NAMESPACE, cluster="south", live=live, wall=harness.clock.wall
         )  # type: ignore[arg-type]
 
         async def work() -> None:
@@ -132,12 +132,12 @@ def test_guarantee_10_a_cluster_without_a_worker_does_not_delay_another_one() ->
                 await asyncio.sleep(5.0)
 
         working = asyncio.create_task(work())
-        await bench.until(lambda: bench.phases().get("south") == "AwaitingCNIChange")
-        assert bench.phases()["north"] == "Preflight"
-        live.now = bench.clock.wall()
+        await harness.until(lambda: harness.phases().get("south") == "AwaitingCNIChange")
+        assert harness.phases()["north"] == "Preflight"
+        live.now = harness.clock.wall()
         live.change_cni("true")
-        await bench.until(lambda: bench.phases().get("south") == "Succeeded")
-        await bench.until(lambda: bench.phases().get("north") == "Paused")
+        await harness.until(lambda: harness.phases().get("south") == "Succeeded")
+        await harness.until(lambda: harness.phases().get("north") == "Paused")
         working.cancel()
         assert live.broken == []
 
@@ -145,22 +145,22 @@ def test_guarantee_10_a_cluster_without_a_worker_does_not_delay_another_one() ->
 
 
 def test_an_accepted_revision_enqueues_the_clusters_of_its_namespace() -> None:
-    async def scenario(bench: Bench) -> None:
+    async def scenario(harness: ControllerHarness) -> None:
         await asyncio.sleep(20.0)
-        assert bench.phases() == {}
-        bench.publish()
-        await bench.until(lambda: bench.phases() == {"north": "Preflight", "south": "Preflight"})
+        assert harness.phases() == {}
+        harness.publish()
+        await harness.until(lambda: harness.phases() == {"north": "Preflight", "south": "Preflight"})
 
     played(scenario)
 
 
 def test_machines_and_operations_of_one_cluster_are_none_of_another_ones() -> None:
-    async def scenario(bench: Bench) -> None:
-        bench.publish()
-        await bench.until(lambda: len(bench.phases()) == 2)
+    async def scenario(harness: ControllerHarness) -> None:
+        harness.publish()
+        await harness.until(lambda: len(harness.phases()) == 2)
         locks = {
             obj["metadata"]["name"]: obj.get("status", {}).get("lock", {}).get("holder", "")
-            for _, obj in bench.api.store.all(("ichor.maesh.dev", "talosclusters"))
+            for _, obj in harness.api.store.all(("ichor.maesh.dev", "talosclusters"))
         }
         assert locks["north"].startswith("north-replaced-")
         assert locks["south"].startswith("south-replaced-")

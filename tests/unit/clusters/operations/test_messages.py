@@ -8,7 +8,7 @@ from msgspec import structs
 from gitops_ctl.clusters.operations.messages import ValuesStatus, describe_awaiting, describe_success
 from gitops_ctl.clusters.operations.model import Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ObservedCilium, ObservedMachine
-from tests.support.clusters.operations.plan_harness import BEGIN, make_bench
+from tests.support.clusters.operations.plan_harness import BEGIN, make_harness
 
 PLACE = ValuesStatus("https://git.example.net/network, sites/north/cni.yaml /kubeProxyReplacement")
 MACHINES = {"cp-1": ObservedMachine("cp-1", reachable=True, prism_port=7445)}
@@ -67,10 +67,10 @@ def test_a_value_that_is_neither_mode_is_called_that_while_it_is_waited_for() ->
 
 
 def test_the_pause_names_step_reason_and_the_value_to_set() -> None:
-    bench = make_bench("replaced")
-    bench.live.machines["cp-1"].staged = True
-    bench.run()
-    message = bench.paused[1]
+    harness = make_harness("replaced")
+    harness.live.machines["cp-1"].staged = True
+    harness.run()
+    message = harness.paused[1]
     assert message.startswith("step replaced/1-preflight failed: StagedConfigPending: cp-1")
     assert message.endswith("to retry this step, set spec.cni.operation.resume: 1 in Git")
 

@@ -12,7 +12,7 @@ from gitops_ctl.clusters.operations.model import OperationControls, parse_reques
 from gitops_ctl.clusters.operations.observed import RollOutCounts
 from gitops_ctl.clusters.operations.status import build_conditions, build_operation_status, strip_worker_fields
 from gitops_ctl.clusters.operations.worker.operation_store import retained_request_ids
-from tests.support.clusters.operations.plan_harness import BEGIN, make_bench
+from tests.support.clusters.operations.plan_harness import BEGIN, make_harness
 
 
 def test_records_of_the_running_step_stay_and_of_the_others_the_newest_fifty() -> None:
@@ -42,17 +42,17 @@ def test_nothing_desired_is_no_complete_roll_out() -> None:
 
 @pytest.mark.parametrize("phase", ["AwaitingCNIChange", "Paused", "SwitchingMachines", "Succeeded", "Cancelled"])
 def test_a_status_is_read_as_it_was_written_and_the_schema_takes_it(phase: str) -> None:
-    bench = make_bench("replaced")
-    bench.run()
+    harness = make_harness("replaced")
+    harness.run()
     if phase == "Cancelled":
-        bench.steer(cancel=True)
+        harness.steer(cancel=True)
     elif phase != "AwaitingCNIChange":
-        bench.live.machines["cp-2"].refuses = "ApplyRefused: no" if phase == "Paused" else ""
-        bench.live.machines["cp-2"].gates = {"node"} if phase == "SwitchingMachines" else set()
-        bench.live.change_cni("true")
-    bench.run()
-    assert bench.phase == phase
-    obj: Any = bench.operation
+        harness.live.machines["cp-2"].refuses = "ApplyRefused: no" if phase == "Paused" else ""
+        harness.live.machines["cp-2"].gates = {"node"} if phase == "SwitchingMachines" else set()
+        harness.live.change_cni("true")
+    harness.run()
+    assert harness.phase == phase
+    obj: Any = harness.operation
     state = parse_operation_state(obj["status"])
     again = build_operation_status(state, obj=obj, now=BEGIN)
     stored = {name: value for name, value in strip_worker_fields(obj["status"]).items() if name != "conditions"}
@@ -62,16 +62,16 @@ def test_a_status_is_read_as_it_was_written_and_the_schema_takes_it(phase: str) 
 
 
 def test_an_operation_of_another_kind_is_none_of_ours() -> None:
-    bench = make_bench("replaced")
-    bench.run()
-    obj: Any = bench.operation
+    harness = make_harness("replaced")
+    harness.run()
+    obj: Any = harness.operation
     assert parse_operation({**obj, "spec": {**obj["spec"], "kind": "upgrade"}}) is None
 
 
 def test_only_the_four_conditions_of_the_contract_are_written() -> None:
-    bench = make_bench("replaced")
-    bench.run()
-    assert [item["type"] for item in bench.status["conditions"]] == [
+    harness = make_harness("replaced")
+    harness.run()
+    assert [item["type"] for item in harness.status["conditions"]] == [
         "AwaitingCNIChange",
         "Paused",
         "Succeeded",
@@ -80,9 +80,9 @@ def test_only_the_four_conditions_of_the_contract_are_written() -> None:
 
 
 def test_a_remark_is_said_once_beside_the_message() -> None:
-    bench = make_bench("replaced")
-    bench.run()
-    state = replace(parse_operation_state(bench.status), note="not honoured", controls=OperationControls())
+    harness = make_harness("replaced")
+    harness.run()
+    state = replace(parse_operation_state(harness.status), note="not honoured", controls=OperationControls())
     once = next(item.message for item in build_conditions(state) if item.type == "AwaitingCNIChange")
     again = replace(state, status=replace(state.status, message=once))
     assert once.endswith("; not honoured")

@@ -14,31 +14,31 @@ from gitops_ctl.clusters.operations.proposals import (
 )
 from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.git.forge.proposal_request import build_proposal, build_withdrawn, extract_desired, is_watched
-from tests.support.clusters.operations.plan_harness import BEGIN, PlanHarness, make_bench
+from tests.support.clusters.operations.plan_harness import BEGIN, PlanHarness, make_harness
 
 
-def parts(bench: PlanHarness) -> Any:
-    operation = parse_operation(bench.operation)
+def parts(harness: PlanHarness) -> Any:
+    operation = parse_operation(harness.operation)
     assert operation is not None
-    return parse_cluster(bench.cluster), operation
+    return parse_cluster(harness.cluster), operation
 
 
 def waiting() -> PlanHarness:
-    bench = make_bench("replaced")
-    bench.run()
-    return bench
+    harness = make_harness("replaced")
+    harness.run()
+    return harness
 
 
 def finished() -> PlanHarness:
-    bench = make_bench("replaced")
-    bench.live.change_cni("true")
-    bench.run()
-    assert bench.phase == "Succeeded"
-    return bench
+    harness = make_harness("replaced")
+    harness.live.change_cni("true")
+    harness.run()
+    assert harness.phase == "Succeeded"
+    return harness
 
 
-def values(bench: PlanHarness) -> Any:
-    cluster, operation = parts(bench)
+def values(harness: PlanHarness) -> Any:
+    cluster, operation = parts(harness)
     edit = YamlEdit(document=0, pointer="/kubeProxyReplacement", op="replace", before=False, after=True)
     desired, owner = build_values_proposal(
         cluster, operation, source="network", edits=(("cni.yaml", edit),), rationale="one place", expires=BEGIN
@@ -47,12 +47,12 @@ def values(bench: PlanHarness) -> Any:
 
 
 def test_the_values_are_one_proposal_of_the_operation() -> None:
-    bench = waiting()
-    obj = values(bench)
+    harness = waiting()
+    obj = values(harness)
     assert obj["spec"]["reason"] == "cni/north/replaced"
     assert obj["spec"]["subject"]["uid"] == "uid-1"
     assert obj["spec"]["expires"] == "2026-03-01T08:00:00Z"
-    assert obj["metadata"]["name"] == f"{bench.operation['metadata']['name']}-values"
+    assert obj["metadata"]["name"] == f"{harness.operation['metadata']['name']}-values"
     assert obj["metadata"]["ownerReferences"][0]["kind"] == "TalosOperation"
     assert [change["to"] for change in obj["spec"]["changes"]] == [True]
 
@@ -66,10 +66,10 @@ def test_the_text_says_what_waits_what_breaks_and_what_stays() -> None:
 
 
 def test_a_spent_consent_is_taken_away_by_one_removal_that_names_its_value() -> None:
-    bench = finished()
-    cluster, operation = parts(bench)
-    assert needs_cleanup(cluster, operation, bench.authority)
-    desired, owner = build_cleanup_proposal(cluster, operation, authorization=bench.authority, document=2)
+    harness = finished()
+    cluster, operation = parts(harness)
+    assert needs_cleanup(cluster, operation, harness.authority)
+    desired, owner = build_cleanup_proposal(cluster, operation, authorization=harness.authority, document=2)
     obj: Any = build_proposal(desired, owner=owner)
     assert obj["spec"]["reason"] == "cni-consent/north"
     assert obj["spec"]["changes"] == [
@@ -79,9 +79,9 @@ def test_a_spent_consent_is_taken_away_by_one_removal_that_names_its_value() -> 
 
 
 def test_no_clean_up_where_it_is_off_or_the_consent_is_another_one_or_gone() -> None:
-    bench = finished()
-    cluster, operation = parts(bench)
-    known = bench.authority
+    harness = finished()
+    cluster, operation = parts(harness)
+    known = harness.authority
     assert not needs_cleanup(replace(cluster, cleanup=False), operation, known)
     fresh = replace(known, introduced=ConsentCommit("b" * 40, "network-author"))
     assert not needs_cleanup(cluster, operation, fresh)
@@ -90,9 +90,9 @@ def test_no_clean_up_where_it_is_off_or_the_consent_is_another_one_or_gone() -> 
 
 
 def test_no_clean_up_before_the_end() -> None:
-    bench = waiting()
-    cluster, operation = parts(bench)
-    assert not needs_cleanup(cluster, operation, bench.authority)
+    harness = waiting()
+    cluster, operation = parts(harness)
+    assert not needs_cleanup(cluster, operation, harness.authority)
 
 
 def test_a_withdrawn_proposal_asks_for_nothing_and_is_not_withdrawn_again() -> None:

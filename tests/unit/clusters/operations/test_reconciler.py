@@ -53,7 +53,7 @@ class GitAnswers:
         return self.answer
 
 
-class Bench:
+class ReconcilerHarness:
     """One reconciler and its store."""
 
     def __init__(self, client: KubeClient, api: ApiServer) -> None:
@@ -106,129 +106,133 @@ class Bench:
 
 
 @pytest.fixture
-async def bench() -> AsyncIterator[Bench]:
+async def harness() -> AsyncIterator[ReconcilerHarness]:
     api = ApiServer(seed=6)
     api.restore(first_store("replaced"))
     async with direct_client(api, component="tests", clock=SystemClock()) as client:
-        yield Bench(client, api)
+        yield ReconcilerHarness(client, api)
 
 
-def versions(bench: Bench) -> list[str]:
-    result = [obj for plural in ("talosclusters", "talosmachines", "talosoperations") for obj in bench.all(plural)]
+def versions(harness: ReconcilerHarness) -> list[str]:
+    result = [obj for plural in ("talosclusters", "talosmachines", "talosoperations") for obj in harness.all(plural)]
     return [obj["metadata"]["resourceVersion"] for obj in result]
 
 
-async def test_nothing_is_concluded_while_machines_or_operations_cannot_be_seen(bench: Bench) -> None:
-    await bench.ask()
-    bench.usable = False
-    before = versions(bench)
-    assert await bench.controller.reconcile(KEY) == CACHE_RETRY_S
-    assert versions(bench) == before
+async def test_nothing_is_concluded_while_machines_or_operations_cannot_be_seen(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    harness.usable = False
+    before = versions(harness)
+    assert await harness.controller.reconcile(KEY) == CACHE_RETRY_S
+    assert versions(harness) == before
 
 
-async def test_a_reconcile_ends_at_the_question_to_the_worker_and_says_when_to_look_again(bench: Bench) -> None:
-    await bench.ask()
-    delay = await bench.controller.reconcile(KEY)
+async def test_a_reconcile_ends_at_the_question_to_the_worker_and_says_when_to_look_again(
+    harness: ReconcilerHarness,
+) -> None:
+    await harness.ask()
+    delay = await harness.controller.reconcile(KEY)
     assert delay is not None
     assert 590 < delay <= 600
-    [operation] = bench.all("talosoperations")
+    [operation] = harness.all("talosoperations")
     assert operation["status"]["phase"] == "Preflight"
     assert [item["action"] for item in operation["status"]["requests"]] == ["observe"]
-    assert [reason for _, reason, _ in bench.told] == ["SwitchRequested", "Preflight"]
-    assert "network-author consented to replaced in aaaaaaaaaaaa" in bench.told[0][2]
-    assert bench.about[0] == operation["metadata"]["uid"], "each request is told of its own operation"
+    assert [reason for _, reason, _ in harness.told] == ["SwitchRequested", "Preflight"]
+    assert "network-author consented to replaced in aaaaaaaaaaaa" in harness.told[0][2]
+    assert harness.about[0] == operation["metadata"]["uid"], "each request is told of its own operation"
 
 
-async def test_guarantee_08_a_second_reconcile_with_nothing_new_writes_nothing(bench: Bench) -> None:
-    await bench.ask()
-    await bench.controller.reconcile(KEY)
-    before, told = versions(bench), list(bench.told)
-    await bench.controller.reconcile(KEY)
-    assert versions(bench) == before
-    assert bench.told == told
+async def test_guarantee_08_a_second_reconcile_with_nothing_new_writes_nothing(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    await harness.controller.reconcile(KEY)
+    before, reported = versions(harness), list(harness.told)
+    await harness.controller.reconcile(KEY)
+    assert versions(harness) == before
+    assert harness.told == reported
 
 
-async def test_no_pull_request_is_asked_for_while_no_revision_is_in_force(bench: Bench) -> None:
-    await bench.ask()
-    await bench.controller.reconcile(KEY)
-    (operation,) = bench.all("talosoperations")
+async def test_no_pull_request_is_asked_for_while_no_revision_is_in_force(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    await harness.controller.reconcile(KEY)
+    (operation,) = harness.all("talosoperations")
     clock = {"name": "await-cni", "startedAt": "2026-01-01T00:00:00Z", "deadline": "2126-01-01T00:00:00Z"}
     waiting = {**operation["status"], "phase": "AwaitingCNIChange", "step": "replaced/2-await-cni", "clocks": [clock]}
-    await bench.status("talosoperations", get_str(operation, "metadata", "name"), "gitops-ctl-cni", **waiting)
-    in_force, bench.git.answer = bench.git.answer, ClusterAuthorization(unavailable_reason="SourceNotAccepted")
-    await bench.controller.reconcile(KEY)
-    assert bench.all("proposals", group=GROUP) == []
-    bench.git.answer = in_force
-    await bench.controller.reconcile(KEY)
-    assert len(bench.all("proposals", group=GROUP)) == 1
+    await harness.status("talosoperations", get_str(operation, "metadata", "name"), "gitops-ctl-cni", **waiting)
+    in_force, harness.git.answer = harness.git.answer, ClusterAuthorization(unavailable_reason="SourceNotAccepted")
+    await harness.controller.reconcile(KEY)
+    assert harness.all("proposals", group=GROUP) == []
+    harness.git.answer = in_force
+    await harness.controller.reconcile(KEY)
+    assert len(harness.all("proposals", group=GROUP)) == 1
 
 
-async def test_the_pull_request_is_followed_also_after_the_end(bench: Bench) -> None:
-    await bench.ask()
-    await bench.controller.reconcile(KEY)
-    (operation,) = bench.all("talosoperations")
+async def test_the_pull_request_is_followed_also_after_the_end(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    await harness.controller.reconcile(KEY)
+    (operation,) = harness.all("talosoperations")
     name, uid = get_str(operation, "metadata", "name"), get_str(operation, "metadata", "uid")
     for phase, state in (("Open", operation["status"]["phase"]), ("Merged", "Succeeded")):
-        bench.proposal = {"status": {"phase": phase, "url": "https://forge.example.net/1", "number": 1}}
-        await bench.status("talosoperations", name, "gitops-ctl-cni", **{**operation["status"], "phase": state})
-        await bench.controller.reconcile(KEY)
-        result = next(item for item in bench.all("talosoperations") if get_str(item, "metadata", "uid") == uid)
+        harness.proposal = {"status": {"phase": phase, "url": "https://forge.example.net/1", "number": 1}}
+        await harness.status("talosoperations", name, "gitops-ctl-cni", **{**operation["status"], "phase": state})
+        await harness.controller.reconcile(KEY)
+        result = next(item for item in harness.all("talosoperations") if get_str(item, "metadata", "uid") == uid)
         assert result["status"]["phase"] == state
         assert result["status"]["pullRequest"] == {"url": "https://forge.example.net/1", "number": 1, "state": phase}
-    before = versions(bench)
-    await bench.controller.reconcile(KEY)
-    assert versions(bench) == before, "nothing is written twice"
+    before = versions(harness)
+    await harness.controller.reconcile(KEY)
+    assert versions(harness) == before, "nothing is written twice"
 
 
-async def test_H13_a_process_that_lost_the_lease_writes_nothing(bench: Bench) -> None:
-    await bench.ask()
-    bench.leads = False
-    before = versions(bench)
+async def test_H13_a_process_that_lost_the_lease_writes_nothing(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    harness.leads = False
+    before = versions(harness)
     with pytest.raises(LeadershipLost):
-        await bench.controller.reconcile(KEY)
-    assert versions(bench) == before
+        await harness.controller.reconcile(KEY)
+    assert versions(harness) == before
 
 
-async def test_what_git_says_and_cannot_be_had_stops_the_reconcile_before_any_write(bench: Bench) -> None:
-    await bench.ask()
-    bench.git.error = TransientError("the server is away")
-    before = versions(bench)
+async def test_what_git_says_and_cannot_be_had_stops_the_reconcile_before_any_write(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    harness.git.error = TransientError("the server is away")
+    before = versions(harness)
     with pytest.raises(TransientError):
-        await bench.controller.reconcile(KEY)
-    assert versions(bench) == before
+        await harness.controller.reconcile(KEY)
+    assert versions(harness) == before
 
 
-async def test_a_cluster_that_is_gone_is_forgotten(bench: Bench) -> None:
-    assert await bench.controller.reconcile(NamespacedName(NAMESPACE, "gone")) is None
+async def test_a_cluster_that_is_gone_is_forgotten(harness: ReconcilerHarness) -> None:
+    assert await harness.controller.reconcile(NamespacedName(NAMESPACE, "gone")) is None
 
 
-async def test_a_machine_whose_base_is_ahead_reports_the_pending_migration_and_no_reboot(bench: Bench) -> None:
+async def test_a_machine_whose_base_is_ahead_reports_the_pending_migration_and_no_reboot(
+    harness: ReconcilerHarness,
+) -> None:
     secret = {"spec": {"configSecretRef": {"name": "cp-1-config"}}}
-    await bench.client.patch_merge(f"{API}/talosmachines/cp-1", secret)
+    await harness.client.patch_merge(f"{API}/talosmachines/cp-1", secret)
     seen = {
         "at": "2026-03-01T08:00:00Z",
         "type": "controlplane",
         "kubeProxy": "enabled",
         "pending": [{"path": "KubeProxyConfig", "class": "kube-proxy"}],
     }
-    await bench.status("talosmachines", "cp-1", "gitops-ctl-cni-worker", observed=seen)
-    await bench.controller.reconcile(KEY)
-    [machine] = [obj for obj in bench.all("talosmachines") if obj["metadata"]["name"] == "cp-1"]
+    await harness.status("talosmachines", "cp-1", "gitops-ctl-cni-worker", observed=seen)
+    await harness.controller.reconcile(KEY)
+    [machine] = [obj for obj in harness.all("talosmachines") if obj["metadata"]["name"] == "cp-1"]
     assert machine["status"]["rebootPaths"] == ["KubeProxyConfig"]
-    await bench.ask()
-    await bench.controller.reconcile(KEY)
-    [machine] = [obj for obj in bench.all("talosmachines") if obj["metadata"]["name"] == "cp-1"]
+    await harness.ask()
+    await harness.controller.reconcile(KEY)
+    [machine] = [obj for obj in harness.all("talosmachines") if obj["metadata"]["name"] == "cp-1"]
     assert "rebootPaths" not in machine["status"]
     [ready] = machine["status"]["conditions"]
     assert ready["reason"] == "KubeProxySwitchPending"
     assert machine["status"]["observed"]["kubeProxy"] == "enabled"
 
 
-async def test_a_value_that_is_not_from_git_is_reported_once(bench: Bench) -> None:
-    await bench.ask()
-    bench.git.answer = ClusterAuthorization(revision="c" * 40, mode=Mode.ENABLED)
-    await bench.controller.reconcile(KEY)
-    await bench.controller.reconcile(KEY)
-    assert [(kind, reason) for kind, reason, _ in bench.told] == [("Warning", "NotFromGit")]
-    [cluster] = bench.all("talosclusters")
+async def test_a_value_that_is_not_from_git_is_reported_once(harness: ReconcilerHarness) -> None:
+    await harness.ask()
+    harness.git.answer = ClusterAuthorization(revision="c" * 40, mode=Mode.ENABLED)
+    await harness.controller.reconcile(KEY)
+    await harness.controller.reconcile(KEY)
+    assert [(kind, reason) for kind, reason, _ in harness.told] == [("Warning", "NotFromGit")]
+    [cluster] = harness.all("talosclusters")
     assert [item["reason"] for item in cluster["status"]["conditions"]] == ["NotFromGit"]

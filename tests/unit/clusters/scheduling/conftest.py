@@ -10,7 +10,7 @@ from tests.support.kube.clocks import JumpingClock
 
 
 @pytest.fixture(params=[SchedulingOptions(), SchedulingOptions.upstream_defaults()], ids=["ours", "reference-defaults"])
-async def source_bench(request):
+async def topology_source_harness(request):
     """The worker namespace, and Nodes node-a and node-b without topology labels."""
     api, clock = ApiServer(seed=7), JumpingClock()
     api.restore(first_store())

@@ -67,10 +67,10 @@ def test_guarantee_08_a_controller_at_rest_writes_nothing() -> None:
 def test_a_condition_that_a_stopped_manager_sends_late_is_put_right() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
-        told = (await harness.get(f"{QUEUES}/cpu"))["status"]["conditions"]
+        reported = (await harness.get(f"{QUEUES}/cpu"))["status"]["conditions"]
         late = [
             each | ({"status": "False", "reason": "Migrating"} if each["type"] == "TopologyReady" else {})
-            for each in told
+            for each in reported
         ]
         await harness.admin.patch_merge(f"{QUEUES}/cpu", {"status": {"conditions": late}}, subresource="status")
         await harness.until_condition("True/")

@@ -169,8 +169,8 @@ def test_a_kueue_that_serves_older_versions_only_is_reported_with_its_code() -> 
         assert b"gitops_ctl_kueue_unsupported 1.0" in metrics.render()
         assert harness.controller.caches.kueue.problem is ErrorCode.KUEUE_VERSION_UNSUPPORTED
         assert (await state(harness))["kueue"] == "it serves v1beta1 but not v1beta2"
-        told = [(reason, about) for reason, about, _ in harness.warnings]
-        assert told == [("KueueVersionUnsupported", "clusterqueues.kueue.x-k8s.io")]
+        reported = [(reason, about) for reason, about, _ in harness.warnings]
+        assert reported == [("KueueVersionUnsupported", "clusterqueues.kueue.x-k8s.io")]
         assert await harness.profile("n1") == ""
         for obj in kueue_crds():
             await harness.put(obj)

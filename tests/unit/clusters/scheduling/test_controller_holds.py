@@ -45,7 +45,7 @@ async def edit_policy(harness: SchedulingHarness, policy: str) -> None:
 
 def test_a_plan_that_is_refused_in_a_migration_keeps_the_hold_and_names_the_reason() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         await draining(harness)
         await harness.node("n9", region="north", zone="a", rack="r9")
         await harness.admin.patch_merge(f"{NODES}/n9", {"metadata": {"labels": {f"{CPU}.count": "04"}}})
@@ -61,14 +61,14 @@ def test_a_plan_that_is_refused_in_a_migration_keeps_the_hold_and_names_the_reas
         assert await harness.quotas() == {OLD: "16"}
         await harness.admin.delete(f"{NODES}/n9")
         await harness.until_serves({NEW: "16"})
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario)
 
 
 def test_nodes_that_are_not_settled_keep_a_migration_where_it_is() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         await draining(harness)
         # Only the controller writes this label, so that a Node whose Topology is wrong can never get the next one.
         await harness.put(topology_with_other_levels(REGION))
@@ -82,7 +82,7 @@ def test_nodes_that_are_not_settled_keep_a_migration_where_it_is() -> None:
         assert await harness.quotas() == {OLD: "16"}
         await harness.source(REGION, ZONE, RACK)
         await harness.until_serves({NEW: "16"})
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario)
 
@@ -97,7 +97,7 @@ def topology_with_other_levels(level: str) -> Tree:
 
 def test_a_newer_plan_after_the_switch_is_switched_to_before_anything_is_released() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         await draining(harness)
         harness.crash_at = after_the_switch
         harness.clings = False
@@ -109,7 +109,7 @@ def test_a_newer_plan_after_the_switch_is_switched_to_before_anything_is_release
         harness.crash_at = lambda _call, _side: False
         await harness.start()
         await harness.until_serves({NEW: "20"})
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario)
 
@@ -135,7 +135,7 @@ def test_a_queue_that_an_older_version_drained_opens_with_its_first_plan() -> No
 
 def test_policies_of_git_are_executed_while_the_pool_is_empty_and_the_queue_never_opens_without_groups() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         await harness.queue()
         await harness.start()
         await harness.until_condition("True/Ready: the pool has no flavor")
@@ -157,7 +157,7 @@ def test_policies_of_git_are_executed_while_the_pool_is_empty_and_the_queue_neve
         await harness.node("n1", region="north", zone="a")
         await harness.source(REGION, ZONE)
         await harness.until_serves({OLD: "4"})
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario)
 

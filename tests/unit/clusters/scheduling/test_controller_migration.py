@@ -422,7 +422,7 @@ def test_admission_checks_are_listed_while_they_are_active() -> None:
     with_harness(scenario)
 
 
-def test_the_wanted_policy_of_git_is_executed_and_an_administrators_hold_stays() -> None:
+def test_the_desired_policy_of_git_is_executed_and_an_administrators_hold_stays() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
         document = {

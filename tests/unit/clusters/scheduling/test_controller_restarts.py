@@ -86,7 +86,7 @@ def dies_at(number: int, side: Side, *, queues_only: bool) -> bool:
     died: list[bool] = []
 
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         before = await harness.get(f"{QUEUES}/cpu")
         harness.crash_at = at_write(number, side, queues_only=queues_only)
         await harness.start()
@@ -98,7 +98,7 @@ def dies_at(number: int, side: Side, *, queues_only: bool) -> bool:
         await moved(harness)
         after = await harness.get(f"{QUEUES}/cpu")
         assert after["metadata"]["uid"] == before["metadata"]["uid"]
-        assert laws.broken == []
+        assert invariants.broken == []
         assert [reason for reason, _, _ in harness.warnings if reason != "DrainStuck"] == []
 
     with_harness(scenario, base=served_hall())
@@ -129,7 +129,7 @@ def starts_a_queue(number: int) -> bool:
     died: list[bool] = []
 
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         harness.crash_at = at_write(number, "after", queues_only=True)
         await harness.start()
         await harness.queue("second")
@@ -138,7 +138,7 @@ def starts_a_queue(number: int) -> bool:
         harness.crash_at = lambda _call, _side: False
         await harness.start()
         await harness.until_serves({OLD: "16"}, "second")
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario, base=served_hall())
     return died[0]
@@ -154,7 +154,7 @@ def test_it_dies_after_each_write_from_the_first_plan_to_the_release() -> None:
 
 def test_a_new_manager_that_takes_over_in_the_middle_continues() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         harness.clings = True
         await harness.start()
         await racks(harness)
@@ -168,7 +168,7 @@ def test_a_new_manager_that_takes_over_in_the_middle_continues() -> None:
         await harness.clock.sleep(30.0)
         await harness.start()
         await moved(harness)
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario, base=served_hall())
 
@@ -195,7 +195,7 @@ def test_an_administrators_hold_survives_a_migration_and_a_restart() -> None:
 
 def test_a_change_of_mind_in_the_middle_switches_to_the_newest_plan() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         harness.clings = True
         await harness.start()
         await racks(harness)
@@ -213,6 +213,6 @@ def test_a_change_of_mind_in_the_middle_switches_to_the_newest_plan() -> None:
             return set(quotas.values()) == {"16"} and not quotas.keys() & {OLD, NEW} and marks["policy"] == "None"
 
         await harness.until(is_newest, what="the newest plan")
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario, base=served_hall())

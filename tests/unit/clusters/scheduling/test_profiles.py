@@ -92,8 +92,8 @@ def misspecified(*, levels=(REGION, ZONE), selector=None, succeeded="2031-04-02T
     status = {"conditions": [{"type": "Ready", "status": "False", "reason": "InvalidSpec"}]}
     arm = {"configMapRef": {"namespace": "elsewhere", "name": "hall"}, "key": "k", "maxStaleness": staleness}
     spec = {"nodeSelector": selector or {}, "levels": list(levels), "configMap": arm}
-    told = {**status, "lastSuccessfulRefreshTime": succeeded} if succeeded else status
-    return TopologySource.from_json({"metadata": {"name": "s", "uid": "u"}, "spec": spec, "status": told})
+    reported = {**status, "lastSuccessfulRefreshTime": succeeded} if succeeded else status
+    return TopologySource.from_json({"metadata": {"name": "s", "uid": "u"}, "spec": spec, "status": reported})
 
 
 def test_a_source_whose_spec_has_problems_keeps_its_profiles_while_it_still_chooses_soundly():

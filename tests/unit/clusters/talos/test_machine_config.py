@@ -268,7 +268,7 @@ class TestLegacyForm:
 @pytest.mark.parametrize("contract", ["v1.13", "v1.14"])
 @pytest.mark.parametrize("mode", ["enabled", "replaced"])
 class TestEveryEdit:
-    def test_it_says_what_is_wanted_and_once_more_changes_nothing(self, form, contract, mode):
+    def test_it_says_what_is_desired_and_once_more_changes_nothing(self, form, contract, mode):
         desired = set_kube_proxy_mode(
             machine_config(form=form, image=IMAGE), mode=mode, contract=contract, role="controlplane", image=IMAGE
         )

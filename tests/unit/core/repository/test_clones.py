@@ -155,7 +155,7 @@ async def test_collecting_keeps_what_is_asked_for_and_drops_the_rest(repo, cache
             assert store.contains(abandoned[0]) == bool(keep)
 
 
-def test_G17_a_restart_removes_what_is_unfinished_and_keeps_what_is_sound(repo, cache, request_for):
+def test_G17_a_restart_removes_what_is_unfinished_and_keeps_what_is_valid(repo, cache, request_for):
     tip = repo.line(3)[-1]
     fetch(request_for())
     path = request_for().repository

@@ -29,10 +29,10 @@ def test_a_clone_that_cannot_be_made_is_reported_with_the_words_of_the_system_an
     cache = CloneCache(tmp_path / "cache")
     with monkeypatch.context() as patched:
         patched.setattr("gitops_ctl.core.repository.clones.layout.pygit2.init_repository", full)
-        with pytest.raises(TransientError, match="No space left on device") as told:
+        with pytest.raises(TransientError, match="No space left on device") as reported:
             cache.get_path(URL, tenant="team-a")
-        assert told.value.code is ErrorCode.FETCH_FAILED
-        assert "cache directory" in told.value.hint
+        assert reported.value.code is ErrorCode.FETCH_FAILED
+        assert "cache directory" in reported.value.hint
     assert pygit2.Repository(str(cache.get_path(URL, tenant="team-a"))).is_bare
 
 
@@ -102,6 +102,6 @@ async def test_a_fetch_for_which_no_process_can_be_made_is_waited_for(tmp_path: 
     scratch = tmp_path / "scratch"
     scratch.write_text("a file in the place of the folder")
     request = FetchRequest(url=URL, repository=tmp_path / "copy", ref=Ref("branch", "main"))
-    with pytest.raises(TransientError, match="Not a directory") as told:
+    with pytest.raises(TransientError, match="Not a directory") as reported:
         await ChildTransport(scratch=scratch).resolve(request)
-    assert told.value.code is ErrorCode.FETCH_FAILED
+    assert reported.value.code is ErrorCode.FETCH_FAILED

@@ -180,7 +180,7 @@ def test_wrong_committer_times_never_take_a_commit_out_of_the_range(repo, open_s
         assert everything - set(repo.git("rev-list", one).split()) <= result <= everything
 
 
-class Cut:
+class ShallowHistory:
     """Numbered commits, of which a clone has only some."""
 
     def __init__(self, parents: dict[str, tuple[str, ...]], *, times: dict[str, int], held: set[str]) -> None:
@@ -211,8 +211,8 @@ def test_a_clone_with_gaps_gives_the_response_of_the_whole_history_or_none(quest
             name: tuple(dice.sample(names[:at][-4:], min(at, dice.choice((1, 1, 2))))) for at, name in enumerate(names)
         }
         times = {name: at + dice.randint(-3, 3) for at, name in enumerate(names)}
-        whole = Cut(parents, times=times, held=set(names))
-        part = Cut(parents, times=times, held=set(names[dice.randint(1, 4) :]) - {dice.choice(names)})
+        whole = ShallowHistory(parents, times=times, held=set(names))
+        part = ShallowHistory(parents, times=times, held=set(names[dice.randint(1, 4) :]) - {dice.choice(names)})
         for _ in range(10):
             old, new = dice.sample(names, 2)
             with suppress(NotFound):
@@ -232,5 +232,5 @@ def test_one_merge_base_needs_nothing_of_what_lies_below_it(graph, repo):
 @pytest.mark.parametrize("merge", ["0", "9"])
 def test_a_merge_without_a_date_needs_no_more_history_than_any_other(merge):
     parents = {"2": ("1",), "3": ("2",), "4": ("2",), merge: ("3", "4")}
-    store = Cut(parents, times={"2": 2, "3": 3, "4": 4, merge: 0}, held=set(parents))
+    store = ShallowHistory(parents, times={"2": 2, "3": 3, "4": 4, merge: 0}, held=set(parents))
     assert list_commits_between(store, "3", merge) == ("4", merge)

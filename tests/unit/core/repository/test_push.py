@@ -29,7 +29,7 @@ def remote(tmp_path: Path) -> BareRemote:
     return repo
 
 
-class Desk:
+class CommitWriter:
     """Writes commits on top of a remote's tip, as the Proposal controller does."""
 
     def __init__(self, remote: BareRemote, place: Path) -> None:
@@ -51,15 +51,15 @@ class Desk:
 
 
 @pytest.fixture
-def harness(remote: BareRemote, tmp_path: Path) -> Desk:
-    return Desk(remote, tmp_path / "desk")
+def harness(remote: BareRemote, tmp_path: Path) -> CommitWriter:
+    return CommitWriter(remote, tmp_path / "desk")
 
 
 def pushed(request: PushRequest) -> PushResult:
     return parse_push_response(push(request), request)
 
 
-def test_a_commit_is_pushed_to_a_new_branch_and_only_that_branch_moves(harness: Desk, remote: BareRemote):
+def test_a_commit_is_pushed_to_a_new_branch_and_only_that_branch_moves(harness: CommitWriter, remote: BareRemote):
     commit = harness.commit(a="x: 2\n")
     assert pushed(harness.request(commit)) == PushResult(commit, OURS)
     assert remote.head(OURS) == commit
@@ -68,7 +68,7 @@ def test_a_commit_is_pushed_to_a_new_branch_and_only_that_branch_moves(harness: 
 
 
 @pytest.mark.parametrize(
-    ("refspec", "told"),
+    ("refspec", "reported"),
     [
         ("+{commit}:refs/heads/x", "it would force"),
         (":refs/heads/x", "without a source it would delete"),
@@ -82,31 +82,31 @@ def test_a_commit_is_pushed_to_a_new_branch_and_only_that_branch_moves(harness: 
     ],
 )
 def test_P03_a_refspec_that_forces_deletes_or_aims_at_the_base_is_rejected(
-    harness: Desk, remote: BareRemote, refspec: str, told: str
+    harness: CommitWriter, remote: BareRemote, refspec: str, reported: str
 ):
     commit = harness.commit(a="x: 2\n")
     request = replace(harness.request(commit), refspec=refspec.format(commit=commit))
-    with pytest.raises(Refused, match=told) as error:
+    with pytest.raises(Refused, match=reported) as error:
         push(request)
     assert error.value.code is ErrorCode.REFSPEC_REFUSED
     assert remote.refs() == ["refs/heads/main"]
 
 
-def test_P02_a_commit_that_changes_more_than_our_files_is_never_sent(harness: Desk, remote: BareRemote):
+def test_P02_a_commit_that_changes_more_than_our_files_is_never_sent(harness: CommitWriter, remote: BareRemote):
     commit = harness.commit(a="x: 2\n", dir__b="y: 2\n")
     with pytest.raises(InternalError, match=r"changes dir/b\.yaml"):
         push(harness.request(commit))
     assert remote.git("branch", "--list", OURS) == ""
 
 
-def test_P02_a_commit_on_another_parent_than_the_fetched_base_is_never_sent(harness: Desk, remote: BareRemote):
+def test_P02_a_commit_on_another_parent_than_the_fetched_base_is_never_sent(harness: CommitWriter, remote: BareRemote):
     commit = harness.commit(a="x: 2\n")
     remote.commit({"a.yaml": "x: 3\n"})
     with pytest.raises(InternalError, match="as its only parent"):
         push(replace(harness.request(commit), base=remote.head("main")))
 
 
-def test_P09_a_branch_that_a_person_moved_is_not_overwritten(harness: Desk, remote: BareRemote):
+def test_P09_a_branch_that_a_person_moved_is_not_overwritten(harness: CommitWriter, remote: BareRemote):
     first = harness.commit(a="x: 2\n")
     pushed(harness.request(first))
     person = remote.commit_on(OURS, {"a.yaml": "x: 9\n"})
@@ -117,9 +117,9 @@ def test_P09_a_branch_that_a_person_moved_is_not_overwritten(harness: Desk, remo
 
 
 def test_P07_two_writers_meet_on_one_branch_and_the_second_is_reported_whose_it_is(
-    harness: Desk, remote: BareRemote, tmp_path: Path
+    harness: CommitWriter, remote: BareRemote, tmp_path: Path
 ):
-    other = Desk(remote, tmp_path / "other")
+    other = CommitWriter(remote, tmp_path / "other")
     mine, theirs = harness.commit(a="x: 2\n"), other.commit(a="x: 3\n")
     pushed(other.request(theirs))
     with pytest.raises(LeaseLost) as error:
@@ -129,7 +129,9 @@ def test_P07_two_writers_meet_on_one_branch_and_the_second_is_reported_whose_it_
     assert remote.refs() == [f"refs/heads/{OURS}", "refs/heads/main"]
 
 
-def test_our_own_branch_is_rebuilt_under_its_lease_although_that_is_no_fast_forward(harness: Desk, remote: BareRemote):
+def test_our_own_branch_is_rebuilt_under_its_lease_although_that_is_no_fast_forward(
+    harness: CommitWriter, remote: BareRemote
+):
     first = harness.commit(a="x: 2\n")
     pushed(harness.request(first))
     second = harness.commit(a="x: 3\n")
@@ -138,7 +140,7 @@ def test_our_own_branch_is_rebuilt_under_its_lease_although_that_is_no_fast_forw
     assert remote.git("rev-list", "--count", f"main..{OURS}") == "1"
 
 
-def test_a_lease_on_a_branch_that_is_gone_is_lost(harness: Desk):
+def test_a_lease_on_a_branch_that_is_gone_is_lost(harness: CommitWriter):
     commit = harness.commit(a="x: 2\n")
     with pytest.raises(LeaseLost, match="is at nothing") as error:
         pushed(harness.request(commit, expected="1" * 40))
@@ -146,7 +148,7 @@ def test_a_lease_on_a_branch_that_is_gone_is_lost(harness: Desk):
 
 
 @pytest.mark.slow
-async def test_the_push_of_the_product_runs_in_a_child_process(harness: Desk, remote: BareRemote):
+async def test_the_push_of_the_product_runs_in_a_child_process(harness: CommitWriter, remote: BareRemote):
     commit = harness.commit(a="x: 2\n")
     assert await ChildTransport().push(harness.request(commit)) == PushResult(commit, OURS)
     assert remote.head(OURS) == commit
@@ -154,14 +156,14 @@ async def test_the_push_of_the_product_runs_in_a_child_process(harness: Desk, re
         await ChildTransport().push(harness.request(commit))
 
 
-def test_what_the_server_says_is_shown_without_a_secret(harness: Desk):
+def test_what_the_server_says_is_shown_without_a_secret(harness: CommitWriter):
     request = harness.request(harness.commit(a="x: 2\n"))
     with pytest.raises(PushRefused, match="pre-receive hook declined") as error:
         parse_push_response({"refused": "pre-receive hook declined; token=abcdefgh12345678abcdefgh"}, request)
     assert "abcdefgh12345678" not in error.value.message
 
 
-def test_a_server_that_is_not_there_is_tried_again(harness: Desk, tmp_path: Path):
+def test_a_server_that_is_not_there_is_tried_again(harness: CommitWriter, tmp_path: Path):
     request = harness.request(harness.commit(a="x: 2\n"))
     gone = replace(request.remote, url=parse_url(f"file://{tmp_path}/nothing", allow_file=True))
     with pytest.raises(TransientError, match="the push to") as error:

@@ -22,7 +22,7 @@ ENDPOINT = SimpleNamespace(name="FOC1234")
 REBOOT_S = 300
 
 
-class Bench:
+class SwitchHarness:
     """One switch, seen from both sides."""
 
     def __init__(self) -> None:
@@ -52,40 +52,40 @@ class Bench:
 
 
 @pytest.fixture
-def bench():
-    return Bench()
+def harness():
+    return SwitchHarness()
 
 
-async def test_an_upgrade_from_quiescent_to_quiescent(bench):
-    assert await bench.quiescence() == ""
-    await bench.activate()
-    for side in (bench.netconf, bench.gnoi):
+async def test_an_upgrade_from_quiescent_to_quiescent(harness):
+    assert await harness.quiescence() == ""
+    await harness.activate()
+    for side in (harness.netconf, harness.gnoi):
         with pytest.raises(GitopsError):
             async with side():
                 pass
-    bench.now += REBOOT_S
-    assert await bench.quiescence() == "the auto-abort timer is running"
-    assert await bench.need() is CommitState.NEEDED
-    async with bench.netconf() as session:
+    harness.now += REBOOT_S
+    assert await harness.quiescence() == "the auto-abort timer is running"
+    assert await harness.need() is CommitState.NEEDED
+    async with harness.netconf() as session:
         assert await send_commit(session, operation_id="marker-1") == CallAccepted()
-    assert await bench.need() is CommitState.DONE
-    assert await bench.quiescence() == ""
-    async with bench.netconf() as session:
+    assert await harness.need() is CommitState.DONE
+    assert await harness.quiescence() == ""
+    async with harness.netconf() as session:
         seen = await queries.read_install_state(session)
     assert get_inventory_state(seen, "17.18.03") == "ProvisionedCommitted"
     assert get_inventory_state(seen, "17.18.02") == "Present"
 
 
-async def test_a_switch_that_was_not_committed_is_back_and_quiescent_without_another_call(bench):
-    await bench.activate()
-    bench.now += REBOOT_S
-    assert await bench.need() is CommitState.NEEDED
-    bench.now += AUTO_ABORT_S
-    bench.switch.read()
-    bench.now += REBOOT_S
-    async with bench.gnoi() as session:
+async def test_a_switch_that_was_not_committed_is_back_and_quiescent_without_another_call(harness):
+    await harness.activate()
+    harness.now += REBOOT_S
+    assert await harness.need() is CommitState.NEEDED
+    harness.now += AUTO_ABORT_S
+    harness.switch.read()
+    harness.now += REBOOT_S
+    async with harness.gnoi() as session:
         assert (await session.verify()).version == OLD
-    assert await bench.need() is CommitState.OTHER_VERSION
-    assert await bench.quiescence() == ""
-    assert len(bench.switch.read()["mutations"]) == 1
-    assert bench.switch.read()["commits"] == []
+    assert await harness.need() is CommitState.OTHER_VERSION
+    assert await harness.quiescence() == ""
+    assert len(harness.switch.read()["mutations"]) == 1
+    assert harness.switch.read()["commits"] == []

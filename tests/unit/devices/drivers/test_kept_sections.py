@@ -97,16 +97,16 @@ def test_random_edits_in_git_and_by_hand_give_the_same_results(name, has_all_key
             spec = edit(spec, keys, rng)
             secrets = {pointer: rng.choice(["1", "2"]) for pointer in shown.secrets}
             try:
-                wanted = build_xml(
+                desired = build_xml(
                     render_configuration(shown.configuration, spec.profile, secrets=secrets), redact=False
                 )
             except InvalidConfiguration:
                 continue
 
-            drifted = change_by_hand(wanted, rng)
-            for reads in ((running, wanted), (wanted, drifted), (drifted, wanted)):
+            drifted = change_by_hand(desired, rng)
+            for reads in ((running, desired), (desired, drifted), (drifted, desired)):
                 owned = write_both_ways(driver, spec.profile, shown.configuration, secrets, reads, owned)
-            running = wanted
+            running = desired
             compared += 1
     assert compared > 10
 
@@ -184,7 +184,7 @@ def test_unknown_nodes_keep_their_bytes_beside_a_known_section():
         )
 
 
-def test_only_the_wanted_sections_are_parsed():
+def test_only_the_desired_sections_are_parsed():
     running = native(f"<vlan>{vlan(10)}</vlan><banner><motd><banner>hello</banner></motd></banner>")
     tree = parse_sections(DRIVER, running, SWITCH, {("banner",)})
     assert [name for name, section in tree.children.items() if section.children] == [("banner",)]

@@ -26,7 +26,7 @@ VALID = BindingProblems()
 CLAIMED = {"managedMutationClaims": [claim("Staging")]}
 
 
-def leaf(state="Granted", *, pause=False, cancel=False, reason="", **status):
+def make_upgrade(state="Granted", *, pause=False, cancel=False, reason="", **status):
     obj = build_upgrade(**status)
     obj["status"]["managerAdmission"] |= {"state": state, "revocationReason": reason}
     if "managerControl" in obj["status"]:
@@ -39,35 +39,35 @@ RETIRED = {"managerRecovery": {"outcome": "DeviceRetired", "claims": [], "person
 ENDED = {"phase": "Failed"}
 
 TABLE = {
-    "terminal, no claim": (leaf(**ENDED), "Settled", True, False),
-    "terminal, settled": (leaf(**ENDED, **CLAIMED, conditions=[SETTLED]), "Settled", True, False),
-    "terminal, unresolved claim": (leaf(**ENDED, **CLAIMED), "Claimed", True, False),
-    "terminal, whatever the admission": (leaf("Revoked", cancel=True, **ENDED), "Settled", True, False),
-    "Pending with cancel": (leaf("Pending", cancel=True), "Cancelled", False, False),
-    "Pending with pause": (leaf("Pending", pause=True), "Paused", False, False),
-    "Pending with both": (leaf("Pending", pause=True, cancel=True), "Cancelled", False, False),
-    "Pending, neutral": (leaf("Pending"), "Ready", False, False),
-    "Pending without control": (leaf("Pending", managerControl=...), "Denied", False, False),
-    "Revoked with a claim": (leaf("Revoked", **CLAIMED), "Claimed", True, False),
-    "Revoked with a claim and cancel": (leaf("Revoked", cancel=True, **CLAIMED), "Claimed", True, False),
-    "Revoked, verified by hand": (leaf("Revoked", **BY_HAND), "Claimed", True, False),
-    "Revoked, retired": (leaf("Revoked", **RETIRED), "Denied", False, False),
-    "Revoked and cancel": (leaf("Revoked", cancel=True), "Cancelled", False, False),
-    "Revoked and pause": (leaf("Revoked", pause=True), "Denied", False, False),
-    "Revoked": (leaf("Revoked"), "Denied", False, False),
-    "Settled": (leaf("Settled"), "Settled", False, False),
-    "Settled with cancel": (leaf("Settled", cancel=True), "Settled", False, False),
+    "terminal, no claim": (make_upgrade(**ENDED), "Settled", True, False),
+    "terminal, settled": (make_upgrade(**ENDED, **CLAIMED, conditions=[SETTLED]), "Settled", True, False),
+    "terminal, unresolved claim": (make_upgrade(**ENDED, **CLAIMED), "Claimed", True, False),
+    "terminal, whatever the admission": (make_upgrade("Revoked", cancel=True, **ENDED), "Settled", True, False),
+    "Pending with cancel": (make_upgrade("Pending", cancel=True), "Cancelled", False, False),
+    "Pending with pause": (make_upgrade("Pending", pause=True), "Paused", False, False),
+    "Pending with both": (make_upgrade("Pending", pause=True, cancel=True), "Cancelled", False, False),
+    "Pending, neutral": (make_upgrade("Pending"), "Ready", False, False),
+    "Pending without control": (make_upgrade("Pending", managerControl=...), "Denied", False, False),
+    "Revoked with a claim": (make_upgrade("Revoked", **CLAIMED), "Claimed", True, False),
+    "Revoked with a claim and cancel": (make_upgrade("Revoked", cancel=True, **CLAIMED), "Claimed", True, False),
+    "Revoked, verified by hand": (make_upgrade("Revoked", **BY_HAND), "Claimed", True, False),
+    "Revoked, retired": (make_upgrade("Revoked", **RETIRED), "Denied", False, False),
+    "Revoked and cancel": (make_upgrade("Revoked", cancel=True), "Cancelled", False, False),
+    "Revoked and pause": (make_upgrade("Revoked", pause=True), "Denied", False, False),
+    "Revoked": (make_upgrade("Revoked"), "Denied", False, False),
+    "Settled": (make_upgrade("Settled"), "Settled", False, False),
+    "Settled with cancel": (make_upgrade("Settled", cancel=True), "Settled", False, False),
     "no admission": (decode_upgrade(build_upgrade(managerAdmission=...)), "Denied", False, False),
-    "an admission that nobody knows": (leaf("Permitted"), "Denied", False, False),
-    "Granted with cancel, claimed": (leaf(cancel=True, **CLAIMED), "Claimed", True, False),
-    "Granted with pause, claimed": (leaf(pause=True, **CLAIMED), "Claimed", True, False),
-    "Granted with cancel, idle": (leaf(cancel=True), "Cancelled", False, False),
-    "Granted with pause, idle": (leaf(pause=True), "Paused", False, False),
-    "Granted with both, idle": (leaf(pause=True, cancel=True), "Cancelled", False, False),
-    "Granted without control": (leaf(managerControl=...), "Denied", False, False),
-    "Granted without control, claimed": (leaf(managerControl=..., **CLAIMED), "Claimed", True, False),
-    "Granted, neutral": (leaf(), "Ready", True, True),
-    "Granted, neutral, claimed": (leaf(**CLAIMED), "Ready", True, True),
+    "an admission that nobody knows": (make_upgrade("Permitted"), "Denied", False, False),
+    "Granted with cancel, claimed": (make_upgrade(cancel=True, **CLAIMED), "Claimed", True, False),
+    "Granted with pause, claimed": (make_upgrade(pause=True, **CLAIMED), "Claimed", True, False),
+    "Granted with cancel, idle": (make_upgrade(cancel=True), "Cancelled", False, False),
+    "Granted with pause, idle": (make_upgrade(pause=True), "Paused", False, False),
+    "Granted with both, idle": (make_upgrade(pause=True, cancel=True), "Cancelled", False, False),
+    "Granted without control": (make_upgrade(managerControl=...), "Denied", False, False),
+    "Granted without control, claimed": (make_upgrade(managerControl=..., **CLAIMED), "Claimed", True, False),
+    "Granted, neutral": (make_upgrade(), "Ready", True, True),
+    "Granted, neutral, claimed": (make_upgrade(**CLAIMED), "Ready", True, True),
 }
 
 
@@ -96,7 +96,7 @@ def test_another_runtime_forbids_claims_and_not_to_look_after_an_accepted_one(na
 
 
 LEAVES = st.builds(
-    leaf,
+    make_upgrade,
     st.sampled_from(["Pending", "Granted", "Revoked", "Settled", ""]),
     pause=st.booleans(),
     cancel=st.booleans(),
@@ -140,9 +140,9 @@ RUNTIME = WorkerRuntime(
 )
 
 
-def compared(*, change_leaf=None, change_device=None, change_node=None, runtime=RUNTIME):
+def compared(*, change_upgrade=None, change_device=None, change_node=None, runtime=RUNTIME):
     trees = [build_upgrade(), build_device(), build_node()]
-    for obj, change in zip(trees, (change_leaf, change_device, change_node), strict=True):
+    for obj, change in zip(trees, (change_upgrade, change_device, change_node), strict=True):
         if change is not None:
             change(obj)
     seen, device, node = trees
@@ -162,13 +162,16 @@ def admitted(**changes):
 
 
 IDENTITY = {
-    "an incomplete binding": ({"change_leaf": lambda t: t["metadata"]["annotations"].pop(names.NODE_UID)}, "complete"),
-    "an unmanaged leaf": ({"change_leaf": annotated(names.MANAGED, "false")}, "binding annotations are incomplete"),
-    "another namespace": ({"change_leaf": annotated(names.DEVICE_NAMESPACE, "other")}, "another namespace"),
+    "an incomplete binding": (
+        {"change_upgrade": lambda t: t["metadata"]["annotations"].pop(names.NODE_UID)},
+        "complete",
+    ),
+    "an unmanaged leaf": ({"change_upgrade": annotated(names.MANAGED, "false")}, "binding annotations are incomplete"),
+    "another namespace": ({"change_upgrade": annotated(names.DEVICE_NAMESPACE, "other")}, "another namespace"),
     "a worker of another namespace": ({"runtime": replace(RUNTIME, namespace="other")}, "another namespace"),
-    "another device": ({"change_leaf": annotated(names.DEVICE_NAME, "switch-2")}, "another device"),
+    "another device": ({"change_upgrade": annotated(names.DEVICE_NAME, "switch-2")}, "another device"),
     "another device in the spec": (
-        {"change_leaf": lambda t: t["spec"]["deviceRef"].update(name="x")},
+        {"change_upgrade": lambda t: t["spec"]["deviceRef"].update(name="x")},
         "another device",
     ),
     "a device made anew": ({"change_device": lambda t: t["metadata"].update(uid="new")}, "was recreated"),
@@ -207,15 +210,15 @@ IDENTITY = {
         {"change_device": lambda t: t["spec"].update(physicalIdentity=" x")},
         "is not a valid physical identity",
     ),
-    "another campaign": ({"change_leaf": admitted(campaignUID="x")}, "differ in their rollout"),
-    "another plan": ({"change_leaf": admitted(planHash="x")}, "differ in their plan"),
-    "another ledger": ({"change_leaf": admitted(ledgerUID="x")}, "differ in their ledger"),
-    "another reservation": ({"change_leaf": admitted(reservationID="x")}, "differ in their reservation"),
-    "another leaf": ({"change_leaf": admitted(leafUID="x")}, "differ in their upgrade"),
-    "another device admitted": ({"change_leaf": admitted(deviceUID="x")}, "differ in their device"),
-    "another Node admitted": ({"change_leaf": admitted(nodeUID="x")}, "differ in their Node"),
-    "another generation admitted": ({"change_leaf": admitted(deviceGeneration=9)}, "differ in their generation"),
-    "an unknown protocol": ({"change_leaf": admitted(protocolVersion="rollout-v9")}, "'rollout-v9'"),
+    "another campaign": ({"change_upgrade": admitted(campaignUID="x")}, "differ in their rollout"),
+    "another plan": ({"change_upgrade": admitted(planHash="x")}, "differ in their plan"),
+    "another ledger": ({"change_upgrade": admitted(ledgerUID="x")}, "differ in their ledger"),
+    "another reservation": ({"change_upgrade": admitted(reservationID="x")}, "differ in their reservation"),
+    "another leaf": ({"change_upgrade": admitted(leafUID="x")}, "differ in their upgrade"),
+    "another device admitted": ({"change_upgrade": admitted(deviceUID="x")}, "differ in their device"),
+    "another Node admitted": ({"change_upgrade": admitted(nodeUID="x")}, "differ in their Node"),
+    "another generation admitted": ({"change_upgrade": admitted(deviceGeneration=9)}, "differ in their generation"),
+    "an unknown protocol": ({"change_upgrade": admitted(protocolVersion="rollout-v9")}, "'rollout-v9'"),
 }
 
 
@@ -250,8 +253,8 @@ RUNTIMES = {
         {"change_device": lambda t: t["status"]["networkWorkerRevision"].update(podUID="x")},
         "confirmed another Pod",
     ),
-    "another Pod name": ({"change_leaf": annotated(names.NETWORK_WORKER_POD_NAME, "x")}, "bound to another Pod"),
-    "another Pod": ({"change_leaf": annotated(names.NETWORK_WORKER_POD_UID, "x")}, "bound to another Pod"),
+    "another Pod name": ({"change_upgrade": annotated(names.NETWORK_WORKER_POD_NAME, "x")}, "bound to another Pod"),
+    "another Pod": ({"change_upgrade": annotated(names.NETWORK_WORKER_POD_UID, "x")}, "bound to another Pod"),
     "rotated Secrets": ({"runtime": replace(RUNTIME, has_current_secrets=False)}, "a Secret of the device changed"),
     "another source": ({"runtime": replace(RUNTIME, source_problem="the endpoint differs")}, "the endpoint differs"),
 }
@@ -269,8 +272,8 @@ def test_a_difference_of_the_runtime_is_one_of_the_runtime(changes, why):
     ["rollout-v1", "rollout-byte-pacing-v1", "rollout-network-evidence-v1", "rollout-staged-activation-v1"],
 )
 def test_every_protocol_of_the_contract_is_known(protocol):
-    assert compared(change_leaf=admitted(protocolVersion=protocol)) == BindingProblems()
+    assert compared(change_upgrade=admitted(protocolVersion=protocol)) == BindingProblems()
 
 
 def test_before_the_manager_admits_there_is_nothing_to_compare_with_its_admission():
-    assert compared(change_leaf=lambda obj: obj["status"].pop("managerAdmission")) == BindingProblems()
+    assert compared(change_upgrade=lambda obj: obj["status"].pop("managerAdmission")) == BindingProblems()

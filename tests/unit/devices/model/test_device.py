@@ -343,8 +343,8 @@ def test_an_outcome_is_resolved_by_its_end_its_time_and_proof_for_what_was_claim
 
 BOUND_BY = [
     names.MANAGED,
-    names.CAMPAIGN_NAMESPACE,
-    names.CAMPAIGN_NAME,
+    names.ROLLOUT_NAMESPACE_KEY,
+    names.ROLLOUT_NAME_KEY,
     names.CAMPAIGN_UID,
     names.PLAN_HASH,
     names.LEDGER_UID,

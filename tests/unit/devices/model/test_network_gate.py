@@ -33,7 +33,7 @@ STRICT = {
 }
 
 
-def judged(sample=None, rules=STRICT, *, expected=EXPECTED, freshness_s=300):
+def evaluate(sample=None, rules=STRICT, *, expected=EXPECTED, freshness_s=300):
     obj = build_sample() if sample is None else sample
     return check_sample(obj, rules=NetworkRules.from_json(rules), expected=expected, now=NOW, freshness_s=freshness_s)
 
@@ -140,11 +140,11 @@ def test_the_first_check_that_fails_gives_the_reason(changes, reason):
 @pytest.mark.parametrize("member", ["producer_revision", "worker_pod_uid"])
 def test_a_caller_without_a_worker_learns_so_before_anything_is_evaluated(member):
     texts = {"producer_revision": REVISION, "worker_pod_uid": POD_UID, "device_identity_hash": "x", member: ""}
-    assert judged({}, expected=ExpectedProducer(**texts)) == "ExpectedIdentityMissing"
+    assert evaluate({}, expected=ExpectedProducer(**texts)) == "ExpectedIdentityMissing"
 
 
 def test_a_caller_without_a_chassis_gets_no_further_than_the_second_row():
-    assert judged(expected=ExpectedProducer(REVISION, POD_UID, "")) == "DeviceIdentityMissing"
+    assert evaluate(expected=ExpectedProducer(REVISION, POD_UID, "")) == "DeviceIdentityMissing"
 
 
 @pytest.mark.parametrize(
@@ -159,26 +159,26 @@ def test_a_caller_without_a_chassis_gets_no_further_than_the_second_row():
     ids=("30 s ahead, 60 s long", "just fresh", "full in any case", "just enough", "the first, in one moment"),
 )
 def test_a_sample_passes_at_its_limits(changes):
-    assert judged(build_sample(**changes)) == ""
+    assert evaluate(build_sample(**changes)) == ""
 
 
 def test_without_rules_a_complete_fresh_sample_of_the_right_worker_is_enough():
     down = build_sample(interfaces=interfaces({"operUp": False}, {"headroomPercent": ...}), neighbors=[])
-    assert judged(down, {"enabled": True}) == ""
+    assert evaluate(down, {"enabled": True}) == ""
 
 
 def test_incomplete_evidence_passes_only_where_the_plan_says_so_and_with_its_reason():
     partial = build_sample(complete=False, unknownReason="NeighborsTimeout")
-    assert judged(partial) == "EvidenceIncomplete"
-    assert judged(partial, {**STRICT, "requireCompleteEvidence": False}) == ""
-    assert judged(build_sample(complete=False), {**STRICT, "requireCompleteEvidence": False}) == "EvidenceInvalid"
+    assert evaluate(partial) == "EvidenceIncomplete"
+    assert evaluate(partial, {**STRICT, "requireCompleteEvidence": False}) == ""
+    assert evaluate(build_sample(complete=False), {**STRICT, "requireCompleteEvidence": False}) == "EvidenceInvalid"
 
 
 def test_a_rule_without_a_list_is_about_all_that_were_seen():
     rules = {"enabled": True, "requireInterfacesUp": True, "requireNeighborsFull": True}
-    assert judged(build_sample(), rules) == ""
-    assert judged(build_sample(interfaces=interfaces({}, {"operUp": False})), rules) == "InterfaceDown"
-    assert judged(build_sample(neighbors=[neighbor("n", FIRST, "down")]), rules) == "NeighborUnhealthy"
+    assert evaluate(build_sample(), rules) == ""
+    assert evaluate(build_sample(interfaces=interfaces({}, {"operUp": False})), rules) == "InterfaceDown"
+    assert evaluate(build_sample(neighbors=[neighbor("n", FIRST, "down")]), rules) == "NeighborUnhealthy"
 
 
 @pytest.mark.parametrize(
@@ -191,8 +191,8 @@ def test_a_rule_without_a_list_is_about_all_that_were_seen():
 )
 def test_a_rule_about_all_that_were_seen_fails_when_none_was(rule, empty, reason):
     sample = build_sample(**{empty: []})
-    assert judged(sample, {"enabled": True}) == ""
-    assert judged(sample, {"enabled": True, **rule}) == reason
+    assert evaluate(sample, {"enabled": True}) == ""
+    assert evaluate(sample, {"enabled": True, **rule}) == reason
 
 
 def test_interfaces_and_neighbours_that_are_not_required_do_not_count_beside_a_list():
@@ -201,27 +201,27 @@ def test_interfaces_and_neighbours_that_are_not_required_do_not_count_beside_a_l
         interfaces=interfaces({}, {"operUp": False, "headroomPercent": 0}),
         neighbors=[neighbor("core-1", FIRST), neighbor("core-2", SECOND, "down")],
     )
-    assert judged(sample, rules) == ""
+    assert evaluate(sample, rules) == ""
 
 
 def test_one_of_two_adjacencies_is_named_by_its_whole_identity():
     sample = build_sample(neighbors=[neighbor("core-1", FIRST), neighbor("core-1", SECOND, "down")])
-    assert judged(sample, {**STRICT, "requiredNeighbors": [f"ospf|core-1|{FIRST}|"]}) == ""
-    assert judged(sample, {**STRICT, "requiredNeighbors": [f"ospf|core-1|{SECOND}|"]}) == "NeighborUnhealthy"
+    assert evaluate(sample, {**STRICT, "requiredNeighbors": [f"ospf|core-1|{FIRST}|"]}) == ""
+    assert evaluate(sample, {**STRICT, "requiredNeighbors": [f"ospf|core-1|{SECOND}|"]}) == "NeighborUnhealthy"
 
 
 def test_a_cdp_neighbour_is_discovered_and_never_full():
     discovered = {**neighbor("core-1", FIRST, "discovered"), "identity": f"cdp|core-1|{FIRST}|", "source": "cdp"}
     rules = {**STRICT, "requiredNeighbors": ["core-1"]}
-    assert judged(build_sample(neighbors=[discovered]), rules) == "NeighborUnhealthy"
-    assert judged(build_sample(neighbors=[discovered]), {**rules, "requireNeighborsFull": False}) == ""
+    assert evaluate(build_sample(neighbors=[discovered]), rules) == "NeighborUnhealthy"
+    assert evaluate(build_sample(neighbors=[discovered]), {**rules, "requireNeighborsFull": False}) == ""
 
 
 def test_a_minimum_of_0_is_a_minimum():
     rules = {**STRICT, "minimumHeadroomPercent": 0}
     unknown = build_sample(interfaces=interfaces({}, {"headroomPercent": ...}))
-    assert judged(unknown, rules) == "HeadroomUnknown"
-    assert judged(unknown, {name: rule for name, rule in STRICT.items() if name != "minimumHeadroomPercent"}) == ""
+    assert evaluate(unknown, rules) == "HeadroomUnknown"
+    assert evaluate(unknown, {name: rule for name, rule in STRICT.items() if name != "minimumHeadroomPercent"}) == ""
 
 
 def test_expected_is_the_proven_worker_and_the_recorded_chassis():

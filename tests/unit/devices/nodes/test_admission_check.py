@@ -128,7 +128,7 @@ def test_a_role_of_a_worker_that_is_not_that_of_the_release_is_no_proof(live: An
     assert says in check_role(live, "app-hosting-read-write")
 
 
-class Answering(KubeClient):
+class RefusingClient(KubeClient):
     """A server that answers every write with one refusal."""
 
     def __init__(self, output: str) -> None:
@@ -159,14 +159,14 @@ PROBE = AdmissionProbe(NAME, "/api/v1/nodes", {"kind": "Node"}, "lacks")
 )
 async def test_only_the_words_of_the_rule_are_a_proof(said: str, why: str) -> None:
     with pytest.raises(BlockedError) as caught:
-        await verify_denials(Answering(said), [PROBE])
+        await verify_denials(RefusingClient(said), [PROBE])
     assert caught.value.code is ErrorCode.ADMISSION_UNPROVEN
     assert why in caught.value.message
     assert NAME in caught.value.subject
 
 
 async def test_what_is_refused_in_the_words_of_the_rule_is_proven_and_nothing_is_stored() -> None:
-    server = Answering(f"ValidatingAdmissionPolicy '{NAME}' with binding '{NAME}' denied request: it lacks a name")
+    server = RefusingClient(f"ValidatingAdmissionPolicy '{NAME}' with binding '{NAME}' denied request: it lacks a name")
     await verify_denials(server, [PROBE])
     assert server.sent == [("/api/v1/nodes", {"dry_run": True})]
     assert {probe.policy for probe in build_probes("a")} <= load_shipped_policies().keys()

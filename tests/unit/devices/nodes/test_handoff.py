@@ -177,15 +177,15 @@ def test_a_request_for_another_node_changes_nothing_and_can_be_withdrawn() -> No
 def test_a_handoff_waits_for_an_upgrade_then_for_the_lease_then_for_a_pod() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await begin(harness)
-        admin, leaf = harness.admin, f"{LEAVES}/leaf-1"
+        admin, upgrade = harness.admin, f"{LEAVES}/leaf-1"
         await claimed_leaf(harness)
         bound = {names.DEVICE_UID: (await harness.seen())["metadata"]["uid"]}
-        await admin.patch_merge(leaf, {"metadata": {"annotations": bound}})
+        await admin.patch_merge(upgrade, {"metadata": {"annotations": bound}})
         await hold_lease(harness, "device-write/1")
         await request(harness)
         assert await read_state(harness) == (HandoffPhase.NONE, BLOCKED)
 
-        await admin.patch_merge(leaf, {"status": {"managerAdmission": {"state": "Settled"}}}, subresource="status")
+        await admin.patch_merge(upgrade, {"status": {"managerAdmission": {"state": "Settled"}}}, subresource="status")
         assert await read_state(harness) == (HandoffPhase.PREPARING, BLOCKED)
         assert await harness.condition(names.TOPOLOGY_READY) == "False/HandoffInProgress"
 

@@ -13,9 +13,9 @@ from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import (
     plan_maintenance,
 )
 from gitops_ctl.devices.nodes.reasons import DeviceReason
-from tests.support.devices.nodes.objects import CLAIM, LEAF_UID, NOW, SETTLED, bound, build_upgrade, device, lease
+from tests.support.devices.nodes.objects import CLAIM, NOW, SETTLED, UPGRADE_UID, bound, build_upgrade, device, lease
 
-HOLDER = f"software-upgrade/{LEAF_UID}"
+HOLDER = f"software-upgrade/{UPGRADE_UID}"
 
 
 def plan(
@@ -58,7 +58,7 @@ def test_the_guard_comes_before_the_acknowledgement() -> None:
         "purpose": "SoftwareMutation",
         "sessionToken": "0123456789abcdef",
         "lease": {"namespace": "campus", "name": lease()["metadata"]["name"], "uid": "lease-uid-1", "holder": HOLDER},
-        "operation": {"namespace": "campus", "name": "leaf-1", "uid": LEAF_UID},
+        "operation": {"namespace": "campus", "name": "leaf-1", "uid": UPGRADE_UID},
         "deviceUID": "device-uid-1",
         "nodeName": "access-1",
         "nodeUID": "node-uid-1",
@@ -96,7 +96,7 @@ def of_another_device() -> Any:
         (with_annotation(names.DEVICE_UID, "before"), build_upgrade(), "another object"),
         (with_duration(0), build_upgrade(), "leaseDurationSeconds"),
         (with_duration(7 * 86400 + 26 * 3600 + 1), build_upgrade(), "leaseDurationSeconds"),
-        (lease(f"software-drain/{LEAF_UID}"), build_upgrade(), "drains"),
+        (lease(f"software-drain/{UPGRADE_UID}"), build_upgrade(), "drains"),
         (lease(purpose=""), build_upgrade(), "lacks purpose"),
         (lease(**{"session-token": "", "requested-at": ""}), build_upgrade(), "lacks session-token, requested-at"),
         (lease(**{"request-version": "pdb-drain-v1"}), build_upgrade(), "request-version"),
@@ -250,7 +250,7 @@ def test_the_upgrade_to_read_is_that_of_the_open_session_else_of_the_request() -
     assert get_upgrade_ref(device(), lease("")) is None
     asked = get_upgrade_ref(device(), lease())
     assert asked is not None
-    assert (asked.namespace, asked.name, asked.uid) == ("campus", "leaf-1", LEAF_UID)
+    assert (asked.namespace, asked.name, asked.uid) == ("campus", "leaf-1", UPGRADE_UID)
     assert get_upgrade_ref(session(), None) == asked
     assert get_upgrade_ref(session("Settled"), None) is None
 

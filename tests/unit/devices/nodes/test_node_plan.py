@@ -29,7 +29,7 @@ PROJECTION = LabelProjection(labels={names.NODE_TYPE: names.TYPE_VIRTUAL, names.
 OTHER = LabelProjection(labels={names.NODE_TYPE: names.TYPE_VIRTUAL, names.REGION: "north"}, hash="sha256:2")
 
 
-def wanted(**members: Any) -> DesiredNode:
+def desired(**members: Any) -> DesiredNode:
     return DesiredNode(
         **{"projection": PROJECTION, "app": APP, "network": NETWORK, "guard": True, "maintenance": False, **members}
     )
@@ -44,7 +44,7 @@ def made() -> Any:
     """A Node that was made and bound."""
     obj: Any = build_node(device(), PROJECTION, app=APP, network=NETWORK)
     obj["metadata"] |= {"uid": NODE_UID, "resourceVersion": "20"}
-    return patched(obj, plan_node_patch(device(), obj, wanted()))
+    return patched(obj, plan_node_patch(device(), obj, desired()))
 
 
 def test_a_new_node_is_guarded_and_carries_binding_and_projection() -> None:
@@ -65,13 +65,13 @@ def test_the_nodes_own_uid_is_bound_by_the_next_write_and_then_nothing_is_writte
     assert obj["metadata"]["annotations"][names.NODE_UID] == NODE_UID
     assert is_bound(device(), obj)
     assert is_projected(obj, PROJECTION)
-    assert plan_node_patch(device(), obj, wanted()) is None
+    assert plan_node_patch(device(), obj, desired()) is None
 
 
 def test_another_projection_replaces_labels_keys_and_hash_and_leaves_foreign_labels() -> None:
     obj = made()
     obj["metadata"]["labels"]["example.net/rack"] = "7"
-    after = patched(obj, plan_node_patch(device(), obj, wanted(projection=OTHER)))
+    after = patched(obj, plan_node_patch(device(), obj, desired(projection=OTHER)))
     assert after["metadata"]["labels"] == {**OTHER.labels, "example.net/rack": "7"}
     assert is_projected(after, OTHER)
     assert not is_projected(after, PROJECTION)
@@ -81,19 +81,19 @@ def test_a_label_that_someone_changed_is_put_back() -> None:
     obj = made()
     obj["metadata"]["labels"][names.ZONE] = "elsewhere"
     assert not is_projected(obj, PROJECTION)
-    assert is_projected(patched(obj, plan_node_patch(device(), obj, wanted())), PROJECTION)
+    assert is_projected(patched(obj, plan_node_patch(device(), obj, desired())), PROJECTION)
 
 
 def test_without_a_projection_labels_stay_and_the_guard_is_put_up() -> None:
     obj = made()
     obj["spec"]["taints"] = []
-    after = patched(obj, plan_node_patch(device(), obj, wanted(projection=None)))
+    after = patched(obj, plan_node_patch(device(), obj, desired(projection=None)))
     assert after["metadata"]["labels"] == obj["metadata"]["labels"]
     assert after["spec"]["taints"] == [GUARD.to_json()]
 
 
 def test_every_patch_is_bound_to_the_version_that_was_read() -> None:
-    patch: Any = plan_node_patch(device(), node(), wanted())
+    patch: Any = plan_node_patch(device(), node(), desired())
     assert {"uid": NODE_UID, "resourceVersion": "20"}.items() <= patch["metadata"].items()
 
 
@@ -101,29 +101,29 @@ def test_guards_come_and_go_and_taints_of_others_stay() -> None:
     obj = made()
     foreign = {"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule", "timeAdded": "2026-02-01T00:00:00Z"}
     obj["spec"]["taints"].append(foreign)
-    after = patched(obj, plan_node_patch(device(), obj, wanted(guard=False, maintenance=True)))
+    after = patched(obj, plan_node_patch(device(), obj, desired(guard=False, maintenance=True)))
     assert after["spec"]["taints"] == [foreign, MAINTENANCE.to_json()]
-    again = patched(after, plan_node_patch(device(), after, wanted(guard=False)))
+    again = patched(after, plan_node_patch(device(), after, desired(guard=False)))
     assert again["spec"]["taints"] == [foreign]
 
 
 def test_static_taints_of_the_device_are_managed_and_removed_with_it() -> None:
     obj, mine = made(), device()
     mine["spec"]["taints"] = [{"key": "example.net/lab", "value": "yes", "effect": "NoExecute"}]
-    after = patched(obj, plan_node_patch(mine, obj, wanted(guard=False)))
+    after = patched(obj, plan_node_patch(mine, obj, desired(guard=False)))
     assert after["metadata"]["annotations"][names.MANAGED_TAINTS] == "example.net/lab|NoExecute"
     assert after["spec"]["taints"] == mine["spec"]["taints"]
-    assert patched(after, plan_node_patch(device(), after, wanted(guard=False)))["spec"]["taints"] == []
+    assert patched(after, plan_node_patch(device(), after, desired(guard=False)))["spec"]["taints"] == []
 
 
 def test_an_unknown_pod_leaves_the_binding_of_the_last_one() -> None:
     obj = made()
     first = patched(
-        obj, plan_node_patch(device(), obj, wanted(network=BoundWorker("system:network", "pod-1", "uid-1")))
+        obj, plan_node_patch(device(), obj, desired(network=BoundWorker("system:network", "pod-1", "uid-1")))
     )
-    assert plan_node_patch(device(), first, wanted()) is None
+    assert plan_node_patch(device(), first, desired()) is None
     other = patched(
-        first, plan_node_patch(device(), first, wanted(network=BoundWorker("system:network", "pod-2", "uid-2")))
+        first, plan_node_patch(device(), first, desired(network=BoundWorker("system:network", "pod-2", "uid-2")))
     )
     assert other["metadata"]["annotations"][names.NETWORK_WORKER_POD_UID] == "uid-2"
 
@@ -231,4 +231,4 @@ def test_a_binding_that_someone_changed_is_put_back_on_the_recorded_node() -> No
     obj["metadata"]["annotations"] |= {names.DEVICE_UID: "other", names.NODE_UID: "other"}
     assert problem(mine, obj) is None
     assert not is_bound(mine, obj)
-    assert is_bound(mine, patched(obj, plan_node_patch(mine, obj, wanted())))
+    assert is_bound(mine, patched(obj, plan_node_patch(mine, obj, desired())))

@@ -42,7 +42,7 @@ REVISION = "sha256:" + "1" * 64
 PROVEN = RevisionProof({"observedRevision": REVISION, "podUID": "pod-uid-1"}, "")
 
 
-class Story:
+class NodeStatusHarness:
     """One device and its Node, reconciled on a manual clock."""
 
     def __init__(self, obj: Any = None) -> None:
@@ -114,7 +114,7 @@ class Story:
         kubelet = {"type": "Ready", "status": ready, "lastHeartbeatTime": at, "lastTransitionTime": to_rfc3339(since)}
         self.node["status"] = {"nodeInfo": {"machineID": chassis}, "conditions": [kubelet, writer]}
 
-    def settle(self) -> "Story":
+    def settle(self) -> "NodeStatusHarness":
         """Until the device is ready."""
         for _ in range(3):
             self.step()
@@ -138,7 +138,7 @@ class Story:
 
 
 def test_a_device_goes_from_pending_by_provisioning_to_ready_and_the_guard_goes_last() -> None:
-    scenario = Story()
+    scenario = NodeStatusHarness()
     scenario.step()
     assert (scenario.status["phase"], scenario.is_guarded) == ("Pending", True)
     assert scenario.status["nodeIdentity"]["physicalIdentity"] == "foc-access-1"
@@ -157,7 +157,7 @@ def test_a_device_goes_from_pending_by_provisioning_to_ready_and_the_guard_goes_
 
 
 def test_a_settled_device_is_not_written_before_its_evidence_is_due() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     for _ in range(30):
         scenario.pulse()
         assert scenario.step(3) is None
@@ -168,7 +168,7 @@ def test_a_settled_device_is_not_written_before_its_evidence_is_due() -> None:
 
 
 def test_evidence_is_good_by_the_gates_own_reading() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     first_pulse = NOW + timedelta(seconds=1)
     assert get_evidence_time(decode_device(scenario.device), decode_node(scenario.node)) == first_pulse
     health = scenario.status["healthObservation"]
@@ -177,13 +177,13 @@ def test_evidence_is_good_by_the_gates_own_reading() -> None:
 
 
 def test_a_silent_node_gets_no_newer_evidence() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     assert scenario.step(1000) is not None  # the last heartbeat came after the snapshot
     assert scenario.step(1000) is None
 
 
 def test_a_node_that_became_ready_again_is_observed_at_once() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     scenario.pulse(ready="Unknown", since=scenario.now)
     assert scenario.step() is None
     scenario.now += timedelta(seconds=5)
@@ -192,7 +192,7 @@ def test_a_node_that_became_ready_again_is_observed_at_once() -> None:
 
 
 def test_a_changed_condition_is_observed_in_the_same_write() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     scenario.gnoi = Condition(names.GNOI_READY, "False", DeviceReason.WORKER_ROLLOUT_PENDING, "rotated")
     written = scenario.step()
     assert {"conditions", "healthObservation"} <= set(written)
@@ -201,7 +201,7 @@ def test_a_changed_condition_is_observed_in_the_same_write() -> None:
 
 
 def test_an_approved_reclassification_guards_the_node_until_the_writer_answers() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     scenario.device["metadata"]["labels"][names.ZONE] = "hall-2"
     scenario.step()
     assert scenario.condition(names.TOPOLOGY_CONFLICT) == ("True", "ReclassificationNotApproved")
@@ -223,7 +223,7 @@ def test_an_approved_reclassification_guards_the_node_until_the_writer_answers()
 def test_a_missing_label_is_incomplete_and_makes_no_node() -> None:
     obj = device()
     del obj["metadata"]["labels"][names.ZONE]
-    scenario = Story(obj)
+    scenario = NodeStatusHarness(obj)
     scenario.step()
     assert scenario.node is None
     assert scenario.condition(names.TOPOLOGY_INCOMPLETE) == ("True", "RequiredLabelsMissing")
@@ -234,13 +234,13 @@ def test_a_missing_label_is_incomplete_and_makes_no_node() -> None:
 def test_a_legacy_member_that_disagrees_is_a_conflict() -> None:
     obj = device()
     obj["spec"]["zone"] = "elsewhere"
-    scenario = Story(obj)
+    scenario = NodeStatusHarness(obj)
     scenario.step()
     assert scenario.condition(names.TOPOLOGY_CONFLICT) == ("True", "LegacyTopologyDisagrees")
 
 
 def test_without_a_node_worker_a_bound_device_is_ready_and_its_node_stays_guarded() -> None:
-    scenario = Story()
+    scenario = NodeStatusHarness()
     scenario.step(has_node_worker=False)
     assert scenario.status["phase"] == "Pending"
     scenario.step(has_node_worker=False)
@@ -249,7 +249,7 @@ def test_without_a_node_worker_a_bound_device_is_ready_and_its_node_stays_guarde
 
 
 def test_another_chassis_on_the_node_puts_the_guard_back() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     scenario.pulse(chassis="foc-other")
     scenario.step()
     assert scenario.is_guarded
@@ -259,7 +259,7 @@ def test_another_chassis_on_the_node_puts_the_guard_back() -> None:
 
 
 def test_an_identity_problem_is_an_error_with_its_reason() -> None:
-    scenario = Story()
+    scenario = NodeStatusHarness()
     scenario.identity = DeviceProblem(DeviceReason.IDENTITY_DUPLICATE, "campus/one has it")
     scenario.step()
     assert scenario.condition(names.NODE_IDENTITY_READY) == ("False", "PhysicalIdentityDuplicate")
@@ -268,14 +268,14 @@ def test_an_identity_problem_is_an_error_with_its_reason() -> None:
 
 
 def test_a_deleted_device_is_deleting_whatever_else_holds() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     scenario.device["metadata"]["deletionTimestamp"] = "2026-02-01T01:00:00Z"
     scenario.step()
     assert scenario.status["phase"] == "Deleting"
 
 
 def test_members_of_other_writers_stay() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     others = {"topologyLock": {"state": "Active"}, "workerReport": {"podUID": "x"}, "preflight": [{"rolloutUID": "r"}]}
     scenario.device["status"] |= others
     scenario.pulse()
@@ -283,7 +283,7 @@ def test_members_of_other_writers_stay() -> None:
     assert others.items() <= scenario.status.items()
 
 
-def sample(scenario: Story, sequence: int = 1, **members: Any) -> Any:
+def sample(scenario: NodeStatusHarness, sequence: int = 1, **members: Any) -> Any:
     at = to_rfc3339(scenario.now)
     return {
         "workerPodUID": "pod-uid-1",
@@ -299,7 +299,7 @@ def sample(scenario: Story, sequence: int = 1, **members: Any) -> Any:
     }
 
 
-def accepted(scenario: Story, obj: Any) -> Any:
+def accepted(scenario: NodeStatusHarness, obj: Any) -> Any:
     scenario.status["healthObservation"]["network"] = obj
     scenario.step()
     assert scenario.status["healthObservation"]["network"] == obj
@@ -307,7 +307,7 @@ def accepted(scenario: Story, obj: Any) -> Any:
 
 
 def test_a_sample_of_the_proven_worker_is_accepted_once_and_a_newer_one_replaces_it_whole() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     first = sample(scenario, neighbors=[])
     assert accepted(scenario, first) == first
     assert scenario.step() is None
@@ -316,7 +316,7 @@ def test_a_sample_of_the_proven_worker_is_accepted_once_and_a_newer_one_replaces
 
 
 def test_a_sample_renews_the_snapshot_only_with_a_new_heartbeat() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     scenario.pulse()
     accepted(scenario, sample(scenario))
     renewed = scenario.status["healthObservation"]["observedAt"]
@@ -339,7 +339,7 @@ def test_a_sample_renews_the_snapshot_only_with_a_new_heartbeat() -> None:
     ids=["pod", "revision", "chassis", "incomplete without a reason", "slow", "ambiguous"],
 )
 def test_a_doubtful_sample_leaves_the_accepted_one(members: Any) -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     first = sample(scenario)
     assert accepted(scenario, first) == first
     assert accepted(scenario, sample(scenario, 2, **members)) == first
@@ -352,7 +352,7 @@ def test_the_timer_of_a_sampled_device_leaves_time_for_the_next_sample(age_s: in
 
 
 def test_an_older_sample_of_the_same_pod_is_not_accepted_again() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     newest = sample(scenario, 7)
     accepted(scenario, newest)
     assert accepted(scenario, sample(scenario, 6)) == newest
@@ -401,7 +401,7 @@ def test_seconds_left_count_to_a_third_of_the_limit() -> None:
 
 
 def test_an_incomplete_sample_is_accepted_and_left_to_the_plan() -> None:
-    scenario = Story().settle()
+    scenario = NodeStatusHarness().settle()
     accepted(scenario, sample(scenario))
     partial = sample(scenario, 2, complete=False, unknownReason="timeout")
     assert accepted(scenario, partial) == partial

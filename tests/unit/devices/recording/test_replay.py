@@ -12,7 +12,7 @@ from gitops_ctl.devices.recording.recorder import DeviceRecorder
 from gitops_ctl.lab.simulators.recorded import build_recorded_device
 from tests.recordings.simulators.record import record_simulator
 from tests.support.devices.replay import list_simulator_differences, list_unread
-from tests.support.devices.selftest import ENDPOINT, SelftestRig
+from tests.support.devices.selftest import ENDPOINT, SelftestHarness
 from tests.support.simulation.loop import run_virtually
 
 ROOT = Path(__file__).parents[4]
@@ -72,7 +72,7 @@ async def test_each_changed_reply_is_listed(tmp_path, driver, leaf):
     assert [line.split(":")[0] for line in await list_unread(recording)] == [f"{edit} edit-config"]
 
 
-class EndReportingRig(SelftestRig):
+class EndReportingHarness(SelftestHarness):
     @asynccontextmanager
     async def session(self, endpoint):
         async with super().session(endpoint) as session:
@@ -86,14 +86,14 @@ class EndReportingRig(SelftestRig):
 @pytest.mark.parametrize("driver", ["XE", "XR"])
 def test_a_whole_selftest_replays_alike_and_passes_on_its_own_recording(tmp_path, driver):
     async def scenario():
-        rig = EndReportingRig(driver)
-        recorder = DeviceRecorder(tmp_path / "file", clock=rig.clock)
+        harness = EndReportingHarness(driver)
+        recorder = DeviceRecorder(tmp_path / "file", clock=harness.clock)
         with recorder.listen():
-            first = await rig.write()
-        await recorder.write(rig, ENDPOINT, driver=driver, results=first.to_json())
+            first = await harness.write()
+        await recorder.write(harness, ENDPOINT, driver=driver, results=first.to_json())
         recording = read_recording(tmp_path / "file")
-        rig.switch = build_recorded_device(recording, clock=rig.clock)
-        second = await rig.write()
+        harness.switch = build_recorded_device(recording, clock=harness.clock)
+        second = await harness.write()
         verdicts = [
             [(check["id"], check["result"]) for check in item["checks"]]
             for item in (first.to_json(), recording.results, second.to_json())

@@ -13,98 +13,100 @@ pytestmark = pytest.mark.slow
 def hold_the_lock_for_a_sync(seconds):
     """https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/201."""
 
-    def switch_on(rig):
-        end_s = rig.clock.boot_s() + seconds
+    def switch_on(harness):
+        end_s = harness.clock.boot_s() + seconds
         failure = RpcFailure("lock-denied", "locked by yang_mgmt_infra", info="<session-id>18</session-id>")
-        rig.refuse(lambda name, *_: name == "lock" and rig.clock.boot_s() < end_s and failure)
+        harness.refuse(lambda name, *_: name == "lock" and harness.clock.boot_s() < end_s and failure)
 
     return switch_on
 
 
-def refuse_the_lock_on_running(rig):
-    rig.switch.refuses_running_lock = True
+def refuse_the_lock_on_running(harness):
+    harness.switch.refuses_running_lock = True
 
 
-def start_a_sync_before_the_first_edit(rig):
+def start_a_sync_before_the_first_edit(harness):
     def start(point):
         if point == "before edit-config":
-            rig.on_point, end_s = lambda _point: None, rig.clock.boot_s() + 20
-            with rig.switch.access() as stores:
+            harness.on_point, end_s = lambda _point: None, harness.clock.boot_s() + 20
+            with harness.switch.access() as stores:
                 stores._syncs_until_s = end_s
 
-    rig.on_point = start
+    harness.on_point = start
 
 
-def hold_the_sync_with_a_dirty_candidate(rig):
-    with rig.switch.access() as stores:
+def hold_the_sync_with_a_dirty_candidate(harness):
+    with harness.switch.access() as stores:
         stores.put("candidate", stores.running, 9999)
-    rig.switch.edit("<hostname>typed</hostname>", sync_s=5)
+    harness.switch.edit("<hostname>typed</hostname>", sync_s=5)
 
 
-def commit_slowly(rig):
+def commit_slowly(harness):
     """https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/626."""
-    rig.delays["commit"] = 69
+    harness.delays["commit"] = 69
 
 
-def read_the_state_slowly(rig):
-    rig.delays["get"] = 45
+def read_the_state_slowly(harness):
+    harness.delays["get"] = 45
 
 
-def refuse_one_connection(rig):
+def refuse_one_connection(harness):
     """As a router does whose rate limit other clients use up: https://github.com/netshot-net/Netshot/issues/309."""
 
     def refuse(_point):
-        rig.on_point = lambda _point: None
+        harness.on_point = lambda _point: None
         raise Unavailable("connection reset by peer")
 
-    rig.on_point = refuse
+    harness.on_point = refuse
 
 
-def close_idle_sessions(rig):
-    rig.switch.idle_timeout_s = 120
+def close_idle_sessions(harness):
+    harness.switch.idle_timeout_s = 120
 
 
-def lock_reads_under_the_timer(rig):
-    rig.switch.locks_reads_under_timer = True
+def lock_reads_under_the_timer(harness):
+    harness.switch.locks_reads_under_timer = True
 
 
-def lock_the_state_under_the_timer(rig):
-    rig.refuse(lambda name, _request, _id, stores: name == "get" and stores.pending and RpcFailure("in-use", "locked"))
+def lock_the_state_under_the_timer(harness):
+    harness.refuse(
+        lambda name, _request, _id, stores: name == "get" and stores.pending and RpcFailure("in-use", "locked")
+    )
 
 
-def refuse_logins_under_the_timer(rig):
+def refuse_logins_under_the_timer(harness):
     def limit(point):
-        if point == "before connect" and rig.switch._sessions and rig.switch.has_pending_commit():
+        if point == "before connect" and harness.switch._sessions and harness.switch.has_pending_commit():
             raise Unavailable("connection refused")
 
-    rig.on_point = limit
+    harness.on_point = limit
 
 
 def ignore(request):
-    return lambda rig: rig.switch.inject(Fault("ignore", on=request, times=-1))
+    return lambda harness: harness.switch.inject(Fault("ignore", on=request, times=-1))
 
 
-def ignore_the_confirm(rig):
+def ignore_the_confirm(harness):
     def arm(point):
-        if point == "before commit" and rig.switch.has_pending_commit():
-            is_confirm = rig.device.report.results.get("expiry") is not None
-            rig.switch.faults = [Fault("ignore", on="commit")] if is_confirm else []
+        if point == "before commit" and harness.switch.has_pending_commit():
+            is_confirm = harness.device.report.results.get("expiry") is not None
+            harness.switch.faults = [Fault("ignore", on="commit")] if is_confirm else []
 
-    rig.on_point = arm
+    harness.on_point = arm
 
 
-def never_roll_back_by_the_timer(rig):
-    with rig.switch.access() as stores:
+def never_roll_back_by_the_timer(harness):
+    with harness.switch.access() as stores:
 
         def forget():
-            if stores.pending and rig.clock.boot_s() >= stores.pending.deadline_s:
+            if stores.pending and harness.clock.boot_s() >= stores.pending.deadline_s:
                 stores.pending = None
 
         stores.run_timer = forget
 
 
-def roll_back_when_the_session_ends(rig):
-    with rig.switch.access() as stores:
+def roll_back_when_the_session_ends(harness):
+    with harness.switch.access() as stores:
         end_session = stores.end_session
 
         def end(session_id):
@@ -115,14 +117,14 @@ def roll_back_when_the_session_ends(rig):
         stores.end_session = end
 
 
-def ignore_the_cancel_and_read_nothing_once(rig):
+def ignore_the_cancel_and_read_nothing_once(harness):
     def empty_the_next_read(point):
         if point == "before cancel-commit":
-            with rig.switch.access() as stores:
+            with harness.switch.access() as stores:
                 stores.empty_reads = 1
 
-    ignore("cancel-commit")(rig)
-    rig.on_point = empty_the_next_read
+    ignore("cancel-commit")(harness)
+    harness.on_point = empty_the_next_read
 
 
 BEHAVIOURS = {
@@ -161,11 +163,11 @@ BEHAVIOURS = {
 def test_a_behaviour_of_sessions_locks_or_timers_is_named_and_the_device_is_restored(name):
     driver, switch_on, expected = BEHAVIOURS[name]
 
-    async def scenario(rig):
-        switch_on(rig)
-        before = rig.show()
-        findings = list_findings(await rig.write())
-        assert rig.show() == before
+    async def scenario(harness):
+        switch_on(harness)
+        before = harness.show()
+        findings = list_findings(await harness.write())
+        assert harness.show() == before
         return findings
 
     findings = play(scenario, driver)
@@ -177,9 +179,9 @@ def test_a_lock_failure_that_looks_like_a_wrong_value_is_quoted():
     """TransientErrors in https://github.com/netascode/go-restconf/blob/main/client.go."""
     text = "inconsistent value: Failed to acquire datastore lock"
 
-    async def scenario(rig):
-        rig.switch.inject(Fault("refuse", on="commit", message=text))
-        return await rig.write()
+    async def scenario(harness):
+        harness.switch.inject(Fault("refuse", on="commit", message=text))
+        return await harness.write()
 
     report = play(scenario)
 
@@ -197,7 +199,7 @@ def test_a_lock_failure_that_looks_like_a_wrong_value_is_quoted():
     ],
 )
 def test_a_stored_form_is_named_by_the_tables(table, verdict, items):
-    report = play(lambda rig: rig.write([table]))
+    report = play(lambda harness: harness.write([table]))
 
     assert list_findings(report) == {f"table-{table}": verdict}
     found = "\n".join(report.results[f"table-{table}"].items)

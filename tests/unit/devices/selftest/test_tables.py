@@ -15,9 +15,9 @@ pytestmark = pytest.mark.slow
 ACL = "http://cisco.com/ns/yang/Cisco-IOS-XE-acl"
 
 
-def note_edits(rig):
+def note_edits(harness):
     edits = []
-    rig.refuse(lambda name, request, *_: name == "edit-config" and edits.append(etree.tostring(request).decode()))
+    harness.refuse(lambda name, request, *_: name == "edit-config" and edits.append(etree.tostring(request).decode()))
     return edits
 
 
@@ -25,9 +25,9 @@ def note_edits(rig):
 def test_a_driver_lists_only_tables_that_exist_and_samples_that_are_valid(driver):
     guide = load_capability(driver, SELFTEST)
 
-    async def scenario(rig):
-        await rig.read()
-        return rig.device.profile.dialect.tables.keys, [rig.device.render(data) for data in guide.samples]
+    async def scenario(harness):
+        await harness.read()
+        return harness.device.profile.dialect.tables.keys, [harness.device.render(data) for data in guide.samples]
 
     keys, samples = play(scenario, driver)
 
@@ -38,11 +38,11 @@ def test_a_driver_lists_only_tables_that_exist_and_samples_that_are_valid(driver
 @pytest.mark.soak
 @pytest.mark.parametrize("driver", ["XE", "XR"])
 def test_no_row_cuts_the_device_off_or_stays(driver):
-    async def scenario(rig):
-        before, was_cut = rig.show(), []
-        rig.on_point = lambda point: point == "after commit" and was_cut.append(not rig.switch.is_reachable())
-        report = await rig.write(list_tables(load_capability(driver, SELFTEST)))
-        assert rig.show() == before
+    async def scenario(harness):
+        before, was_cut = harness.show(), []
+        harness.on_point = lambda point: point == "after commit" and was_cut.append(not harness.switch.is_reachable())
+        report = await harness.write(list_tables(load_capability(driver, SELFTEST)))
+        assert harness.show() == before
         assert len(was_cut) > 100
         assert not any(was_cut)
         return report
@@ -53,9 +53,9 @@ def test_no_row_cuts_the_device_off_or_stays(driver):
 
 
 def test_logins_and_addresses_of_the_management_network_are_not_sent():
-    async def scenario(rig):
-        edits = note_edits(rig)
-        await rig.write(["snmp_server", "interfaces"])
+    async def scenario(harness):
+        edits = note_edits(harness)
+        await harness.write(["snmp_server", "interfaces"])
         return "".join(edits)
 
     sent = play(scenario)
@@ -77,10 +77,10 @@ def test_logins_and_addresses_of_the_management_network_are_not_sent():
     ids=["the entry exists", "the vty lines name it"],
 )
 def test_an_acl_that_the_device_has_or_names_is_not_written(existing):
-    async def scenario(rig):
-        rig.switch.edit(existing)
-        edits = note_edits(rig)
-        await rig.write(["access_lists"])
+    async def scenario(harness):
+        harness.switch.edit(existing)
+        edits = note_edits(harness)
+        await harness.write(["access_lists"])
         return "".join(edits)
 
     sent = play(scenario)
@@ -90,11 +90,11 @@ def test_an_acl_that_the_device_has_or_names_is_not_written(existing):
 
 
 def test_a_refusal_is_traced_to_its_row():
-    async def scenario(rig):
-        rig.refuse(
+    async def scenario(harness):
+        harness.refuse(
             lambda _name, request, *_: request.find(".//{*}ge") is not None and RpcFailure("invalid-value", "no")
         )
-        return await rig.write(["prefix_lists"])
+        return await harness.write(["prefix_lists"])
 
     report = play(scenario)
 
@@ -113,19 +113,19 @@ def test_a_table_that_is_refused_throughout_costs_a_bounded_number_of_edits():
             return RpcFailure("invalid-value", "no")
         return None
 
-    async def scenario(rig):
-        rig.refuse(refuse)
-        return list_findings(await rig.write(["route_maps"]))
+    async def scenario(harness):
+        harness.refuse(refuse)
+        return list_findings(await harness.write(["route_maps"]))
 
     assert play(scenario) == {"table-route_maps": "Differs"}
     assert len(refused) == MAX_REFUSALS
 
 
 def test_no_row_is_sent_to_a_device_whose_cancel_fails():
-    async def scenario(rig):
-        rig.switch.inject(Fault("ignore", on="cancel-commit", times=-1))
-        edits = note_edits(rig)
-        return await rig.write(["banner"]), "".join(edits)
+    async def scenario(harness):
+        harness.switch.inject(Fault("ignore", on="cancel-commit", times=-1))
+        edits = note_edits(harness)
+        return await harness.write(["banner"]), "".join(edits)
 
     report, sent = play(scenario)
 
@@ -134,14 +134,14 @@ def test_no_row_is_sent_to_a_device_whose_cancel_fails():
 
 
 def test_the_rows_stop_at_the_first_that_a_cancel_leaves():
-    async def scenario(rig):
+    async def scenario(harness):
         def keep(point):
-            with rig.switch.access() as stores:
+            with harness.switch.access() as stores:
                 if point == "before cancel-commit" and stores.pending and "banner" in stores.running["native"]:
                     stores.pending.backup = stores.running
 
-        rig.on_point = keep
-        return await rig.write(["banner", "prefix_lists"])
+        harness.on_point = keep
+        return await harness.write(["banner", "prefix_lists"])
 
     report = play(scenario)
 
@@ -152,8 +152,8 @@ def test_the_rows_stop_at_the_first_that_a_cancel_leaves():
 def test_what_a_rollback_leaves_in_the_candidate_is_discarded():
     """As on Clixon."""
 
-    async def scenario(rig):
-        with rig.switch.access() as stores:
+    async def scenario(harness):
+        with harness.switch.access() as stores:
             roll_back = stores._roll_back
 
             def keep_candidate():
@@ -162,9 +162,9 @@ def test_what_a_rollback_leaves_in_the_candidate_is_discarded():
                 stores._uncommitted = committed
 
             stores._roll_back = keep_candidate
-        before = rig.show()
-        report = await rig.write(["prefix_lists"])
-        assert rig.show() == before
+        before = harness.show()
+        report = await harness.write(["prefix_lists"])
+        assert harness.show() == before
         return report
 
     report = play(scenario)
@@ -174,6 +174,6 @@ def test_what_a_rollback_leaves_in_the_candidate_is_discarded():
 
 
 def test_a_router_gets_valid_policies_and_sets_instead_of_generated_ones():
-    report = play(lambda rig: rig.write(["route_policies", "routing_sets"]), "XR")
+    report = play(lambda harness: harness.write(["route_policies", "routing_sets"]), "XR")
 
     assert [report.results[f"table-{key}"].verdict for key in ("route_policies", "routing_sets")] == ["Holds", "Holds"]

@@ -46,7 +46,7 @@ class Prepared:
             {"deviceName": item["deviceName"], "deviceUID": item["deviceUID"], **stood} for item in frozen
         ]
         self.tree = obj
-        self.leaves: dict[str, Upgrade] = {upgrade.name: _given_back(upgrade) for upgrade in result.values()}
+        self.upgrades: dict[str, Upgrade] = {upgrade.name: _given_back(upgrade) for upgrade in result.values()}
         if taken_up:
             self.record()
 
@@ -65,7 +65,7 @@ class Prepared:
 
     def run(self, *, later_s: int = 0, block: GitBlock | None = None) -> RolloutStage:
         given = block or GitBlock(declared=self.approval, introduced=by("activate"))
-        return select_stage(self.state, given, self.leaves, now=NOW + timedelta(seconds=later_s))
+        return select_stage(self.state, given, self.upgrades, now=NOW + timedelta(seconds=later_s))
 
     def waits(self, *, later_s: int = 0) -> Any:
         now = NOW + timedelta(seconds=later_s)
@@ -94,15 +94,15 @@ def test_the_first_reconcile_in_the_window_says_that_activation_is_authorised() 
 
 
 def test_the_next_reconcile_continues() -> None:
-    told = Prepared(target={"phase": "Blocked", "reason": "ActivationAuthorized"})
-    assert told.waits(later_s=OPENS_IN_S + 1) is None
-    names = {told.run().upgrade_name(target) for target in told.state.targets}
+    reported = Prepared(target={"phase": "Blocked", "reason": "ActivationAuthorized"})
+    assert reported.waits(later_s=OPENS_IN_S + 1) is None
+    names = {reported.run().upgrade_name(target) for target in reported.state.targets}
     assert all("-activate-" in name for name in names)
 
 
 def test_what_was_accepted_is_not_undone_by_a_clock() -> None:
-    told = Prepared(target={"phase": "Blocked", "reason": "ActivationWindowClosed"}, taken_up=True)
-    run = told.run(later_s=OPENS_IN_S + 7200)
+    reported = Prepared(target={"phase": "Blocked", "reason": "ActivationWindowClosed"}, taken_up=True)
+    run = reported.run(later_s=OPENS_IN_S + 7200)
     assert not run.rejection.reason
     assert run.activations
     late = Prepared().run(later_s=OPENS_IN_S + 7200)
@@ -155,7 +155,7 @@ def test_a_revocation_is_recorded_and_stays_when_nobody_can_look_at_the_commit_a
     prepared = Prepared(opens_in_s=-10, taken_up=True)
     if has_begun:
         name = activation_child_name(prepared.state.targets[0].child_name)
-        prepared.leaves[name] = replace(next(iter(prepared.leaves.values())), name=name)
+        prepared.upgrades[name] = replace(next(iter(prepared.upgrades.values())), name=name)
     revoked = GitBlock(declared=prepared.approval, introduced=by("activate"), revoked=True)
     recorded = prepared.record(block=revoked)
     assert (recorded["valid"], recorded["reason"], recorded["person"]) == (
@@ -172,12 +172,12 @@ def test_a_revocation_is_recorded_and_stays_when_nobody_can_look_at_the_commit_a
 
 def test_a_receipt_that_does_not_fit_for_the_moment_takes_nothing_back() -> None:
     prepared = Prepared(taken_up=True)
-    name, upgrade = next(iter(prepared.leaves.items()))
-    prepared.leaves[name] = replace(upgrade, phase="Failed")
+    name, upgrade = next(iter(prepared.upgrades.items()))
+    prepared.upgrades[name] = replace(upgrade, phase="Failed")
     run = prepared.run(later_s=OPENS_IN_S + 7200)
     assert run.rejection.reason == "ActivationAuthorizationInvalid"
     assert run.record is None
-    prepared.leaves[name] = upgrade
+    prepared.upgrades[name] = upgrade
     assert not prepared.run(later_s=OPENS_IN_S + 7200).rejection.reason
 
 
@@ -204,7 +204,7 @@ def test_an_approval_that_was_accepted_ends_with_the_key_of_its_person(reason: s
 def test_a_run_that_has_begun_without_its_approval_any_more_still_names_its_upgrades() -> None:
     prepared = Prepared(opens_in_s=-10)
     name = activation_child_name(prepared.state.targets[0].child_name)
-    prepared.leaves[name] = replace(next(iter(prepared.leaves.values())), name=name)
+    prepared.upgrades[name] = replace(next(iter(prepared.upgrades.values())), name=name)
     run = prepared.run(block=GitBlock(declared=prepared.approval, introduced=by("activate"), revoked=True))
     assert run.rejection.reason == "ApproverRevoked"
     assert run.upgrade_name(prepared.state.targets[0]) == name
@@ -215,8 +215,8 @@ def test_a_run_that_has_begun_without_its_approval_any_more_still_names_its_upgr
 
 def test_until_every_device_is_released_the_rollout_prepares() -> None:
     prepared = Prepared()
-    name = next(iter(prepared.leaves))
-    prepared.leaves[name] = replace(prepared.leaves[name], admission=None)
+    name = next(iter(prepared.upgrades))
+    prepared.upgrades[name] = replace(prepared.upgrades[name], admission=None)
     assert prepared.run() == PREPARATION
 
 
@@ -247,14 +247,14 @@ CONTROL = {"revision": 3, "cancel": True}
 
 
 def _cancelled(upgrade: Upgrade, **control: Any) -> Upgrade:
-    told = decode_upgrade({"status": {"managerControl": {**CONTROL, **control}}}).manager_control
-    return replace(upgrade, manager_control=told)
+    reported = decode_upgrade({"status": {"managerControl": {**CONTROL, **control}}}).manager_control
+    return replace(upgrade, manager_control=reported)
 
 
 def test_exactly_the_receipts_that_are_named_are_given_up() -> None:
     prepared = Prepared()
     reference = copy.deepcopy(prepared.approval["receipts"][0])
-    upgrade = _cancelled(next(item for item in prepared.leaves.values() if item.uid == reference["upgradeUID"]))
+    upgrade = _cancelled(next(item for item in prepared.upgrades.values() if item.uid == reference["upgradeUID"]))
     upgrades = {upgrade.name: upgrade}
     assert check_receipt(prepared.state, reference, upgrade, upgrades) == ""
     other = {**reference, "receiptHash": f"sha256:{'0' * 64}"}
@@ -268,7 +268,7 @@ def test_exactly_the_receipts_that_are_named_are_given_up() -> None:
 def test_a_receipt_whose_activation_was_claimed_is_not_given_up() -> None:
     prepared = Prepared()
     reference = prepared.approval["receipts"][0]
-    upgrade = _cancelled(next(item for item in prepared.leaves.values() if item.uid == reference["upgradeUID"]))
+    upgrade = _cancelled(next(item for item in prepared.upgrades.values() if item.uid == reference["upgradeUID"]))
     claimed = decode_upgrade({"status": {"managedMutationClaims": [{"stage": "PrimaryActivation"}]}})
     child = replace(claimed, name="child", binding=structs.replace(upgrade.binding, prepared_upgrade_uid=upgrade.uid))
     output = check_receipt(prepared.state, reference, upgrade, {upgrade.name: upgrade, "child": child})
@@ -279,7 +279,7 @@ def test_a_receipt_whose_activation_was_claimed_is_not_given_up() -> None:
 async def test_prepared_devices_are_activated_one_after_the_other() -> None:
     harness = RolloutSimulation(strategy="PrepareOnly", decides=True)
     await harness.finish()
-    harness.laws.at_the_end()
+    harness.invariants.at_the_end()
     assert harness.status["phase"] == "Succeeded"
     assert {switch.read()["running"] for switch in harness.switches.values()} == {"17.18.03.0.5496"}
     assert all("-activate-" in item["leafName"] for item in harness.status["targets"])
@@ -292,7 +292,7 @@ async def test_a_cancelled_preparation_is_given_up_upgrade_by_upgrade_and_nothin
         await harness.take_turn()
     await harness.persons.ask(cancel=True)
     await harness.finish()
-    harness.laws.at_the_end()
+    harness.invariants.at_the_end()
     assert (harness.status["phase"], harness.status["message"]) == ("Cancelled", "all receipts were invalidated")
     for switch in harness.switches.values():
         assert [item["version"] for item in switch.read()["packages"]][-1] == "17.18.03.0.5496"

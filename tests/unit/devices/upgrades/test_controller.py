@@ -39,10 +39,10 @@ def test_a_rollout_from_git_is_planned_approved_and_carried_out() -> None:
         assert {item["phase"] for item in status["targets"]} == {"Succeeded"}
         approval = status["approval"]
         assert (approval["person"], approval["commit"][-1], approval["valid"]) == ("change-approver", "2", True)
-        told = harness.reasons()
+        reported = harness.reasons()
         for word in ("PlanFrozen", "AwaitingApproval", "RolloutApproved", "RolloutSucceeded"):
-            assert told.count(word) == 1, (word, told)
-        assert {"RolloutExecuting", "RolloutSoaking"} <= set(told)
+            assert reported.count(word) == 1, (word, reported)
+        assert {"RolloutExecuting", "RolloutSoaking"} <= set(reported)
         text = _measured(harness)
         assert 'rollout_reconciliations_total{result="Soaking"}' in text
         assert 'rollout_target_transitions_total{phase="Succeeded"} 2.0' in text
@@ -119,10 +119,10 @@ def test_an_approval_in_the_cluster_alone_has_no_effect() -> None:
         approval = {"planHash": plan_hash, "approvedBy": "mallory", "approvedAt": "2026-01-01T00:00:00Z"}
         await harness.admin.patch_merge(ROLLOUT, {"spec": {"approval": approval}}, manager="mallory")
 
-        async def is_judged() -> bool:
+        async def is_evaluated() -> bool:
             return bool((await harness.status()).get("approval", {}).get("reason") == "NotFromGit")
 
-        await harness.until(is_judged, what="judged")
+        await harness.until(is_evaluated, what="judged")
         assert (await harness.status())["phase"] == "AwaitingApproval"
 
     with_rollout_harness(scenario)
@@ -134,7 +134,7 @@ def test_every_wait_ends_by_a_watch() -> None:
         harness.intervals = SLOW
         await harness.start()
         await harness.fleet("access-1", "access-2")
-        harness.leaf_workers.results["access-1"] = "Failed"
+        harness.upgrade_workers.results["access-1"] = "Failed"
         await harness.request()
         await harness.reaches("AwaitingApproval", timeout_s=60.0)
         await harness.approve()
@@ -145,7 +145,7 @@ def test_every_wait_ends_by_a_watch() -> None:
 
         await harness.until(is_blocked, what="the failed preflight is named", timeout_s=60.0)
         assert 'rollout_admission_waits_total{reason="FlashSpaceInsufficient"}' in _measured(harness)
-        harness.leaf_workers.results.clear()
+        harness.upgrade_workers.results.clear()
         await harness.reaches("Succeeded", timeout_s=900.0)
 
     with_rollout_harness(scenario)
@@ -297,7 +297,7 @@ def test_a_source_secret_that_was_made_again_ends_a_rollout_that_runs() -> None:
         source = {"name": "main", "priority": 10, "url": "sftp://images.example.net/cat9k.bin"}
         image = {"sha256": "a" * 64, "imageFamily": "cat9k"}
         harness.git.tree = document(image={**image, "sources": [{**source, "urlSecretRef": {"name": "images"}}]})
-        harness.leaf_workers.works = False
+        harness.upgrade_workers.works = False
         await harness.request()
         await harness.reaches("AwaitingApproval")
         await harness.approve()

@@ -25,7 +25,7 @@ LEAVES = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgra
 
 
 @pytest.fixture
-async def campaign() -> PipelineHarness:
+async def rollout() -> PipelineHarness:
     """One device is granted."""
     rollout = PipelineHarness()
     await rollout.once()
@@ -41,122 +41,122 @@ def gate(rollout: PipelineHarness) -> ClaimGate:
 
 @pytest.mark.parametrize("has_claimed", [False, True], ids=["granted", "installing"])
 async def test_a_halt_keeps_a_granted_device_from_its_next_claim_until_it_is_over(
-    campaign: PipelineHarness, has_claimed: bool
+    rollout: PipelineHarness, has_claimed: bool
 ) -> None:
     if has_claimed:
-        campaign.harness.claim()
-    halted(campaign)
-    await campaign.once()
-    assert gate(campaign) == (ONLY_WHAT_IS_CLAIMED if has_claimed else ClaimGate("Paused"))
-    campaign.harness.faults.writes.clear()
-    await campaign.once()
-    assert campaign.harness.faults.writes == []
-    campaign.approval = GitBlock()
-    await campaign.once()
-    assert (gate(campaign), campaign.status["phase"]) == (FREE, "Executing")
+        rollout.harness.claim()
+    halted(rollout)
+    await rollout.once()
+    assert gate(rollout) == (ONLY_WHAT_IS_CLAIMED if has_claimed else ClaimGate("Paused"))
+    rollout.harness.faults.writes.clear()
+    await rollout.once()
+    assert rollout.harness.faults.writes == []
+    rollout.approval = GitBlock()
+    await rollout.once()
+    assert (gate(rollout), rollout.status["phase"]) == (FREE, "Executing")
 
 
 @pytest.mark.parametrize("was_halted", [False, True])
-async def test_before_the_source_is_looked_at_everything_stays_as_it_is(
-    campaign: PipelineHarness, was_halted: bool
+async def test_before_the_source_is_checked_everything_stays_as_it_is(
+    rollout: PipelineHarness, was_halted: bool
 ) -> None:
     if was_halted:
-        halted(campaign)
-    await campaign.once()
-    before = gate(campaign)
-    campaign.approval = GitBlock(known=False)
-    campaign.harness.faults.writes.clear()
-    assert (await campaign.once()).status == {}
-    assert (gate(campaign), campaign.harness.faults.writes) == (before, [])
+        halted(rollout)
+    await rollout.once()
+    before = gate(rollout)
+    rollout.approval = GitBlock(known=False)
+    rollout.harness.faults.writes.clear()
+    assert (await rollout.once()).status == {}
+    assert (gate(rollout), rollout.harness.faults.writes) == (before, [])
 
 
-async def test_before_the_source_is_looked_at_nothing_is_admitted() -> None:
+async def test_before_the_source_is_checked_nothing_is_admitted() -> None:
     rollout = PipelineHarness()
     rollout.approval = GitBlock(known=False)
     await rollout.once()
     assert rollout.reserved == []
 
 
-async def test_a_halt_that_ends_with_a_revocation_never_lets_the_device_go(campaign: PipelineHarness) -> None:
-    campaign.harness.claim()
-    halted(campaign)
-    await campaign.once()
-    revoked_approver(campaign)
-    await campaign.once()
-    upgrade = decode_upgrade(campaign.harness.upgrade())
-    assert (upgrade.is_halted, campaign.harness.admission()["state"]) == (True, "Revoked")
+async def test_a_halt_that_ends_with_a_revocation_never_lets_the_device_go(rollout: PipelineHarness) -> None:
+    rollout.harness.claim()
+    halted(rollout)
+    await rollout.once()
+    revoked_approver(rollout)
+    await rollout.once()
+    upgrade = decode_upgrade(rollout.harness.upgrade())
+    assert (upgrade.is_halted, rollout.harness.admission()["state"]) == (True, "Revoked")
 
 
 async def test_claimed_work_behind_the_fence_of_a_policy_is_halted_and_let_go_like_any_other(
-    campaign: PipelineHarness,
+    rollout: PipelineHarness,
 ) -> None:
-    campaign.harness.claim()
-    another_policy(campaign)
-    halted(campaign)
-    await campaign.once()
-    assert gate(campaign) == ONLY_WHAT_IS_CLAIMED
-    campaign.approval = GitBlock()
-    await campaign.once()
-    assert gate(campaign) == FREE
+    rollout.harness.claim()
+    another_policy(rollout)
+    halted(rollout)
+    await rollout.once()
+    assert gate(rollout) == ONLY_WHAT_IS_CLAIMED
+    rollout.approval = GitBlock()
+    await rollout.once()
+    assert gate(rollout) == FREE
 
 
-async def test_a_revocation_behind_the_fence_of_a_policy_is_recorded_and_permanently(campaign: PipelineHarness) -> None:
-    campaign.harness.claim()
-    another_policy(campaign)
-    await campaign.once()
-    revoked_approver(campaign)
-    await campaign.once()
-    assert (campaign.status["approval"]["reason"], gate(campaign).may_claim) == ("ApproverRevoked", False)
-    campaign.approval = GitBlock()
-    await campaign.passes(2)
-    assert not gate(campaign).may_claim
+async def test_a_revocation_behind_the_fence_of_a_policy_is_recorded_and_permanently(rollout: PipelineHarness) -> None:
+    rollout.harness.claim()
+    another_policy(rollout)
+    await rollout.once()
+    revoked_approver(rollout)
+    await rollout.once()
+    assert (rollout.status["approval"]["reason"], gate(rollout).may_claim) == ("ApproverRevoked", False)
+    rollout.approval = GitBlock()
+    await rollout.passes(2)
+    assert not gate(rollout).may_claim
 
 
 @pytest.mark.parametrize("stop", [halted, revoked_approver])
 async def test_a_resume_that_comes_with_a_halt_frees_no_device_in_between(
-    campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]
+    rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
 ) -> None:
-    campaign.ask(revision=1, pause=True)
-    await campaign.passes(2)
-    campaign.ask(revision=2)
-    stop(campaign)
+    rollout.ask(revision=1, pause=True)
+    await rollout.passes(2)
+    rollout.ask(revision=2)
+    stop(rollout)
     after_each_write: list[bool] = []
-    campaign.harness.faults.after = lambda _number: after_each_write.append(gate(campaign).may_claim)
-    await campaign.once()
+    rollout.harness.faults.after = lambda _number: after_each_write.append(gate(rollout).may_claim)
+    await rollout.once()
     assert set(after_each_write) == {False}
 
 
-async def test_a_device_that_fails_during_a_halt_fails_the_rollout(campaign: PipelineHarness) -> None:
-    campaign.harness.claim()
-    halted(campaign)
-    await campaign.once()
-    campaign.harness.finish(phase="Failed")
-    await campaign.passes(2)
-    assert campaign.status["phase"] == "Failed"
+async def test_a_device_that_fails_during_a_halt_fails_the_rollout(rollout: PipelineHarness) -> None:
+    rollout.harness.claim()
+    halted(rollout)
+    await rollout.once()
+    rollout.harness.finish(phase="Failed")
+    await rollout.passes(2)
+    assert rollout.status["phase"] == "Failed"
 
 
 async def test_a_halt_fences_nothing_of_a_rollout_that_lost_the_record_of_its_approval(
-    campaign: PipelineHarness,
+    rollout: PipelineHarness,
 ) -> None:
-    approval = {"planHash": campaign.harness.campaign().plan_hash}
-    campaign.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "approval", to=approval)
-    halted(campaign)
-    await campaign.once()
-    assert gate(campaign) == ClaimGate("Paused")
-    campaign.approval = GitBlock(declared=approval, introduced=by("approve"))
-    await campaign.passes(2)
-    assert gate(campaign) == FREE
+    approval = {"planHash": rollout.harness.campaign().plan_hash}
+    rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to=approval)
+    halted(rollout)
+    await rollout.once()
+    assert gate(rollout) == ClaimGate("Paused")
+    rollout.approval = GitBlock(declared=approval, introduced=by("approve"))
+    await rollout.passes(2)
+    assert gate(rollout) == FREE
 
 
-async def test_a_recovery_during_a_halt_waits_for_a_revision_and_not_for_people(campaign: PipelineHarness) -> None:
-    uid = campaign.harness.upgrade()["metadata"]["uid"]
+async def test_a_recovery_during_a_halt_waits_for_a_revision_and_not_for_people(rollout: PipelineHarness) -> None:
+    uid = rollout.harness.upgrade()["metadata"]["uid"]
     recovery = {"leafUID": uid, "claims": [], "outcome": "DeviceRetired", "reason": "the chassis burned"}
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "recovery", to=recovery)
-    halted(campaign)
-    campaign.recovery = campaign.approval
-    await campaign.once()
-    assert [(item["state"], item["reason"]) for item in campaign.status["recoveries"]] == [("Held", "RevisionRefused")]
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "recovery", to=recovery)
+    halted(rollout)
+    rollout.recovery = rollout.approval
+    await rollout.once()
+    assert [(item["state"], item["reason"]) for item in rollout.status["recoveries"]] == [("Held", "RevisionRefused")]
 
 
 @pytest.mark.slow
@@ -168,7 +168,7 @@ async def test_an_activation_is_fenced_when_its_revocation_refuses_the_revision(
         await harness.take_turn()
     refused = GitBlock(message="the accepted commit itself is now rejected", halted=True)
     authority = RolloutAuthorization(approval=refused, activation=replace(refused, revoked=True))
-    monkeypatch.setattr(harness.persons, "authority", lambda _campaign: authority)
+    monkeypatch.setattr(harness.persons, "authority", lambda _rollout: authority)
     await harness.finish(until=lambda: not harness.status["activation"]["valid"])
     ready = next(item for item in harness.status["conditions"] if item["type"] == "Ready")
     assert (ready["reason"], harness.ledger.reservations) == ("ApproverRevoked", ())
@@ -180,7 +180,7 @@ async def granted(harness: RolloutHarness) -> None:
     await harness.fleet("access-1")
     await harness.request()
     await harness.reaches("AwaitingApproval")
-    harness.leaf_workers.works = False
+    harness.upgrade_workers.works = False
     await harness.approve()
 
     async def is_granted() -> bool:
@@ -236,16 +236,16 @@ def test_a_revocation_ends_the_approval_also_when_its_commit(is_refused: bool) -
 
 
 @pytest.mark.parametrize("has_claimed", [False, True], ids=["granted", "installing"])
-async def test_a_pause_of_a_target_stops_the_rollout_and_that_of_another_device_does_not(campaign, has_claimed):
+async def test_a_pause_of_a_target_stops_the_rollout_and_that_of_another_device_does_not(rollout, has_claimed):
     if has_claimed:
-        campaign.harness.claim()
-    campaign.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"edge-1"})),))
-    await campaign.once()
-    assert gate(campaign) == (ONLY_WHAT_IS_CLAIMED if has_claimed else ClaimGate("Paused"))
-    assert campaign.status["phase"] == "Paused"
-    campaign.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"core-1"})),))
-    await campaign.once()
-    assert (gate(campaign), campaign.status["phase"]) == (FREE, "Executing")
+        rollout.harness.claim()
+    rollout.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"edge-1"})),))
+    await rollout.once()
+    assert gate(rollout) == (ONLY_WHAT_IS_CLAIMED if has_claimed else ClaimGate("Paused"))
+    assert rollout.status["phase"] == "Paused"
+    rollout.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"core-1"})),))
+    await rollout.once()
+    assert (gate(rollout), rollout.status["phase"]) == (FREE, "Executing")
 
 
 async def test_a_suspended_sync_admits_no_device():

@@ -15,213 +15,213 @@ from tests.support.kube.crash import Crash
 
 
 @pytest.fixture
-def campaign() -> PipelineHarness:
+def rollout() -> PipelineHarness:
     return PipelineHarness()
 
 
-async def test_one_target_is_admitted_in_a_reconcile_and_canaries_go_first(campaign: PipelineHarness) -> None:
-    passed = await campaign.once()
+async def test_one_target_is_admitted_in_a_reconcile_and_canaries_go_first(rollout: PipelineHarness) -> None:
+    passed = await rollout.once()
     assert passed.progress.phase == "Executing"
-    assert campaign.phases() == {"edge-1": "Admitted", "edge-2": "WaitingForAdmission", "edge-3": "WaitingForAdmission"}
-    assert campaign.reason("edge-1") == "ReservationGranted"
-    await campaign.once()
-    assert campaign.reason("edge-1") == "WorkerProtocolPending"
-    assert campaign.phases()["edge-2"] == "WaitingForAdmission"
-    assert campaign.status["counts"] == {"total": 3, "planned": 2, "admitted": 1}
+    assert rollout.phases() == {"edge-1": "Admitted", "edge-2": "WaitingForAdmission", "edge-3": "WaitingForAdmission"}
+    assert rollout.reason("edge-1") == "ReservationGranted"
+    await rollout.once()
+    assert rollout.reason("edge-1") == "WorkerProtocolPending"
+    assert rollout.phases()["edge-2"] == "WaitingForAdmission"
+    assert rollout.status["counts"] == {"total": 3, "planned": 2, "admitted": 1}
 
 
-async def test_a_rollout_ends_after_canary_pause_resume_and_waves(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1")
-    await campaign.settle("edge-1", 60)
-    assert campaign.phases()["edge-1"] == "Succeeded"
-    assert (campaign.status["phase"], campaign.condition("CanaryResumeRequired")) == (
+async def test_a_rollout_ends_after_canary_pause_resume_and_waves(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1")
+    await rollout.settle("edge-1", 60)
+    assert rollout.phases()["edge-1"] == "Succeeded"
+    assert (rollout.status["phase"], rollout.condition("CanaryResumeRequired")) == (
         "Paused",
         ("True", "CanariesPassed"),
     )
-    await campaign.once()
-    assert campaign.status["phase"] == "Paused"
+    await rollout.once()
+    assert rollout.status["phase"] == "Paused"
 
-    campaign.ask(revision=1)
-    await campaign.once()
-    assert campaign.condition("CanaryResumeRequired") == ("False", "ResumeAuthorized")
-    assert campaign.phases()["edge-2"] == "Admitted"
-    await campaign.once()
-    assert campaign.phases()["edge-3"] == "Admitted"
+    rollout.ask(revision=1)
+    await rollout.once()
+    assert rollout.condition("CanaryResumeRequired") == ("False", "ResumeAuthorized")
+    assert rollout.phases()["edge-2"] == "Admitted"
+    await rollout.once()
+    assert rollout.phases()["edge-3"] == "Admitted"
     for name in ("edge-2", "edge-3"):
-        await campaign.upgrade(name)
-    await campaign.settle("edge-2", 30)
-    assert campaign.status["phase"] == "Succeeded"
-    assert campaign.condition("Ready") == ("True", "Succeeded")
-    assert campaign.status["counts"] == {"total": 3, "succeeded": 3}
-    assert campaign.harness.ledger.reservations == ()
+        await rollout.upgrade(name)
+    await rollout.settle("edge-2", 30)
+    assert rollout.status["phase"] == "Succeeded"
+    assert rollout.condition("Ready") == ("True", "Succeeded")
+    assert rollout.status["counts"] == {"total": 3, "succeeded": 3}
+    assert rollout.harness.ledger.reservations == ()
 
 
-async def test_while_a_canary_soaks_nothing_else_is_admitted_and_it_is_named(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1")
-    campaign.later(1)
-    passed = await campaign.once()
+async def test_while_a_canary_soaks_nothing_else_is_admitted_and_it_is_named(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1")
+    rollout.later(1)
+    passed = await rollout.once()
     assert passed.progress.phase == "Soaking"
     assert passed.soak_ends is not None
-    waiting = campaign.status["targets"][1]
+    waiting = rollout.status["targets"][1]
     assert (waiting["phase"], waiting["message"]) == (
         "WaitingForAdmission",
         "waiting for edge-1: HealthyPostMutationSoak",
     )
 
 
-async def test_a_failure_fences_every_other_target_and_touches_nothing_else(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1", "RolledBack")
-    await campaign.once()
-    assert campaign.status["phase"] == "Failed"
-    assert campaign.status["message"].startswith("edge-1 ended RolledBack, so nothing else starts")
-    assert {campaign.harness.admission(name)["revocationReason"] for name in ("edge-2", "edge-3")} == {
+async def test_a_failure_fences_every_other_target_and_touches_nothing_else(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1", "RolledBack")
+    await rollout.once()
+    assert rollout.status["phase"] == "Failed"
+    assert rollout.status["message"].startswith("edge-1 ended RolledBack, so nothing else starts")
+    assert {rollout.harness.admission(name)["revocationReason"] for name in ("edge-2", "edge-3")} == {
         "CampaignTargetFailed"
     }
-    assert [record.device_uid for record in campaign.harness.ledger.reservations] == ["edge-1-uid"]
-    await campaign.settle("edge-1", 60)
-    assert campaign.phases()["edge-1"] == "Failed"
-    assert campaign.harness.ledger.reservations == ()
+    assert [record.device_uid for record in rollout.harness.ledger.reservations] == ["edge-1-uid"]
+    await rollout.settle("edge-1", 60)
+    assert rollout.phases()["edge-1"] == "Failed"
+    assert rollout.harness.ledger.reservations == ()
 
 
-async def test_without_an_approval_nothing_is_admitted(campaign: PipelineHarness) -> None:
-    campaign.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
-    await campaign.once()
-    assert campaign.status["phase"] == "AwaitingApproval"
-    output = campaign.harness.campaign().plan_hash
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": output})
-    await campaign.once()
-    assert campaign.status["approval"]["reason"] == "NotFromGit"
-    assert campaign.harness.ledger.reservations == ()
-    campaign.approval = GitBlock(declared={"planHash": output}, introduced=by("approve"))
-    passed = await campaign.once()
+async def test_without_an_approval_nothing_is_admitted(rollout: PipelineHarness) -> None:
+    rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
+    await rollout.once()
+    assert rollout.status["phase"] == "AwaitingApproval"
+    output = rollout.harness.campaign().plan_hash
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": output})
+    await rollout.once()
+    assert rollout.status["approval"]["reason"] == "NotFromGit"
+    assert rollout.harness.ledger.reservations == ()
+    rollout.approval = GitBlock(declared={"planHash": output}, introduced=by("approve"))
+    passed = await rollout.once()
     assert passed.requeue
-    assert campaign.status["approval"]["person"] == "change-approver"
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "Admitted"
+    assert rollout.status["approval"]["person"] == "change-approver"
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "Admitted"
 
 
-async def test_while_the_accepted_commit_is_refused_nothing_new_begins(campaign: PipelineHarness) -> None:
-    campaign.approval = GitBlock(message="the accepted commit itself is now rejected", halted=True)
-    await campaign.once()
-    assert campaign.condition("Ready") == ("False", "RevisionRefused")
-    assert campaign.harness.ledger.reservations == ()
-    campaign.approval = GitBlock()
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "Admitted"
+async def test_while_the_accepted_commit_is_refused_nothing_new_begins(rollout: PipelineHarness) -> None:
+    rollout.approval = GitBlock(message="the accepted commit itself is now rejected", halted=True)
+    await rollout.once()
+    assert rollout.condition("Ready") == ("False", "RevisionRefused")
+    assert rollout.harness.ledger.reservations == ()
+    rollout.approval = GitBlock()
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "Admitted"
 
 
-async def test_an_approval_of_another_plan_fails_the_rollout(campaign: PipelineHarness) -> None:
-    campaign.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
+async def test_an_approval_of_another_plan_fails_the_rollout(rollout: PipelineHarness) -> None:
+    rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
     other = {"planHash": f"sha256:{'0' * 64}"}
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "approval", to=other)
-    campaign.approval = GitBlock(declared=other, introduced=by("approve"))
-    await campaign.once()
-    assert campaign.condition("Ready") == ("False", "ApprovalHashMismatch")
-    assert campaign.harness.ledger.reservations == ()
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to=other)
+    rollout.approval = GitBlock(declared=other, introduced=by("approve"))
+    await rollout.once()
+    assert rollout.condition("Ready") == ("False", "ApprovalHashMismatch")
+    assert rollout.harness.ledger.reservations == ()
 
 
-async def test_a_pause_reaches_the_upgrade_and_is_effective_when_the_worker_says_so(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.ask(git=False, revision=1, pause=True)
-    await campaign.once()
-    assert campaign.status["phase"] == "Paused"
-    assert campaign.status["control"] == {"requestedRevision": 1, "effectiveRevision": 0, "pausePending": True}
-    campaign.harness.acknowledge("edge-1", effectiveState="Paused")
-    await campaign.once()
-    assert campaign.status["control"] == {"requestedRevision": 1, "effectiveRevision": 1, "paused": True}
+async def test_a_pause_reaches_the_upgrade_and_is_effective_when_the_worker_says_so(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.ask(git=False, revision=1, pause=True)
+    await rollout.once()
+    assert rollout.status["phase"] == "Paused"
+    assert rollout.status["control"] == {"requestedRevision": 1, "effectiveRevision": 0, "pausePending": True}
+    rollout.harness.acknowledge("edge-1", effectiveState="Paused")
+    await rollout.once()
+    assert rollout.status["control"] == {"requestedRevision": 1, "effectiveRevision": 1, "paused": True}
 
 
-async def test_a_resume_without_a_commit_does_nothing(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.ask(git=False, revision=1, pause=True)
-    await campaign.once()
-    campaign.ask(git=False, revision=2)
-    await campaign.once()
-    assert campaign.status["phase"] == "Paused"
-    assert campaign.status["control"]["requestedRevision"] == 1
-    campaign.ask(revision=2)
-    await campaign.once()
-    assert campaign.status["phase"] == "Executing"
+async def test_a_resume_without_a_commit_does_nothing(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.ask(git=False, revision=1, pause=True)
+    await rollout.once()
+    rollout.ask(git=False, revision=2)
+    await rollout.once()
+    assert rollout.status["phase"] == "Paused"
+    assert rollout.status["control"]["requestedRevision"] == 1
+    rollout.ask(revision=2)
+    await rollout.once()
+    assert rollout.status["phase"] == "Executing"
 
 
-async def test_a_resume_takes_the_pause_off_the_upgrade(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.ask(revision=1, pause=True)
-    await campaign.once()
-    assert campaign.harness.upgrade()["status"]["managerControl"]["pause"] is True
-    campaign.ask(revision=2)
-    await campaign.once()
-    control = campaign.harness.upgrade()["status"]["managerControl"]
+async def test_a_resume_takes_the_pause_off_the_upgrade(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.ask(revision=1, pause=True)
+    await rollout.once()
+    assert rollout.harness.upgrade()["status"]["managerControl"]["pause"] is True
+    rollout.ask(revision=2)
+    await rollout.once()
+    control = rollout.harness.upgrade()["status"]["managerControl"]
     assert (control["revision"], "pause" in control) == (2, False)
 
 
-async def test_an_upgrade_names_the_worker_that_came_after_it(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.change(NODES, "edge-1", "metadata", "annotations", NETWORK_WORKER_POD_NAME, to="w-1", namespace="")
-    campaign.harness.change(
+async def test_an_upgrade_names_the_worker_that_came_after_it(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.change(NODES, "edge-1", "metadata", "annotations", NETWORK_WORKER_POD_NAME, to="w-1", namespace="")
+    rollout.harness.change(
         NODES, "edge-1", "metadata", "annotations", NETWORK_WORKER_POD_UID, to="pod-uid", namespace=""
     )
-    await campaign.once()
-    annotations = campaign.harness.upgrade()["metadata"]["annotations"]
+    await rollout.once()
+    annotations = rollout.harness.upgrade()["metadata"]["annotations"]
     assert (annotations[NETWORK_WORKER_POD_NAME], annotations[NETWORK_WORKER_POD_UID]) == ("w-1", "pod-uid")
 
 
-async def test_a_cancel_releases_what_was_not_claimed_and_ends(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.ask(git=False, revision=1, cancel=True)
-    await campaign.once()
-    assert campaign.status["phase"] == "Cancelled"
-    assert set(campaign.phases().values()) == {"Cancelled"}
-    assert campaign.harness.ledger.reservations == ()
-    assert campaign.harness.lock() is None
+async def test_a_cancel_releases_what_was_not_claimed_and_ends(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.ask(git=False, revision=1, cancel=True)
+    await rollout.once()
+    assert rollout.status["phase"] == "Cancelled"
+    assert set(rollout.phases().values()) == {"Cancelled"}
+    assert rollout.harness.ledger.reservations == ()
+    assert rollout.harness.lock() is None
 
 
-async def test_a_cancel_waits_for_claimed_work_its_health_and_its_soak(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    campaign.harness.claim()
-    campaign.ask(git=False, revision=1, cancel=True)
-    await campaign.once()
-    assert (campaign.status["phase"], campaign.reason("edge-1")) == ("Cancelling", "AcceptedMutationConverging")
-    assert campaign.harness.states() == ["Revoked"]
-    campaign.harness.finish()
-    campaign.later(1)
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "Soaking"
-    campaign.later(60)
-    await campaign.once()
-    assert campaign.status["phase"] == "Cancelled"
-    assert campaign.reason("edge-1") == "CancelledAfterOutcome"
-    assert campaign.harness.ledger.reservations == ()
+async def test_a_cancel_waits_for_claimed_work_its_health_and_its_soak(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    rollout.harness.claim()
+    rollout.ask(git=False, revision=1, cancel=True)
+    await rollout.once()
+    assert (rollout.status["phase"], rollout.reason("edge-1")) == ("Cancelling", "AcceptedMutationConverging")
+    assert rollout.harness.states() == ["Revoked"]
+    rollout.harness.finish()
+    rollout.later(1)
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "Soaking"
+    rollout.later(60)
+    await rollout.once()
+    assert rollout.status["phase"] == "Cancelled"
+    assert rollout.reason("edge-1") == "CancelledAfterOutcome"
+    assert rollout.harness.ledger.reservations == ()
 
 
-async def test_a_tighter_policy_fences_begins_an_epoch_and_brings_leaves_back(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.write_policy(globalMaxUnavailable=2)
-    assert (await campaign.once()).requeue
-    assert campaign.status["policyTransition"]["epoch"] == 2
-    assert campaign.condition("PolicyTransition") == ("True", "FencingPreviousEpoch")
-    await campaign.once()
-    assert (campaign.status["effectivePolicy"]["epoch"], "policyTransition" in campaign.status) == (2, False)
-    assert campaign.harness.admission()["revocationReason"] == "PolicyEpochTransition"
-    assert campaign.harness.ledger.reservations == ()
-    await campaign.once()
-    assert campaign.reason("edge-1") == "PolicyEpochRearmed"
-    assert campaign.harness.admission()["policyEpoch"] == 2
-    assert campaign.condition("PolicyTransition") == ("False", "EpochPublished")
+async def test_a_tighter_policy_fences_begins_an_epoch_and_brings_leaves_back(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.write_policy(globalMaxUnavailable=2)
+    assert (await rollout.once()).requeue
+    assert rollout.status["policyTransition"]["epoch"] == 2
+    assert rollout.condition("PolicyTransition") == ("True", "FencingPreviousEpoch")
+    await rollout.once()
+    assert (rollout.status["effectivePolicy"]["epoch"], "policyTransition" in rollout.status) == (2, False)
+    assert rollout.harness.admission()["revocationReason"] == "PolicyEpochTransition"
+    assert rollout.harness.ledger.reservations == ()
+    await rollout.once()
+    assert rollout.reason("edge-1") == "PolicyEpochRearmed"
+    assert rollout.harness.admission()["policyEpoch"] == 2
+    assert rollout.condition("PolicyTransition") == ("False", "EpochPublished")
 
 
-async def test_another_policy_object_fences_and_asks_for_a_new_plan(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
-    await campaign.once()
-    assert campaign.condition("PolicyChanged") == ("True", "ReplanRequired")
-    assert campaign.status["phase"] == "Paused"
-    assert campaign.harness.ledger.reservations == ()
+async def test_another_policy_object_fences_and_asks_for_a_new_plan(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
+    await rollout.once()
+    assert rollout.condition("PolicyChanged") == ("True", "ReplanRequired")
+    assert rollout.status["phase"] == "Paused"
+    assert rollout.harness.ledger.reservations == ()
 
 
 async def test_a_full_budget_blocks_the_target_with_its_numbers_and_lets_it_in_later() -> None:
@@ -258,13 +258,13 @@ def test_evidence_wakes_a_stopped_rollout_only_while_a_target_waits_for_it(phase
         assert trim_rollout({"status": {"phase": phase, "targets": [{"reason": reason}]}}).is_moving is wakes
 
 
-async def test_an_unchanged_rollout_gives_the_same_status(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.once()
-    before = campaign.status
-    campaign.later(20)
-    await campaign.once()
-    assert campaign.status == before
+async def test_an_unchanged_rollout_gives_the_same_status(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.once()
+    before = rollout.status
+    rollout.later(20)
+    await rollout.once()
+    assert rollout.status == before
 
 
 def said(rollout: PipelineHarness, persons: tuple[str, ...], outcome: str = "DeviceRetired") -> None:
@@ -279,155 +279,155 @@ def said(rollout: PipelineHarness, persons: tuple[str, ...], outcome: str = "Dev
     rollout.recovery = GitBlock(declared=block, introduced=replace(by("recover"), principals=persons))
 
 
-async def test_two_people_end_a_dead_device_and_nothing_else_begins(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    campaign.harness.claim()
-    said(campaign, ("network-author", "change-approver"))
-    await campaign.once()
-    (entry,) = campaign.status["recoveries"]
+async def test_two_people_end_a_dead_device_and_nothing_else_begins(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    rollout.harness.claim()
+    said(rollout, ("network-author", "change-approver"))
+    await rollout.once()
+    (entry,) = rollout.status["recoveries"]
     assert (entry["state"], entry["persons"]) == ("Settled", ["change-approver", "network-author"])
-    assert (campaign.status["phase"], campaign.phases()["edge-1"], campaign.reason("edge-1")) == (
+    assert (rollout.status["phase"], rollout.phases()["edge-1"], rollout.reason("edge-1")) == (
         "Failed",
         "Failed",
         "DeviceRetired",
     )
-    assert campaign.harness.ledger.reservations == ()
-    assert campaign.harness.lock() is None
+    assert rollout.harness.ledger.reservations == ()
+    assert rollout.harness.lock() is None
 
 
-async def test_a_recovery_that_was_accepted_continues_whatever_git_says_later(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    campaign.harness.claim()
-    said(campaign, ("network-author", "change-approver"), "OutcomeVerifiedByHand")
-    await campaign.once()
-    assert campaign.status["recoveries"][0]["state"] == "Accepted"
-    campaign.recovery = GitBlock(message="it has not changed since the pinned root")
-    await campaign.once()
-    assert campaign.status["recoveries"][0]["state"] == "Accepted"
-    assert campaign.harness.states() == ["Granted"]
-    campaign.harness.finish("edge-1", "Failed")
-    await campaign.settle("edge-1", 60)
-    await campaign.once()
-    assert campaign.status["recoveries"][0]["state"] == "Settled"
-    assert (campaign.phases()["edge-1"], campaign.reason("edge-1")) == ("Failed", "OutcomeVerifiedByHand")
+async def test_a_recovery_that_was_accepted_continues_whatever_git_says_later(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    rollout.harness.claim()
+    said(rollout, ("network-author", "change-approver"), "OutcomeVerifiedByHand")
+    await rollout.once()
+    assert rollout.status["recoveries"][0]["state"] == "Accepted"
+    rollout.recovery = GitBlock(message="it has not changed since the pinned root")
+    await rollout.once()
+    assert rollout.status["recoveries"][0]["state"] == "Accepted"
+    assert rollout.harness.states() == ["Granted"]
+    rollout.harness.finish("edge-1", "Failed")
+    await rollout.settle("edge-1", 60)
+    await rollout.once()
+    assert rollout.status["recoveries"][0]["state"] == "Settled"
+    assert (rollout.phases()["edge-1"], rollout.reason("edge-1")) == ("Failed", "OutcomeVerifiedByHand")
 
 
-async def test_one_person_ends_nothing(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    campaign.harness.claim()
-    said(campaign, ("network-author",))
-    await campaign.once()
-    (entry,) = campaign.status["recoveries"]
+async def test_one_person_ends_nothing(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    rollout.harness.claim()
+    said(rollout, ("network-author",))
+    await rollout.once()
+    (entry,) = rollout.status["recoveries"]
     assert (entry["state"], entry["reason"]) == ("Held", "RecoveryNeedsTwoPersons")
-    assert len(campaign.harness.ledger.reservations) == 1
+    assert len(rollout.harness.ledger.reservations) == 1
 
 
-async def test_a_corrected_recovery_takes_the_place_of_one_that_was_held(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    campaign.harness.claim()
-    said(campaign, ("network-author", "change-approver"))
-    wrong = {**campaign.harness.get_object(ROLLOUTS, "spring")["spec"]["recovery"], "leafUID": "another"}
-    right = campaign.recovery
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "recovery", to=wrong)
-    campaign.recovery = replace(right, declared=wrong)
-    await campaign.once()
-    assert [(item["leafUID"], item["reason"]) for item in campaign.status["recoveries"]] == [
+async def test_a_corrected_recovery_takes_the_place_of_one_that_was_held(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    rollout.harness.claim()
+    said(rollout, ("network-author", "change-approver"))
+    wrong = {**rollout.harness.get_object(ROLLOUTS, "spring")["spec"]["recovery"], "leafUID": "another"}
+    right = rollout.recovery
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "recovery", to=wrong)
+    rollout.recovery = replace(right, declared=wrong)
+    await rollout.once()
+    assert [(item["leafUID"], item["reason"]) for item in rollout.status["recoveries"]] == [
         ("another", "RecoveryLeafUnknown")
     ]
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "recovery", to=right.declared)
-    campaign.recovery = right
-    await campaign.once()
-    assert [item["state"] for item in campaign.status["recoveries"]] == ["Settled"]
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "recovery", to=right.declared)
+    rollout.recovery = right
+    await rollout.once()
+    assert [item["state"] for item in rollout.status["recoveries"]] == ["Settled"]
 
 
 @pytest.mark.parametrize("write", range(1, 6))
-async def test_a_reconcile_that_was_killed_is_ended_by_the_next_one(campaign: PipelineHarness, write: int) -> None:
-    campaign.harness.faults.at = {write: "crash after"}
+async def test_a_reconcile_that_was_killed_is_ended_by_the_next_one(rollout: PipelineHarness, write: int) -> None:
+    rollout.harness.faults.at = {write: "crash after"}
     with pytest.raises(Crash):
-        await campaign.once()
-    campaign.harness.reborn()
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "Admitted"
-    assert len(campaign.harness.ledger.reservations) == 1
+        await rollout.once()
+    rollout.harness.reborn()
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "Admitted"
+    assert len(rollout.harness.ledger.reservations) == 1
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("outcome", ["DeviceRetired", "OutcomeVerifiedByHand"])
 @pytest.mark.parametrize("writes", [1, 2, 3, 4, 5], ids=["locked", "reserved", "with a leaf", "bound", "pending"])
 async def test_two_people_end_a_lost_journal_wherever_the_admission_stood(
-    campaign: PipelineHarness, writes: int, outcome: str
+    rollout: PipelineHarness, writes: int, outcome: str
 ) -> None:
-    campaign.harness.faults.at = {writes: "crash after"}
+    rollout.harness.faults.at = {writes: "crash after"}
     with pytest.raises(Crash):
-        await campaign.once()
-    campaign.harness.reborn()
-    campaign.harness.change(DEVICES, "edge-1", "status", "workerReport", "journal", "state", to="HistoryLost")
-    await campaign.passes(2)
-    assert campaign.harness.lock() is not None
-    said(campaign, ("network-author", "change-approver"), outcome)
-    await campaign.once()
+        await rollout.once()
+    rollout.harness.reborn()
+    rollout.harness.change(DEVICES, "edge-1", "status", "workerReport", "journal", "state", to="HistoryLost")
+    await rollout.passes(2)
+    assert rollout.harness.lock() is not None
+    said(rollout, ("network-author", "change-approver"), outcome)
+    await rollout.once()
     if outcome == "OutcomeVerifiedByHand":
-        campaign.harness.finish("edge-1", "Failed")
-        await campaign.settle("edge-1", 60)
-    await campaign.once()
-    assert campaign.status["recoveries"][0]["state"] == "Settled"
-    assert (campaign.reserved, campaign.harness.lock()) == ([], None)
+        rollout.harness.finish("edge-1", "Failed")
+        await rollout.settle("edge-1", 60)
+    await rollout.once()
+    assert rollout.status["recoveries"][0]["state"] == "Settled"
+    assert (rollout.reserved, rollout.harness.lock()) == ([], None)
 
 
 async def test_beside_a_device_whose_journal_is_lost_no_other_of_its_wave_is_admitted(
-    campaign: PipelineHarness,
+    rollout: PipelineHarness,
 ) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1")
-    await campaign.settle("edge-1", 60)
-    campaign.harness.change(DEVICES, "edge-3", "status", "workerReport", "journal", "state", to="HistoryLost")
-    campaign.ask(revision=1)
-    await campaign.passes(2)
-    assert (campaign.phases()["edge-3"], campaign.reason("edge-3")) == ("Blocked", "ClaimHistoryLost")
-    assert (campaign.reserved, campaign.status["message"]) == ([], "waiting for edge-3: ClaimHistoryLost")
-    campaign.harness.change(DEVICES, "edge-3", "status", "workerReport", "journal", "state", to="Ready")
-    await campaign.once()
-    assert campaign.phases()["edge-2"] == "Admitted"
+    await rollout.once()
+    await rollout.upgrade("edge-1")
+    await rollout.settle("edge-1", 60)
+    rollout.harness.change(DEVICES, "edge-3", "status", "workerReport", "journal", "state", to="HistoryLost")
+    rollout.ask(revision=1)
+    await rollout.passes(2)
+    assert (rollout.phases()["edge-3"], rollout.reason("edge-3")) == ("Blocked", "ClaimHistoryLost")
+    assert (rollout.reserved, rollout.status["message"]) == ([], "waiting for edge-3: ClaimHistoryLost")
+    rollout.harness.change(DEVICES, "edge-3", "status", "workerReport", "journal", "state", to="Ready")
+    await rollout.once()
+    assert rollout.phases()["edge-2"] == "Admitted"
 
 
-async def test_the_recovery_of_a_tombstone_ends_so_that_another_can_follow(campaign: PipelineHarness) -> None:
-    campaign.harness.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
-    await campaign.once()
-    said(campaign, ("network-author", "change-approver"))
-    await campaign.once()
-    assert campaign.status["recoveries"][0]["state"] == "Settled"
+async def test_the_recovery_of_a_tombstone_ends_so_that_another_can_follow(rollout: PipelineHarness) -> None:
+    rollout.harness.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
+    await rollout.once()
+    said(rollout, ("network-author", "change-approver"))
+    await rollout.once()
+    assert rollout.status["recoveries"][0]["state"] == "Settled"
 
 
-async def test_an_outage_that_no_pass_saw_starts_the_soak_again(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1")
-    await campaign.settle("edge-1", 50)
-    node = campaign.harness.get_object(NODES, "edge-1", "")
+async def test_an_outage_that_no_reconcile_saw_starts_the_soak_again(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1")
+    await rollout.settle("edge-1", 50)
+    node = rollout.harness.get_object(NODES, "edge-1", "")
     for condition in node["status"]["conditions"]:
         condition["lastTransitionTime"] = condition["lastHeartbeatTime"]
-    campaign.harness.put(NODES, node)
+    rollout.harness.put(NODES, node)
     for seconds, phase in ((59, "Soaking"), (1, "Succeeded")):
-        campaign.later(seconds)
-        await campaign.once()
-        assert campaign.phases()["edge-1"] == phase
+        rollout.later(seconds)
+        await rollout.once()
+        assert rollout.phases()["edge-1"] == phase
 
 
 @pytest.mark.parametrize("jump_s", [-3600, 3600])
-async def test_a_jump_of_the_managers_clock_ends_no_soak(campaign: PipelineHarness, jump_s: int) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1")
-    await campaign.settle("edge-1", 1)
-    campaign.harness.clock.wall_offset += timedelta(seconds=jump_s)
-    await campaign.once()
-    assert (campaign.reason("edge-1"), campaign.reserved) == ("PostMutationHealthGate", ["edge-1"])
+async def test_a_jump_of_the_managers_clock_ends_no_soak(rollout: PipelineHarness, jump_s: int) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1")
+    await rollout.settle("edge-1", 1)
+    rollout.harness.clock.wall_offset += timedelta(seconds=jump_s)
+    await rollout.once()
+    assert (rollout.reason("edge-1"), rollout.reserved) == ("PostMutationHealthGate", ["edge-1"])
 
 
 @pytest.mark.parametrize(
@@ -447,14 +447,14 @@ async def test_a_jump_of_the_managers_clock_ends_no_soak(campaign: PipelineHarne
     ],
 )
 async def test_before_the_approval_each_target_shows_its_preflight(
-    campaign: PipelineHarness, check: str, reason: str
+    rollout: PipelineHarness, check: str, reason: str
 ) -> None:
-    harness = campaign.harness
+    harness = rollout.harness
     (passed,) = harness.get_object(DEVICES, "edge-1")["status"]["preflight"]
     checks = [{"name": check, "status": "Fail", "message": f"{reason}: as the worker saw it"}]
     harness.change(DEVICES, "edge-1", "status", "preflight", to=[{**passed, "result": "Failed", "checks": checks}])
     harness.change(DEVICES, "edge-2", "status", "preflight", to=None)
     harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
-    await campaign.once()
-    assert set(campaign.phases().values()) == {"Planned"}
-    assert [campaign.reason(name) for name in campaign.phases()] == [reason, "PreflightPending", "PreflightPassed"]
+    await rollout.once()
+    assert set(rollout.phases().values()) == {"Planned"}
+    assert [rollout.reason(name) for name in rollout.phases()] == [reason, "PreflightPending", "PreflightPassed"]

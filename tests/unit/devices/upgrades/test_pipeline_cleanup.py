@@ -18,11 +18,11 @@ from tests.support.devices.upgrades.simulation.environment import RolloutSimulat
 from tests.support.devices.upgrades.simulation.worker import NEW
 
 
-def leaves(harness: AdmissionHarness) -> tuple[Upgrade, ...]:
+def build_upgrades(harness: AdmissionHarness) -> tuple[Upgrade, ...]:
     return tuple(decode_upgrade(obj) for _, obj in harness.api.store.all(LEAVES))
 
 
-async def next_campaign(harness: AdmissionHarness, device: str) -> AdmittedTarget | Blocker:
+async def next_rollout(harness: AdmissionHarness, device: str) -> AdmittedTarget | Blocker:
     """Another approved rollout requests a device."""
     obj = rollout()
     harness.publish({**obj, "metadata": {**obj["metadata"], "name": "summer", "uid": "summer-uid"}})
@@ -33,10 +33,10 @@ async def next_campaign(harness: AdmissionHarness, device: str) -> AdmittedTarge
 
 async def assert_free(harness: AdmissionHarness, device: str) -> None:
     """The manager admits the next rollout, and the worker runs its upgrade."""
-    response = await next_campaign(harness, device)
+    response = await next_rollout(harness, device)
     assert isinstance(response, AdmittedTarget), response
-    (new,) = (upgrade for upgrade in leaves(harness) if upgrade.uid == response.upgrade_uid)
-    assert find_queue_head(leaves(harness), new) == new.uid
+    (new,) = (upgrade for upgrade in build_upgrades(harness) if upgrade.uid == response.upgrade_uid)
+    assert find_queue_head(build_upgrades(harness), new) == new.uid
 
 
 async def until(harness: RolloutSimulation, holds: Callable[[], object]) -> None:
@@ -79,7 +79,7 @@ async def test_D04_a_device_that_is_away_during_its_rollback_stays_reserved_and_
     rollout.later(86400)
     await rollout.passes(2)
     assert (rollout.reason("edge-1"), rollout.reserved) == ("MutationOutcomeUnresolved", ["edge-1"])
-    response = await next_campaign(rollout.harness, "edge-1")
+    response = await next_rollout(rollout.harness, "edge-1")
     assert isinstance(response, Blocker)
     assert "locked by rollout prod/spring" in response.message
 
@@ -98,7 +98,7 @@ async def test_D04_taking_an_older_rollout_back_leaves_the_newer_one_its_device(
 async def test_an_activation_that_failed_and_is_settled_frees_its_device() -> None:
     harness = RolloutSimulation(1, strategy="PrepareOnly", decides=True).set_switch("edge-1", failing=[NEW])
     await harness.finish()
-    assert {upgrade.phase for upgrade in leaves(harness)} == {"Prepared", "RolledBack"}
+    assert {upgrade.phase for upgrade in build_upgrades(harness)} == {"Prepared", "RolledBack"}
     await assert_free(harness, "edge-1")
 
 
@@ -114,7 +114,7 @@ async def test_a_rollout_that_has_activated_stays_a_success_under_a_later_policy
 
 async def test_a_preparation_is_cancelled_by_the_command() -> None:
     harness = await prepared()
-    assert build_cancel(LiveRollout(harness.rollout, leaves(harness)), {}, reason="")["cancel"] is True
+    assert build_cancel(LiveRollout(harness.rollout, build_upgrades(harness)), {}, reason="")["cancel"] is True
 
 
 async def test_a_preparation_that_is_cancelled_during_a_pause_can_be_given_up() -> None:

@@ -15,7 +15,7 @@ from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 
 
 @pytest.fixture
-def campaign() -> PipelineHarness:
+def rollout() -> PipelineHarness:
     return PipelineHarness()
 
 
@@ -46,110 +46,110 @@ def halted(rollout: PipelineHarness) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("stop", [another_policy, revoked_approver, paused, halted], ids=lambda stop: stop.__name__)
 async def test_claimed_work_of_a_stopped_rollout_is_settled(
-    campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]
+    rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
 ) -> None:
-    await claimed(campaign)
-    stop(campaign)
-    await campaign.once()
-    await campaign.once()
-    assert campaign.harness.admission()["state"] == ("Revoked" if stop is revoked_approver else "Granted")
-    campaign.harness.finish()
-    await campaign.settle("edge-1", 60)
-    assert campaign.phases()["edge-1"] == "Succeeded"
-    assert campaign.harness.ledger.reservations == ()
-    assert campaign.harness.lock() is None
+    await claimed(rollout)
+    stop(rollout)
+    await rollout.once()
+    await rollout.once()
+    assert rollout.harness.admission()["state"] == ("Revoked" if stop is revoked_approver else "Granted")
+    rollout.harness.finish()
+    await rollout.settle("edge-1", 60)
+    assert rollout.phases()["edge-1"] == "Succeeded"
+    assert rollout.harness.ledger.reservations == ()
+    assert rollout.harness.lock() is None
 
 
-async def test_a_revoked_approval_revokes_what_is_granted_and_not_claimed(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    assert campaign.harness.admission()["state"] == "Granted"
-    revoked_approver(campaign)
-    await campaign.once()
-    assert campaign.status["phase"] == "AwaitingApproval"
-    assert campaign.harness.admission()["state"] == "Revoked"
-    assert campaign.harness.ledger.reservations == ()
-    assert campaign.status["approval"]["valid"] is False
+async def test_a_revoked_approval_revokes_what_is_granted_and_not_claimed(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    assert rollout.harness.admission()["state"] == "Granted"
+    revoked_approver(rollout)
+    await rollout.once()
+    assert rollout.status["phase"] == "AwaitingApproval"
+    assert rollout.harness.admission()["state"] == "Revoked"
+    assert rollout.harness.ledger.reservations == ()
+    assert rollout.status["approval"]["valid"] is False
 
 
-async def test_an_approval_that_nobody_can_judge_yet_fences_nothing(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
-    output = campaign.harness.campaign().plan_hash
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": output})
-    campaign.approval = GitBlock(known=False)
-    await campaign.once()
-    assert campaign.harness.admission()["state"] == "Pending"
-    campaign.approval = GitBlock(declared={"planHash": output}, introduced=by("approve"))
-    await campaign.once()
-    await campaign.once()
-    assert campaign.status["phase"] == "Executing"
+async def test_an_approval_that_nobody_can_evaluate_yet_fences_nothing(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
+    output = rollout.harness.campaign().plan_hash
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": output})
+    rollout.approval = GitBlock(known=False)
+    await rollout.once()
+    assert rollout.harness.admission()["state"] == "Pending"
+    rollout.approval = GitBlock(declared={"planHash": output}, introduced=by("approve"))
+    await rollout.once()
+    await rollout.once()
+    assert rollout.status["phase"] == "Executing"
 
 
-async def test_a_soak_during_a_pause_counts_only_while_someone_looks(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1")
-    campaign.later(1)
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "Soaking"
-    paused(campaign)
-    await campaign.once()
-    campaign.later(10)
-    campaign.harness.change(DEVICES, "edge-1", "status", "healthObservation", to=None)
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "Blocked"
-    assert campaign.harness.ledger.reservations
+async def test_a_paused_soak_is_blocked_without_health_data(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1")
+    rollout.later(1)
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "Soaking"
+    paused(rollout)
+    await rollout.once()
+    rollout.later(10)
+    rollout.harness.change(DEVICES, "edge-1", "status", "healthObservation", to=None)
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "Blocked"
+    assert rollout.harness.ledger.reservations
 
 
-async def test_a_target_that_cannot_be_fenced_keeps_no_other_one_from_it(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    names = {name: campaign.harness.target(name).child_name for name in ("edge-2", "edge-3")}
-    campaign.ask(git=False, revision=1, cancel=True)
+async def test_a_target_that_cannot_be_fenced_keeps_no_other_one_from_it(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    names = {name: rollout.harness.target(name).child_name for name in ("edge-2", "edge-3")}
+    rollout.ask(git=False, revision=1, cancel=True)
 
     def refuse(_number: int) -> None:
-        if campaign.harness.faults.writes[-1].startswith("create") and not campaign.harness.upgrade("edge-2"):
+        if rollout.harness.faults.writes[-1].startswith("create") and not rollout.harness.upgrade("edge-2"):
             raise Forbidden("exceeded quota")
 
-    campaign.harness.faults.before = refuse
-    await campaign.once()
-    assert campaign.status["phase"] == "Cancelling"
-    assert "exceeded quota" in campaign.status["message"]
-    assert campaign.phases()["edge-1"] == "Cancelled"
-    assert campaign.harness.lock() is None
-    campaign.harness.faults.before = lambda _number: None
-    await campaign.once()
-    assert campaign.status["phase"] == "Cancelled"
-    assert all(campaign.harness.upgrade(name) for name in names)
+    rollout.harness.faults.before = refuse
+    await rollout.once()
+    assert rollout.status["phase"] == "Cancelling"
+    assert "exceeded quota" in rollout.status["message"]
+    assert rollout.phases()["edge-1"] == "Cancelled"
+    assert rollout.harness.lock() is None
+    rollout.harness.faults.before = lambda _number: None
+    await rollout.once()
+    assert rollout.status["phase"] == "Cancelled"
+    assert all(rollout.harness.upgrade(name) for name in names)
 
 
-async def test_in_a_namespace_that_goes_a_cancel_needs_no_tombstones(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    campaign.ask(git=False, revision=1, cancel=True)
+async def test_in_a_namespace_that_goes_a_cancel_needs_no_tombstones(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    rollout.ask(git=False, revision=1, cancel=True)
 
     def refuse(_number: int) -> None:
-        if campaign.harness.faults.writes[-1].startswith("create"):
+        if rollout.harness.faults.writes[-1].startswith("create"):
             raise NamespaceMissing("the namespace is being terminated")
 
-    campaign.harness.faults.before = refuse
-    await campaign.once()
-    assert campaign.status["phase"] == "Cancelled"
-    assert campaign.harness.ledger.reservations == ()
+    rollout.harness.faults.before = refuse
+    await rollout.once()
+    assert rollout.status["phase"] == "Cancelled"
+    assert rollout.harness.ledger.reservations == ()
 
 
 @pytest.mark.parametrize("fault", ["lost before", "conflict"])
-async def test_one_unlucky_write_leaves_nobody_unfenced(campaign: PipelineHarness, fault: str) -> None:
-    await campaign.once()
-    another_policy(campaign)
-    campaign.harness.faults.writes.clear()
-    campaign.harness.faults.at = {1: fault}
+async def test_one_unlucky_write_leaves_nobody_unfenced(rollout: PipelineHarness, fault: str) -> None:
+    await rollout.once()
+    another_policy(rollout)
+    rollout.harness.faults.writes.clear()
+    rollout.harness.faults.at = {1: fault}
     for _ in range(3):
         try:
-            await campaign.once()
+            await rollout.once()
             break
         except GitopsError:
-            assert campaign.harness.upgrade("edge-3") is not None
-    assert {campaign.harness.admission(name)["state"] for name in ("edge-1", "edge-2", "edge-3")} == {"Revoked"}
+            assert rollout.harness.upgrade("edge-3") is not None
+    assert {rollout.harness.admission(name)["state"] for name in ("edge-1", "edge-2", "edge-3")} == {"Revoked"}
 
 
 async def test_after_a_failure_nothing_is_granted_in_the_same_reconcile() -> None:
@@ -167,14 +167,14 @@ async def test_after_a_failure_nothing_is_granted_in_the_same_reconcile() -> Non
     assert [record.device_uid for record in rollout.harness.ledger.reservations] == ["edge-1-uid"]
 
 
-async def test_a_failure_is_fenced_though_something_else_is_wrong_with_the_rollout(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    await campaign.upgrade("edge-1", "RolledBack")
-    obj = campaign.harness.upgrade("edge-1")
-    campaign.harness.change(LEAVES, obj["metadata"]["name"], "spec", "targetVersion", to="1")
-    await campaign.once()
-    assert campaign.status["phase"] == "Failed"
-    assert campaign.harness.admission("edge-2")["revocationReason"] == "CampaignTargetFailed"
+async def test_a_failure_is_fenced_though_something_else_is_wrong_with_the_rollout(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    await rollout.upgrade("edge-1", "RolledBack")
+    obj = rollout.harness.upgrade("edge-1")
+    rollout.harness.change(LEAVES, obj["metadata"]["name"], "spec", "targetVersion", to="1")
+    await rollout.once()
+    assert rollout.status["phase"] == "Failed"
+    assert rollout.harness.admission("edge-2")["revocationReason"] == "CampaignTargetFailed"
 
 
 def unreadable_policy(rollout: PipelineHarness) -> None:
@@ -190,143 +190,143 @@ POLICIES = [another_policy, unreadable_policy, no_policy]
 
 @pytest.mark.parametrize("stop", POLICIES, ids=lambda stop: stop.__name__)
 async def test_without_its_policy_a_rollout_revokes_what_is_not_claimed(
-    campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]
+    rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
 ) -> None:
-    await campaign.once()
-    campaign.harness.acknowledge()
-    await campaign.once()
-    assert campaign.harness.admission()["state"] == "Granted"
-    stop(campaign)
-    await campaign.once()
-    assert campaign.harness.admission()["revocationReason"] == "AdministratorPolicyChanged"
-    assert campaign.harness.ledger.reservations == ()
-    assert campaign.condition("PolicyChanged") == ("True", "ReplanRequired")
+    await rollout.once()
+    rollout.harness.acknowledge()
+    await rollout.once()
+    assert rollout.harness.admission()["state"] == "Granted"
+    stop(rollout)
+    await rollout.once()
+    assert rollout.harness.admission()["revocationReason"] == "AdministratorPolicyChanged"
+    assert rollout.harness.ledger.reservations == ()
+    assert rollout.condition("PolicyChanged") == ("True", "ReplanRequired")
 
 
 @pytest.mark.parametrize("stop", POLICIES, ids=lambda stop: stop.__name__)
 async def test_a_fence_stays_up_when_the_policy_is_put_back(
-    campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]
+    rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
 ) -> None:
-    before = campaign.harness.get_object(CONFIG_MAPS, "topology-policy", SYSTEM)
-    await campaign.once()
-    stop(campaign)
-    await campaign.once()
-    fenced = campaign.status
-    campaign.harness.put(CONFIG_MAPS, before)
+    before = rollout.harness.get_object(CONFIG_MAPS, "topology-policy", SYSTEM)
+    await rollout.once()
+    stop(rollout)
+    await rollout.once()
+    fenced = rollout.status
+    rollout.harness.put(CONFIG_MAPS, before)
     for _ in range(2):
-        await campaign.once()
-        assert campaign.status == fenced
-    assert campaign.status["phase"] == "Paused"
-    assert campaign.harness.ledger.reservations == ()
-    campaign.ask(revision=1, cancel=True)
-    await campaign.once()
-    await campaign.once()
-    assert campaign.status["phase"] == "Cancelled"
+        await rollout.once()
+        assert rollout.status == fenced
+    assert rollout.status["phase"] == "Paused"
+    assert rollout.harness.ledger.reservations == ()
+    rollout.ask(revision=1, cancel=True)
+    await rollout.once()
+    await rollout.once()
+    assert rollout.status["phase"] == "Cancelled"
 
 
-async def test_a_fence_stays_up_when_the_source_is_put_back(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    image = campaign.harness.get_object(ROLLOUTS, "spring")["spec"]["plan"]["image"]
+async def test_a_fence_stays_up_when_the_source_is_put_back(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    image = rollout.harness.get_object(ROLLOUTS, "spring")["spec"]["plan"]["image"]
     elsewhere = [{**item, "url": "https://other.example.net/image.bin"} for item in image["sources"]]
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "plan", "image", "sources", to=elsewhere)
-    await campaign.once()
-    assert campaign.condition("SourceChanged") == ("True", "ReplanRequired")
-    assert campaign.harness.admission()["revocationReason"] == "SourceIdentityChanged"
-    fenced = campaign.status
-    campaign.harness.change(ROLLOUTS, "spring", "spec", "plan", "image", "sources", to=image["sources"])
-    await campaign.once()
-    assert campaign.status == fenced
-    assert campaign.condition("Ready") == ("False", "SourceIdentityChanged")
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "plan", "image", "sources", to=elsewhere)
+    await rollout.once()
+    assert rollout.condition("SourceChanged") == ("True", "ReplanRequired")
+    assert rollout.harness.admission()["revocationReason"] == "SourceIdentityChanged"
+    fenced = rollout.status
+    rollout.harness.change(ROLLOUTS, "spring", "spec", "plan", "image", "sources", to=image["sources"])
+    await rollout.once()
+    assert rollout.status == fenced
+    assert rollout.condition("Ready") == ("False", "SourceIdentityChanged")
 
 
-async def test_what_a_fence_says_does_not_grow_while_a_target_cannot_be_fenced(campaign: PipelineHarness) -> None:
-    await campaign.once()
+async def test_what_a_fence_says_does_not_grow_while_a_target_cannot_be_fenced(rollout: PipelineHarness) -> None:
+    await rollout.once()
 
     def refuse(_number: int) -> None:
-        if campaign.harness.faults.writes[-1].startswith("create"):
+        if rollout.harness.faults.writes[-1].startswith("create"):
             raise Forbidden("exceeded quota")
 
-    campaign.harness.faults.before = refuse
-    another_policy(campaign)
+    rollout.harness.faults.before = refuse
+    another_policy(rollout)
     output = set()
     for _ in range(4):
-        await campaign.once()
-        output.add(campaign.status["message"])
+        await rollout.once()
+        output.add(rollout.status["message"])
     assert len(output) == 1
     assert "exceeded quota" in output.pop()
-    campaign.harness.faults.before = lambda _number: None
-    await campaign.once()
-    assert "exceeded quota" not in campaign.status["message"]
+    rollout.harness.faults.before = lambda _number: None
+    await rollout.once()
+    assert "exceeded quota" not in rollout.status["message"]
 
 
-async def test_an_upgrade_that_nobody_planned_lets_nothing_begin_beside_it(campaign: PipelineHarness) -> None:
-    await campaign.once()
-    obj = campaign.harness.upgrade("edge-1")
+async def test_an_upgrade_that_nobody_planned_lets_nothing_begin_beside_it(rollout: PipelineHarness) -> None:
+    await rollout.once()
+    obj = rollout.harness.upgrade("edge-1")
     metadata = {**obj["metadata"], "name": "spring-extra", "uid": "extra"}
-    campaign.harness.put(LEAVES, {**obj, "metadata": metadata})
-    campaign.harness.acknowledge()
-    await campaign.once()
-    assert campaign.status["phase"] == "Paused"
-    assert campaign.condition("Ready") == ("False", "ChildIdentityConflict")
-    assert "spring-extra" in campaign.status["message"]
-    assert campaign.harness.admission()["state"] == "Pending"
-    campaign.harness.api.store.remove(LEAVES, (metadata["namespace"], "spring-extra"))
-    await campaign.once()
-    assert campaign.status["phase"] == "Executing"
+    rollout.harness.put(LEAVES, {**obj, "metadata": metadata})
+    rollout.harness.acknowledge()
+    await rollout.once()
+    assert rollout.status["phase"] == "Paused"
+    assert rollout.condition("Ready") == ("False", "ChildIdentityConflict")
+    assert "spring-extra" in rollout.status["message"]
+    assert rollout.harness.admission()["state"] == "Pending"
+    rollout.harness.api.store.remove(LEAVES, (metadata["namespace"], "spring-extra"))
+    await rollout.once()
+    assert rollout.status["phase"] == "Executing"
 
 
-async def test_a_badly_formed_device_is_named_on_every_target_that_waits_for_it(campaign: PipelineHarness) -> None:
-    campaign.harness.add_device("edge-9")
-    campaign.harness.change(DEVICES, "edge-9", "status", "nodeIdentity", to=None)
-    await campaign.once()
-    assert campaign.phases()["edge-1"] == "WaitingForAdmission"
-    for target in campaign.status["targets"]:
+async def test_a_badly_formed_device_is_named_on_every_target_that_waits_for_it(rollout: PipelineHarness) -> None:
+    rollout.harness.add_device("edge-9")
+    rollout.harness.change(DEVICES, "edge-9", "status", "nodeIdentity", to=None)
+    await rollout.once()
+    assert rollout.phases()["edge-1"] == "WaitingForAdmission"
+    for target in rollout.status["targets"]:
         assert target["reason"] == "FleetInvalid"
         assert "edge-9" in target["message"]
 
 
-async def test_under_a_revoked_approval_an_installed_image_is_not_activated(campaign: PipelineHarness) -> None:
-    campaign.harness.change(
-        ROLLOUTS, "spring", "spec", "approval", to={"planHash": campaign.harness.campaign().plan_hash}
+async def test_under_a_revoked_approval_an_installed_image_is_not_activated(rollout: PipelineHarness) -> None:
+    rollout.harness.change(
+        ROLLOUTS, "spring", "spec", "approval", to={"planHash": rollout.harness.campaign().plan_hash}
     )
-    await claimed(campaign)
-    revoked_approver(campaign)
-    await campaign.passes(2)
-    gate = evaluate_gate(decode_upgrade(campaign.harness.upgrade()), BindingProblems())
-    assert (gate.may_claim, gate.may_progress, campaign.reserved) == (False, True, ["edge-1"])
-    assert campaign.condition("Ready") == ("False", "ApproverRevoked")
+    await claimed(rollout)
+    revoked_approver(rollout)
+    await rollout.passes(2)
+    gate = evaluate_gate(decode_upgrade(rollout.harness.upgrade()), BindingProblems())
+    assert (gate.may_claim, gate.may_progress, rollout.reserved) == (False, True, ["edge-1"])
+    assert rollout.condition("Ready") == ("False", "ApproverRevoked")
 
 
-async def test_an_emergency_stop_follows_a_resume_that_only_the_upgrades_heard_of(campaign: PipelineHarness) -> None:
-    await claimed(campaign)
-    paused(campaign)
-    await campaign.once()
-    recorded = campaign.status
-    campaign.ask(revision=2)
-    await campaign.once()
-    campaign.harness.change(ROLLOUTS, "spring", "status", to=recorded)  # the stop wins the race for the object
-    campaign.ask(git=False, revision=3, pause=True)
-    await campaign.once()
-    assert not evaluate_gate(decode_upgrade(campaign.harness.upgrade()), BindingProblems()).may_claim
+async def test_an_emergency_stop_follows_a_resume_that_only_the_upgrades_heard_of(rollout: PipelineHarness) -> None:
+    await claimed(rollout)
+    paused(rollout)
+    await rollout.once()
+    recorded = rollout.status
+    rollout.ask(revision=2)
+    await rollout.once()
+    rollout.harness.change(ROLLOUTS, "spring", "status", to=recorded)  # the stop wins the race for the object
+    rollout.ask(git=False, revision=3, pause=True)
+    await rollout.once()
+    assert not evaluate_gate(decode_upgrade(rollout.harness.upgrade()), BindingProblems()).may_claim
 
 
-async def test_a_resume_without_a_commit_is_named(campaign: PipelineHarness) -> None:
-    paused(campaign)
-    await campaign.once()
-    campaign.ask(git=False, revision=2)
-    await campaign.once()
-    assert campaign.condition("Ready") == ("False", "NotFromGit")
-    assert "control revision 2 has no effect" in campaign.status["message"]
+async def test_a_resume_without_a_commit_is_named(rollout: PipelineHarness) -> None:
+    paused(rollout)
+    await rollout.once()
+    rollout.ask(git=False, revision=2)
+    await rollout.once()
+    assert rollout.condition("Ready") == ("False", "NotFromGit")
+    assert "control revision 2 has no effect" in rollout.status["message"]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("stop", [another_policy, revoked_approver, paused, halted], ids=lambda stop: stop.__name__)
 async def test_nothing_that_comes_later_hides_a_failure(
-    campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]
+    rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
 ) -> None:
-    await claimed(campaign)
-    campaign.harness.finish("edge-1", "RolledBack")
-    await campaign.once()
-    stop(campaign)
-    await campaign.once()
-    assert campaign.status["phase"] == "Failed"
+    await claimed(rollout)
+    rollout.harness.finish("edge-1", "RolledBack")
+    await rollout.once()
+    stop(rollout)
+    await rollout.once()
+    assert rollout.status["phase"] == "Failed"

@@ -202,7 +202,7 @@ async def test_an_approval_of_another_plan_ends_the_rollout_and_nobody_looks_at_
     assert site.tree is None
 
 
-async def test_what_someone_has_to_do_something_about_is_told_as_a_warning_once(site: Site) -> None:
+async def test_what_someone_has_to_do_something_about_is_reported_as_a_warning_once(site: Site) -> None:
     await site.until("AwaitingApproval")
     site.harness.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
     for _ in range(3):
@@ -335,7 +335,7 @@ async def test_an_upgrade_that_is_deleted_stays_while_its_rollout_is_there(site:
 
 
 @pytest.mark.parametrize(
-    ("stored", "wanted", "change"),
+    ("stored", "desired", "change"),
     [
         ({"a": 1}, {"a": 1}, {}),
         ({"a": 1, "b": 2}, {"a": 2}, {"a": 2}),
@@ -347,11 +347,11 @@ async def test_an_upgrade_that_is_deleted_stays_while_its_rollout_is_there(site:
         ({}, {"a": {"x": 1}}, {"a": {"x": 1}}),
     ],
 )
-def test_a_patch_holds_what_differs_and_takes_leftovers_away(stored: Any, wanted: Any, change: Any) -> None:
-    assert merge_patch(stored, wanted) == change
+def test_a_patch_holds_what_differs_and_takes_leftovers_away(stored: Any, desired: Any, change: Any) -> None:
+    assert merge_patch(stored, desired) == change
 
 
-async def test_a_closed_window_is_looked_at_again_as_the_option_says(site: Site) -> None:
+async def test_a_closed_window_is_checked_again_as_the_option_says(site: Site) -> None:
     await site.until("AwaitingApproval")
     rollout = site.harness.campaign()
     waits = [replace(initial_progress(target), reason="ActivationWindowNotOpen") for target in rollout.targets]

@@ -65,7 +65,7 @@ async def test_a_token_of_no_pod_is_refused():
     assert raised.value.code is ErrorCode.WORKER_WITHOUT_POD
 
 
-def campaign(uid: str = "r-1", *, phase: str = "AwaitingApproval", device_uid: str = "d-1", **spec: Any) -> Any:
+def build_rollout(uid: str = "r-1", *, phase: str = "AwaitingApproval", device_uid: str = "d-1", **spec: Any) -> Any:
     obj: Any = a_rollout(**spec)
     source = {"name": "everywhere", "priority": 10, "url": HTTPS, "sha256": SHA256}
     target = {**a_planned_target(deviceUID=device_uid), "source": source}
@@ -74,54 +74,58 @@ def campaign(uid: str = "r-1", *, phase: str = "AwaitingApproval", device_uid: s
     return obj
 
 
-def leaf(uid: str = "r-1", **annotations: str) -> Any:
+def build_upgrade(uid: str = "r-1", **annotations: str) -> Any:
     marks = {names.CAMPAIGN_UID: uid, names.DEVICE_UID: "d-1", **annotations}
     return {"metadata": {"annotations": marks}, "spec": {"imageSource": {"sha256": SHA256}}, "status": {}}
 
 
 def test_a_frozen_rollout_orders_a_preflight_until_its_upgrade_is_there():
-    (order,) = list_preflight_requests("d-1", [campaign()], [])
+    (order,) = list_preflight_requests("d-1", [build_rollout()], [])
     assert (order.rollout_uid, order.url, order.sha256, order.preinstalled) == ("r-1", HTTPS, SHA256, False)
-    assert list_preflight_requests("d-1", [campaign()], [leaf("r-2")])
-    assert list_preflight_requests("d-1", [campaign()], [leaf()]) == ()
-    assert list_preflight_requests("d-2", [campaign()], []) == ()
-    assert list_preflight_requests("d-1", [campaign(phase="Cancelled")], []) == ()
+    assert list_preflight_requests("d-1", [build_rollout()], [build_upgrade("r-2")])
+    assert list_preflight_requests("d-1", [build_rollout()], [build_upgrade()]) == ()
+    assert list_preflight_requests("d-2", [build_rollout()], []) == ()
+    assert list_preflight_requests("d-1", [build_rollout(phase="Cancelled")], []) == ()
     assert list_preflight_requests("d-1", [a_rollout()], []) == ()
 
 
 def test_an_upgrade_that_waits_for_the_next_epoch_still_needs_its_preflight():
     admission = {"state": "Revoked", "revocationReason": "PolicyEpochTransition"}
-    assert list_preflight_requests("d-1", [campaign()], [{**leaf(), "status": {"managerAdmission": admission}}])
+    assert list_preflight_requests(
+        "d-1", [build_rollout()], [{**build_upgrade(), "status": {"managerAdmission": admission}}]
+    )
 
 
 def test_an_activation_orders_another_one_without_the_image():
-    approved = campaign(phase="Succeeded", activationApproval=an_activation())
-    (order,) = list_preflight_requests("d-1", [approved], [leaf()])
+    approved = build_rollout(phase="Succeeded", activationApproval=an_activation())
+    (order,) = list_preflight_requests("d-1", [approved], [build_upgrade()])
     assert order.preinstalled
     assert (
-        list_preflight_requests("d-1", [approved], [leaf(), leaf("r-1", **{names.PREPARED_UPGRADE_UID: "leaf-uid"})])
+        list_preflight_requests(
+            "d-1", [approved], [build_upgrade(), build_upgrade("r-1", **{names.PREPARED_UPGRADE_UID: "leaf-uid"})]
+        )
         == ()
     )
 
 
 def test_evidence_serves_the_smallest_limit_of_the_rollouts_that_name_the_device():
-    strict = campaign(
+    strict = build_rollout(
         "r-2", plan={"health": {"maxObservationAgeSeconds": 90, "network": {"requiredInterfaces": ["T1"]}}}
     )
     assert get_sample_requirements("d-1", []).freshness_s == 300
-    assert get_sample_requirements("d-1", [campaign(), strict]).freshness_s == 90
+    assert get_sample_requirements("d-1", [build_rollout(), strict]).freshness_s == 90
     assert get_sample_requirements("d-1", [strict]).interfaces == {"T1"}
     assert get_sample_requirements("d-2", [strict]).freshness_s == 300
     failed: Any = {**strict, "status": {**strict["status"], "phase": "Failed"}}
     assert get_sample_requirements("d-1", [failed]).freshness_s == 90  # what was claimed is settled with it
     ended: Any = {**strict, "status": {**strict["status"], "phase": "Cancelled"}}
     assert get_sample_requirements("d-1", [ended]).freshness_s == 300
-    policy: Any = campaign("r-3")
+    policy: Any = build_rollout("r-3")
     policy["status"]["frozenPlan"]["policy"]["healthFreshnessSeconds"] = 60
     assert get_sample_requirements("d-1", [policy]).freshness_s == 60
     assert get_sample_requirements("d-1", [ended], policy_s=3600).freshness_s == 300
     assert get_sample_requirements("d-1", [ended], policy_s=3600, is_ready=False).freshness_s == 3600
-    assert get_sample_requirements("d-1", [campaign()], policy_s=3600, is_ready=False).freshness_s == 300
+    assert get_sample_requirements("d-1", [build_rollout()], policy_s=3600, is_ready=False).freshness_s == 300
 
 
 @pytest.mark.parametrize(
@@ -138,15 +142,15 @@ def test_evidence_serves_the_smallest_limit_of_the_rollouts_that_name_the_device
     ],
 )
 def test_a_device_with_which_a_rollout_has_begun_is_known_as_reserved(phase: str, target: str, begun: bool):
-    obj: Any = campaign(phase=phase)
+    obj: Any = build_rollout(phase=phase)
     obj["status"]["targets"] = [{"deviceUID": "d-1", "phase": target}, {"deviceUID": "d-2", "phase": "Planned"}]
     assert is_reserved("d-1", [obj]) is begun
     assert not is_reserved("d-2", [obj])
 
 
 def test_images_of_open_upgrades_are_kept():
-    done: Any = {**leaf(), "status": {"phase": "Succeeded"}}
-    assert list_needed_images([leaf(), done]) == {SHA256}
+    done: Any = {**build_upgrade(), "status": {"phase": "Succeeded"}}
+    assert list_needed_images([build_upgrade(), done]) == {SHA256}
     assert list_needed_images([done]) == frozenset()
 
 
@@ -215,7 +219,7 @@ def test_tls_is_the_default_transport_and_carries_the_login(gnoi: Any, port: int
     assert (target.port, target.tls is not None, target.metadata[0]) == (port, True, ("username", "operator"))
 
 
-def a_look(**members: Any) -> NodeObservation:
+def an_observation(**members: Any) -> NodeObservation:
     parts: Any = {
         "platform": DeviceReading(Platform("FOC1")),
         "install": DeviceReading(InstallState(running="17.18.02")),
@@ -230,7 +234,7 @@ def conditions(obj: Any) -> Any:
 
 
 def test_a_node_offers_no_pods_and_says_what_the_device_is():
-    obj: Any = build_node_status(node(), a_look(), revision="sha256:1", now=NOW)
+    obj: Any = build_node_status(node(), an_observation(), revision="sha256:1", now=NOW)
     assert obj["metadata"]["annotations"] == {names.WORKER_OBSERVED_REVISION: "sha256:1"}
     assert obj["status"]["allocatable"] == obj["status"]["capacity"] == {"pods": "0"}
     assert obj["status"]["nodeInfo"] == {"machineID": "FOC1", "systemUUID": "FOC1", "kernelVersion": "17.18.02"}
@@ -238,9 +242,9 @@ def test_a_node_offers_no_pods_and_says_what_the_device_is():
 
 
 def test_a_device_that_does_not_answer_is_not_ready_and_keeps_its_identity_and_the_time_of_the_change():
-    old: Any = {**node(), "status": build_node_status(node(), a_look(), revision="sha256:1", now=NOW)["status"]}
+    old: Any = {**node(), "status": build_node_status(node(), an_observation(), revision="sha256:1", now=NOW)["status"]}
     later = datetime(2026, 2, 1, 13, tzinfo=UTC)
-    again: Any = build_node_status(old, a_look(), revision="sha256:1", now=later)
+    again: Any = build_node_status(old, an_observation(), revision="sha256:1", now=later)
     assert conditions(again)["Ready"]["lastTransitionTime"] == "2026-02-01T12:00:00Z"
     assert conditions(again)["Ready"]["lastHeartbeatTime"] == "2026-02-01T13:00:00Z"
     lost: Any = build_node_status(old, build_failed_observation("no connection"), revision="sha256:1", now=later)
@@ -269,13 +273,15 @@ def test_a_device_that_does_not_answer_is_not_ready_and_keeps_its_identity_and_t
     ids=["empty", "present", "incomplete"],
 )
 def test_the_inventory_of_applications_is_a_condition_for_people(apps: Any, status: str, reason: str, message: str):
-    result = conditions(build_node_status(node(), a_look(apps=apps), revision="sha256:1", now=NOW))[names.APP_INVENTORY]
+    result = conditions(build_node_status(node(), an_observation(apps=apps), revision="sha256:1", now=NOW))[
+        names.APP_INVENTORY
+    ]
     assert (result["status"], result["reason"]) == (status, reason)
     assert message in result["message"]
 
 
 def test_a_device_without_a_serial_number_is_not_ready():
-    look = a_look(platform=DeviceReading(Platform(), ("no serial number",)))
+    look = an_observation(platform=DeviceReading(Platform(), ("no serial number",)))
     ready = conditions(build_node_status(node(), look, revision="sha256:1", now=NOW))["Ready"]
     assert (ready["status"], ready["reason"]) == ("False", "IdentityUnknown")
 

@@ -138,7 +138,7 @@ def test_a_secret_without_a_host_key_opens_no_session_and_says_so_without_a_valu
 
 
 @pytest.mark.slow
-def test_a_device_that_goes_takes_its_duties_with_it(tmp_path: Path) -> None:
+def test_a_device_that_goes_takes_its_periodic_tasks_with_it(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
         await planes.switch("access-2", number=2)

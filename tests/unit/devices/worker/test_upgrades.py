@@ -26,7 +26,7 @@ OTHER_JOURNAL = "6b1ee4b2-0a1d-4a2f-9a71-1e4be1a4b7d2"
 LEASE = f"{LEASES}/{mutation_lease_name('campus', 'access-1')}"
 
 
-async def an_open_leaf(planes: WorkerHarness, *, state: str = "Granted") -> Upgrade:
+async def an_open_upgrade(planes: WorkerHarness, *, state: str = "Granted") -> Upgrade:
     """An upgrade of the device that the manager admitted."""
     device: Any = await planes.harness.seen()
     node: Any = device.get("status", {}).get("nodeIdentity", {})
@@ -52,7 +52,7 @@ async def a_worker_that_ended_in_an_upgrade(planes: WorkerHarness) -> None:
     await planes.network()
     await planes.harness.until(lambda: _journal_is(planes, JOURNAL_ID, "Ready"), what="a journal is reported")
     await planes.stop()
-    await an_open_leaf(planes)
+    await an_open_upgrade(planes)
 
 
 async def assert_lost_until_the_upgrade_is_over(planes: WorkerHarness, journal: str) -> None:
@@ -72,12 +72,12 @@ def the_place(planes: WorkerHarness) -> DeviceContext:
     return place
 
 
-async def a_leaf_in_maintenance(planes: WorkerHarness) -> Upgrade:
+async def an_upgrade_in_maintenance(planes: WorkerHarness) -> Upgrade:
     await planes.switch()
     await planes.node()
     await planes.network()
     await planes.harness.ready()
-    upgrade = await an_open_leaf(planes)
+    upgrade = await an_open_upgrade(planes)
 
     async def is_acknowledged() -> bool:
         return await maintenance.request_session(planes.equipment, the_place(planes), upgrade) is not None
@@ -90,7 +90,7 @@ def test_each_upgrade_of_the_namespace_is_carried_out_and_again_when_it_changes(
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
         await planes.network()
-        await an_open_leaf(planes)
+        await an_open_upgrade(planes)
         await planes.harness.clock.sleep(30)
         before = len(planes.executor.steps)
         assert set(planes.executor.steps) == {"access-1: leaf-1"}
@@ -103,7 +103,7 @@ def test_each_upgrade_of_the_namespace_is_carried_out_and_again_when_it_changes(
 
 def test_maintenance_is_asked_for_acknowledged_and_settled_once_it_is_let_go(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
-        upgrade = await a_leaf_in_maintenance(planes)
+        upgrade = await an_upgrade_in_maintenance(planes)
         lease: Any = await planes.harness.get(LEASE)
         assert lease["spec"]["holderIdentity"] == f"software-upgrade/{upgrade.uid}"
         writes = len(planes.writes)
@@ -128,7 +128,7 @@ def test_maintenance_is_asked_for_acknowledged_and_settled_once_it_is_let_go(tmp
 
 def test_health_is_proven_immediately_after_an_upgrade_and_then_at_its_usual_pace(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
-        upgrade, clock = await a_leaf_in_maintenance(planes), planes.harness.clock
+        upgrade, clock = await an_upgrade_in_maintenance(planes), planes.harness.clock
         ended = to_rfc3339(clock.wall())
         done = {"phase": "Cancelled", "completionTime": ended}
         await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": done}, subresource="status")
@@ -161,7 +161,7 @@ def test_a_session_that_is_the_response_to_anything_else_permits_nothing(tmp_pat
         await planes.node()
         await planes.network()
         await planes.harness.ready()
-        upgrade = await an_open_leaf(planes)
+        upgrade = await an_open_upgrade(planes)
 
         async def is_acknowledged() -> bool:
             return await maintenance.request_session(planes.equipment, the_place(planes), upgrade) is not None
@@ -201,7 +201,7 @@ def test_a_lease_that_somebody_else_holds_is_left_alone(tmp_path: Path) -> None:
         await planes.node()
         await planes.network()
         await planes.harness.ready()
-        upgrade = await an_open_leaf(planes)
+        upgrade = await an_open_upgrade(planes)
         held = {"spec": {"holderIdentity": "device-write/somebody", "leaseDurationSeconds": 60}}
         await planes.harness.admin.patch_merge(LEASE, held)
         assert await maintenance.request_session(planes.equipment, the_place(planes), upgrade) is None
@@ -218,7 +218,7 @@ def test_the_lease_of_an_upgrade_that_went_before_its_worker_saw_the_end_is_let_
         await planes.node()
         await planes.network()
         await planes.harness.ready()
-        await maintenance.request_session(planes.equipment, the_place(planes), await an_open_leaf(planes))
+        await maintenance.request_session(planes.equipment, the_place(planes), await an_open_upgrade(planes))
         await planes.harness.clock.sleep(30)
         assert (await planes.harness.get(LEASE))["spec"]["holderIdentity"]
         await planes.harness.admin.delete(f"{LEAVES}/leaf-1")
@@ -314,7 +314,7 @@ def test_no_worker_logs_in_to_a_retired_device(tmp_path: Path, plane: str) -> No
         retired = {"rolloutName": "spring", "rolloutUID": JOURNAL_ID, "leafUID": JOURNAL_ID, "commit": "c0ffee"}
         status: Any = {"retired": {**retired, "persons": ["ada", "grace"], "at": "2026-02-01T00:00:00Z"}}
         await planes.harness.admin.patch_merge(f"{DEVICES}/access-1", {"status": status}, subresource="status")
-        sessions: Any = Hanging(planes.netconf, "access-1")
+        sessions: Any = HangingNetconf(planes.netconf, "access-1")
         planes.netconf, planes.directory = sessions, tmp_path / "another-volume"
         await (planes.node() if plane == "node" else planes.network(journal_id=OTHER_JOURNAL))
         await planes.harness.clock.sleep(120)
@@ -328,7 +328,7 @@ async def _journal_is(planes: WorkerHarness, journal: str, state: str) -> bool:
     return (result.get("id"), result.get("state")) == (journal, state)
 
 
-class Hanging:
+class HangingNetconf:
     """NETCONF where one device takes the session and never answers."""
 
     def __init__(self, sessions: Any, name: str) -> None:
@@ -349,7 +349,7 @@ def test_a_device_that_hangs_delays_no_other(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
         await planes.switch("access-2", number=2)
-        hanging: Any = Hanging(planes.netconf, "access-2")
+        hanging: Any = HangingNetconf(planes.netconf, "access-2")
         planes.netconf = hanging
         await planes.node()
         await planes.network()
@@ -372,7 +372,7 @@ def test_a_device_that_hangs_delays_no_other(tmp_path: Path) -> None:
 def test_a_new_secret_ends_a_session_that_hangs(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
-        hanging: Any = Hanging(planes.netconf, "access-1")
+        hanging: Any = HangingNetconf(planes.netconf, "access-1")
         planes.netconf = hanging
         await planes.network()
         await planes.harness.clock.sleep(60)
@@ -420,7 +420,7 @@ def test_a_worker_serves_only_the_devices_of_its_share_and_their_upgrades(
 ) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
-        await an_open_leaf(planes)
+        await an_open_upgrade(planes)
         worker = await planes.network(share=WorkerShare(number, 2))
         await planes.harness.clock.sleep(20)
         assert [context.key.name for context in worker.contexts] == served

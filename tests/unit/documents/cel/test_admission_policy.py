@@ -246,7 +246,7 @@ ENDLESS = "object.data.a" + ".replace('x', 'xx')" * 26 + " == ''"
 
 
 @pytest.mark.slow
-def test_rules_that_come_to_no_end_fail_and_the_next_object_is_judged():
+def test_rules_that_come_to_no_end_fail_and_the_next_object_is_evaluated():
     with PolicySandbox([policy(ENDLESS, "has(object.data.a)")], deadline_s=0.5) as guard:
         assert len(guard.evaluate(subject({"a": ""}))) == 0
         (flaw,) = guard.evaluate(subject({"a": "x" * 100}))

@@ -83,7 +83,7 @@ def test_a_circle_of_dependencies_names_its_members_at_each_of_them(check):
     assert result[0].line == 3
 
 
-def test_two_circles_are_told_apart(check):
+def test_two_circles_are_distinguished(check):
     result = check(
         {
             "a.yaml": waiting("a", on="ConfigMap/team-a/b"),

@@ -30,7 +30,7 @@ def broken_checkout(checkout):
     return checkout
 
 
-def test_a_sound_checkout_exits_0(checkout, capsys):
+def test_a_valid_checkout_exits_0(checkout, capsys):
     assert run(["check"]) == 0
     assert capsys.readouterr().out == "0 errors, 0 warnings in 1 document from 1 file\n"
 

@@ -292,7 +292,7 @@ def test_the_old_version_is_not_that_of_another_cluster(file, gone, old):
     assert (result and result["data"]["at"]) == old
 
 
-def test_Y10_an_identity_twice_in_one_list_is_told_at_its_second_entry(checkout):
+def test_Y10_an_identity_twice_in_one_list_is_reported_at_its_second_entry(checkout):
     item = "- {apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n"
     checkout.write("a.yaml", f"apiVersion: v1\nkind: List\nitems:\n{item * 3}")
     result = [(problem.code, problem.line) for problem in checkout.check().problems]

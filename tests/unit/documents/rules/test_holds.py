@@ -40,11 +40,11 @@ def cluster_file(tmp_path, monkeypatch):
 def test_a_change_without_consent_is_a_warning_with_the_line_that_is_missing(cluster_file, capsys):
     written(cluster_file, "replaced")
     assert run(["check", "--against", "HEAD"]) == 0
-    told = capsys.readouterr().out
-    assert "warning GC2116 consent-missing" in told
+    reported = capsys.readouterr().out
+    assert "warning GC2116 consent-missing" in reported
     assert (
         "nobody consents; under metadata.annotations belongs ichor.maesh.dev/confirm-kube-proxy-switch: replaced"
-        in told
+        in reported
     )
 
 

@@ -20,13 +20,13 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
 @dataclass(frozen=True)
-class Somebody:
+class FakePerson:
     kubernetes_user: str
     commit: str = "c" * 40
     at: datetime = datetime(2026, 11, 30, 8, 0, tzinfo=UTC)
 
 
-ANN, BOB = Somebody("ann@example.net"), Somebody("bob@example.net", "b" * 40, datetime(2026, 12, 1, tzinfo=UTC))
+ANN, BOB = FakePerson("ann@example.net"), FakePerson("bob@example.net", "b" * 40, datetime(2026, 12, 1, tzinfo=UTC))
 PLAN, APPROVAL, CONTROL = "/spec/plan", "/spec/approval", "/spec/control"
 
 
@@ -39,7 +39,7 @@ def rollout(**spec: object) -> Any:
     }
 
 
-def by(**known: Somebody) -> Any:
+def by(**known: FakePerson) -> Any:
     """Introducers by the last step of their block."""
 
     def of(pointer: str) -> Introducer | None:
@@ -48,13 +48,13 @@ def by(**known: Somebody) -> Any:
     return of
 
 
-def fill(obj: Any, *, live: Any = None, **known: Somebody) -> Any:
+def fill(obj: Any, *, live: Any = None, **known: FakePerson) -> Any:
     result = fill_identity(obj, provenance=by(**known), live=live)
     assert not isinstance(result, ObjectDiagnostic), result
     return result["spec"]
 
 
-def flaw(obj: Any, *, live: Any = None, **known: Somebody) -> ObjectDiagnostic:
+def flaw(obj: Any, *, live: Any = None, **known: FakePerson) -> ObjectDiagnostic:
     result = fill_identity(obj, provenance=by(**known), live=live)
     assert isinstance(result, ObjectDiagnostic)
     return result
@@ -72,7 +72,7 @@ def test_names_and_times_come_from_whoever_introduced_each_block() -> None:
     assert obj["spec"]["plan"] == {"image": "x"}, "the document of Git stays as it is"
 
 
-def test_each_pass_gives_the_same_document() -> None:
+def test_each_reconcile_gives_the_same_document() -> None:
     obj = rollout(plan={"image": "x"})
     first = fill_identity(obj, provenance=by(plan=ANN), live=None)
     again = fill_identity(obj, provenance=by(plan=ANN), live=first)  # type: ignore[arg-type]

@@ -54,7 +54,7 @@ def problem(pointer, code=ErrorCode.SCHEMA, **more):
     return Diagnostic(code, "x", "a.yaml", 1, 1, 1, pointer=pointer, **more)
 
 
-def test_what_a_schema_repeats_is_told_once():
+def test_what_a_schema_repeats_is_reported_once():
     output = [problem("/spec/levels", ErrorCode.RULE), problem("/spec/webhook/url", ErrorCode.RULE)]
     echo = problem("/spec/levels")
     missing = problem("/spec/webhook", hint="add url")

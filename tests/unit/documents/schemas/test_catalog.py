@@ -114,7 +114,7 @@ def test_S01_service_ports_and_finalizers_have_keys_too():
         ("resources: {limits: [cpu]}", "resources.limits is a list, expected a mapping", ""),
     ],
 )
-def test_what_kubernetes_would_refuse_is_told_before(extra, message, hint):
+def test_what_kubernetes_would_refuse_is_reported_before(extra, message, hint):
     (problem,) = check(deployment(extra))
     assert (problem.code, problem.message, problem.hint) == (ErrorCode.SCHEMA, message, hint)
     assert problem.line == 12
@@ -307,7 +307,7 @@ def test_defaults_that_multiply_are_left_to_the_server():
     assert [(problem.code, problem.severity) for problem in problems] == [(ErrorCode.SCHEMA_REFUSED, "warning")]
 
 
-def test_names_addresses_and_base64_that_the_server_refuses_are_told_before():
+def test_names_addresses_and_base64_that_the_server_refuses_are_reported_before():
     def text(kind, name, rest="", version="v1"):
         return document(f"apiVersion: {version}\nkind: {kind}\nmetadata: {{name: {name}}}\n{rest}")
 

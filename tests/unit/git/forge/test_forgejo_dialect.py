@@ -87,7 +87,7 @@ def adapter_of(recorded: Recorded) -> ForgeAdapter:
         ("1.27.3+dev-12-gabc", False, "gitea"),
     ],
 )
-async def test_the_two_are_told_apart_by_their_versions(version, own_version, name):
+async def test_the_two_are_distinguished_by_their_versions(version, own_version, name):
     adapter = adapter_of(Recorded(version, own_version=own_version))
     assert adapter.name == "gitea"  # until the dialect is detected
     await adapter.get_repository()

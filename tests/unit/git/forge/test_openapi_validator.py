@@ -13,7 +13,7 @@ PULLS = "/repos/net/fabric/pulls"
 GOOD = {"head": "topic", "base": "main", "title": "t", "body": "b"}
 
 
-def judged(
+def evaluate(
     github: FakeGithub, method: str, path: str, *, body: Any = None, response: Any = None, status: int = 200
 ) -> None:
     reply = HttpResponse(status, {"content-type": "application/json"}, json.dumps(response).encode())
@@ -29,7 +29,7 @@ def whole(github: FakeGithub, **members: Any) -> Any:
 
 
 def test_what_is_right_passes(github):
-    judged(github, "POST", PULLS, body=GOOD, response=whole(github), status=201)
+    evaluate(github, "POST", PULLS, body=GOOD, response=whole(github), status=201)
 
 
 @pytest.mark.parametrize(
@@ -39,24 +39,24 @@ def test_what_is_right_passes(github):
 )
 def test_a_wrong_request_is_rejected(github, body):
     with pytest.raises(AssertionError):
-        judged(github, "POST", PULLS, body=body, response=whole(github), status=201)
+        evaluate(github, "POST", PULLS, body=body, response=whole(github), status=201)
 
 
 @pytest.mark.parametrize("query", ["?source_branch=topic", "?state=opened", "?page=first"])
 def test_a_wrong_query_is_rejected(github, query):
     with pytest.raises(AssertionError):
-        judged(github, "GET", f"{PULLS}{query}", response=[])
+        evaluate(github, "GET", f"{PULLS}{query}", response=[])
 
 
 @pytest.mark.parametrize("members", [{"number": "seven"}, {"state": "locked"}, {"labels": None}])
 def test_a_wrong_reply_is_rejected(github, members):
     with pytest.raises(AssertionError):
-        judged(github, "POST", PULLS, body=GOOD, response={**whole(github), **members}, status=201)
+        evaluate(github, "POST", PULLS, body=GOOD, response={**whole(github), **members}, status=201)
 
 
 def test_a_reply_that_is_never_given_is_rejected(github):
     with pytest.raises(AssertionError):
-        judged(github, "POST", PULLS, body=GOOD, response=whole(github), status=200)
+        evaluate(github, "POST", PULLS, body=GOOD, response=whole(github), status=200)
 
 
 def test_a_double_cannot_have_members_that_the_real_one_has_not(github):
@@ -66,7 +66,7 @@ def test_a_double_cannot_have_members_that_the_real_one_has_not(github):
 
 def test_an_operation_that_is_not_named_is_rejected(github):
     with pytest.raises(AssertionError):
-        judged(github, "DELETE", f"{PULLS}/1", response={})
+        evaluate(github, "DELETE", f"{PULLS}/1", response={})
 
 
 SWAGGER = {

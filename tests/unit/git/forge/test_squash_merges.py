@@ -242,7 +242,7 @@ class TestRecoveryBySquash(TeamFixture):
         assert team.in_force != team.repo.head("main")
         assert "changes more" in status["Verified"]["message"]
 
-    async def test_reviewers_of_an_empty_recovery_need_the_verbs_of_what_it_ratifies(
+    async def test_reviewers_of_an_empty_recovery_need_the_verbs_of_what_it_endorses(
         self, team: SquashingTeam, message: str
     ) -> None:
         team.commit({}, by=AUTHOR, message=message)
@@ -260,7 +260,7 @@ class TestRecoveryBySquash(TeamFixture):
         assert team.in_force != team.repo.head("main")
         assert "does not start with that recovery" in status["Verified"]["message"]
 
-    async def test_the_approval_of_a_harmless_diff_ratifies_nothing_that_the_signer_may_not_change(
+    async def test_the_approval_of_a_harmless_diff_endorses_nothing_that_the_signer_may_not_change(
         self, team: SquashingTeam, message: str
     ) -> None:
         team.commit({}, by=APPROVER, message=message)

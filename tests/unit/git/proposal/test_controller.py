@@ -374,7 +374,7 @@ async def test_what_cannot_be_edited_waits_with_instructions_for_a_person(lab: T
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("spec", "reason", "told"),
+    ("spec", "reason", "reported"),
     [
         ({"proposer": None}, "ProposerMissing", "has no spec.proposer"),
         ({"ref": {"branch": None, "tag": "v1"}}, "ProposerMissing", "follows a tag"),
@@ -384,11 +384,11 @@ async def test_what_cannot_be_edited_waits_with_instructions_for_a_person(lab: T
         ({"forge": {"credentialsSecretRef": {"name": "none"}}}, "CredentialsMissing", "does not exist"),
     ],
 )
-async def test_what_the_source_lacks_is_named(lab: Tenant, spec: Any, reason: str, told: str):
+async def test_what_the_source_lacks_is_named(lab: Tenant, spec: Any, reason: str, reported: str):
     await lab.admin.patch_merge(lab.path("gitsources", "network"), {"spec": spec})
     await lab.ask()
     await lab.until_reason(reason)
-    assert told in (await lab.ready())["message"]
+    assert reported in (await lab.ready())["message"]
     assert lab.forge.pulls == {}
 
 

@@ -15,7 +15,7 @@ Point = tuple[str, str]
 WRITES = ("push", "create", "record", "close", "put_comment", "reopen")
 
 
-class Fuse:
+class CrashTrigger:
     """Allows `left` I/O points, crashes at the next one, and counts them all."""
 
     def __init__(self, left: int = 10**9, ends: type[Exception] = Crash) -> None:
@@ -31,7 +31,7 @@ class Fuse:
 
 async def points_of(harness: ProposalHarness) -> list[Point]:
     """Return the I/O points of one reconcile, after which another changes nothing."""
-    fuse = Fuse()
+    fuse = CrashTrigger()
     harness.watch(fuse)
     await harness.run()
     return fuse.seen
@@ -39,7 +39,7 @@ async def points_of(harness: ProposalHarness) -> list[Point]:
 
 async def crash_at(harness: ProposalHarness, place: int) -> None:
     """Crash one process at that point, and let the next one continue."""
-    harness.watch(Fuse(place))
+    harness.watch(CrashTrigger(place))
     with pytest.raises(Crash):
         await harness.run()
     harness.restart()
@@ -92,7 +92,7 @@ async def test_a_hundred_runs_with_crashes_anywhere_end_with_one_pull_request_on
     draw = random.Random(11)
     ended = 0
     for _ in range(100):
-        harness.watch(Fuse(draw.randrange(24)))
+        harness.watch(CrashTrigger(draw.randrange(24)))
         try:
             await harness.run()
         except Crash:
@@ -137,14 +137,14 @@ async def test_a_crash_or_an_error_on_the_way_to_the_next_name_leaves_one_open_r
         return harness, await scenario(harness)
 
     harness, more = await ready("dry")
-    fuse = Fuse()
+    fuse = CrashTrigger()
     harness.watch(fuse)
     await harness.run(**more)
     writes = [place for place, (call, _) in enumerate(fuse.seen) if call in WRITES]
     assert len(writes) >= 6
     for place in writes:
         harness, more = await ready(str(place))
-        harness.watch(Fuse(place, ends))
+        harness.watch(CrashTrigger(place, ends))
         with pytest.raises(ends):
             await harness.run(**more)
         harness.restart()

@@ -51,8 +51,8 @@ async def test_another_source_closes_the_old_pull_request_first_also_over_an_out
 async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops_nothing(
     lab: Tenant, how: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    second, told = await second_repository(lab), {}
-    monkeypatch.setattr(EventRecorder, "emit", lambda *_, reason, note, **__: told.update({reason: note}))
+    second, reported = await second_repository(lab), {}
+    monkeypatch.setattr(EventRecorder, "emit", lambda *_, reason, note, **__: reported.update({reason: note}))
     if how == "the old source is deleted":
         await lab.admin.delete(lab.path("gitsources", "network"))
         await lab.until_reason("SourceNotFound")
@@ -60,7 +60,7 @@ async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops
     else:
         await lab.admin.patch_merge(lab.path("gitsources", "network"), {"spec": {"url": second.remote.url}})
     await until(second.open)
-    assert lab.forge.pulls[1].url in told["LeftBehind"]
+    assert lab.forge.pulls[1].url in reported["LeftBehind"]
 
 
 @pytest.mark.slow
@@ -68,8 +68,8 @@ async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops
 async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
     lab: Tenant, error: type[GitopsError], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    second, told = await second_repository(lab), {}
-    monkeypatch.setattr(EventRecorder, "emit", lambda *_, reason, note, **__: told.update({reason: note}))
+    second, reported = await second_repository(lab), {}
+    monkeypatch.setattr(EventRecorder, "emit", lambda *_, reason, note, **__: reported.update({reason: note}))
 
     def away(call: str, _when: str) -> None:
         if call == "close":
@@ -81,7 +81,7 @@ async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
     assert second.pulls == {}
     monkeypatch.setattr("gitops_ctl.git.proposal.reconciler.MOVE_TIMEOUT_S", 0.5)
     await until(lambda: second.open() or lab.wake())
-    assert f"{lab.forge.pulls[1].url} is no longer watched (the forge is away)" in told["LeftBehind"]
+    assert f"{lab.forge.pulls[1].url} is no longer watched (the forge is away)" in reported["LeftBehind"]
 
 
 @pytest.mark.slow

@@ -136,7 +136,7 @@ def test_line_ends_that_a_forge_changes_are_no_difference():
     assert not is_same_body(body, body.replace("two", "three"))
 
 
-def told(why: str = "site-1 waits", **changes: object) -> MessageInputs:
+def reported(why: str = "site-1 waits", **changes: object) -> MessageInputs:
     least = {
         "subject": SUBJECT,
         "purpose": PURPOSE,
@@ -150,7 +150,7 @@ def told(why: str = "site-1 waits", **changes: object) -> MessageInputs:
 
 
 def test_the_body_says_what_waits_the_exact_values_where_how_to_merge_and_what_comes_next():
-    body = format_body(told())
+    body = format_body(reported())
     for words in (
         "TalosCluster.ichor.maesh.dev/team-a/site-1",
         VALUES,
@@ -180,12 +180,12 @@ INJECTIONS = [
 @pytest.mark.parametrize("text", INJECTIONS)
 def test_P15_markup_from_objects_and_files_stays_inside_code(text: str):
     edit = ("a`b.yaml", YamlEdit(0, "/k", "replace", text, text))
-    body = format_body(told(why=f"first\n{text}", edits=(edit,), notes=(text,)))
+    body = format_body(reported(why=f"first\n{text}", edits=(edit,), notes=(text,)))
     outside = _without_code(body)
     for part in ("# Title", "@admins", "closes #1", "evil.example.net", "<img", "# out", "gitops-ctl {", "![]("):
         assert part not in outside
     assert read_marker(replace_block("", text=body, marker=MARKER)) == MARKER
-    title = format_title(told(why=text))
+    title = format_title(reported(why=text))
     assert not set(title) & set("@#<>[]!`*")
 
 
@@ -197,7 +197,7 @@ def _without_code(body: str) -> str:
 def test_P15_a_secret_is_shown_nowhere():
     edit = (VALUES, YamlEdit(0, "/auth/password", "replace", "hunter2hunter2", "hunter3hunter3"))
     token = (VALUES, YamlEdit(0, "/x", "add", after=f"https://u:{SECRET}@git.example.net"))
-    texts = told(why=f"use {SECRET}", edits=(edit, token), notes=(f"line 3: {SECRET}",))
+    texts = reported(why=f"use {SECRET}", edits=(edit, token), notes=(f"line 3: {SECRET}",))
     everything = (
         format_body(texts)
         + format_title(texts)
@@ -222,7 +222,7 @@ def test_P15_the_diff_shows_no_neighbouring_line():
 @pytest.mark.slow
 def test_P15_long_texts_are_cut():
     edits = tuple((f"f{n}.yaml", YamlEdit(0, "/k", "replace", "a" * 5000, "b" * 5000)) for n in range(64))
-    texts = told(why="x" * 100_000, edits=edits, notes=("n" * 9000,) * 300)
+    texts = reported(why="x" * 100_000, edits=edits, notes=("n" * 9000,) * 300)
     assert len(format_body(texts)) <= MAX_BODY
     assert "and 24 more" in format_body(texts)
     assert len(format_title(texts)) <= MAX_TITLE
@@ -240,7 +240,7 @@ def test_P15_a_code_span_has_one_line_and_is_closed(text: str):
 
 
 def test_the_commit_message_names_operation_and_content():
-    message = format_commit_message(told(), operation="7f1c", content=HEX)
+    message = format_commit_message(reported(), operation="7f1c", content=HEX)
     assert message.splitlines()[-3:] == [
         f"Gitops-Ctl-Purpose: {PURPOSE}",
         "Gitops-Ctl-Operation: 7f1c",
@@ -306,15 +306,15 @@ def test_changes_become_exactly_these_lines(text: str, edits: tuple[tuple[str, Y
 
 
 @pytest.mark.parametrize(
-    ("change", "told"),
+    ("change", "reported"),
     [
         ({"op": "add", "from": 1, "to": 2}, "an add must not have a from value"),
         ({"op": "remove", "from": 1, "to": 2}, "a remove must not have a to value"),
     ],
 )
-def test_a_change_that_says_two_things_is_rejected(change: dict[str, object], told: str):
+def test_a_change_that_says_two_things_is_rejected(change: dict[str, object], reported: str):
     changes = parse_proposal(a_proposal(changes=[{"file": VALUES, "pointer": "/a", **change}])).spec.changes
-    with pytest.raises(Refused, match=told) as error:
+    with pytest.raises(Refused, match=reported) as error:
         parse_edits(changes)
     assert error.value.code is ErrorCode.CHANGE_INVALID
     assert error.value.subject == "changes[0]"

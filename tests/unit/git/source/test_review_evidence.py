@@ -118,9 +118,9 @@ def source(*, status: JsonObject | None = None, **forge: object) -> Any:
 
 
 @pytest.mark.parametrize(
-    "wanted", [source(), source(provider="plain", baseURL="https://git.example.net", project="net/fabric")]
+    "desired", [source(), source(provider="plain", baseURL="https://git.example.net", project="net/fabric")]
 )
-async def test_a_source_without_a_forge_says_how_reviews_could_be_read(wanted: Any) -> None:
+async def test_a_source_without_a_forge_says_how_reviews_could_be_read(desired: Any) -> None:
     nobody: Any = None
 
     class Clock:
@@ -129,7 +129,7 @@ async def test_a_source_without_a_forge_says_how_reviews_could_be_read(wanted: A
 
     clock: Any = Clock()
     with pytest.raises(BlockedError, match="has no forge") as caught:
-        await build_reader_factory(nobody, http=nobody, clock=clock)(wanted)(MERGE)
+        await build_reader_factory(nobody, http=nobody, clock=clock)(desired)(MERGE)
     assert "spec.forge" in caught.value.hint
 
 
@@ -137,7 +137,7 @@ def asked(*merges: str) -> Any:
     """Return a verifier that requests the reviews of each of these merges in turn."""
     seen: list[Mapping[str, ReviewEvidence]] = []
 
-    async def judge(request: RangeRequest) -> VerificationResult:
+    async def evaluate(request: RangeRequest) -> VerificationResult:
         seen.append(request.reviews)
         missing = next((merge for merge in merges if merge not in request.reviews), "")
         if not missing:
@@ -148,24 +148,24 @@ def asked(*merges: str) -> Any:
         )
         return VerificationResult(verdict)
 
-    return judge, seen
+    return evaluate, seen
 
 
 async def reading(merge: str) -> ReviewReading:
     return ReviewReading(ReviewEvidence(merge, HEAD, (TrustReview("ann", 17, HEAD, True, NOW),), 7), "gitea", NOW)
 
 
-async def test_the_judge_is_asked_again_with_what_was_read() -> None:
-    judge, seen = asked("1" * 40, "2" * 40)
-    result = await verify_with_reviews(REQUEST, verify=judge, read=reading)
+async def test_the_verifier_is_called_again_with_what_was_read() -> None:
+    evaluate, seen = asked("1" * 40, "2" * 40)
+    result = await verify_with_reviews(REQUEST, verify=evaluate, read=reading)
     assert result.verified.verdict.verdict == "Accepted"
     assert [len(reviews) for reviews in seen] == [0, 1, 2]
     assert [each.evidence.merge for each in result.readings] == ["1" * 40, "2" * 40]
 
 
 async def test_one_reconcile_reads_a_bounded_number_of_merges() -> None:
-    judge, seen = asked(*(f"{number:040x}" for number in range(MERGES_PER_RECONCILE + 5)))
-    result = await verify_with_reviews(REQUEST, verify=judge, read=reading)
+    evaluate, seen = asked(*(f"{number:040x}" for number in range(MERGES_PER_RECONCILE + 5)))
+    result = await verify_with_reviews(REQUEST, verify=evaluate, read=reading)
     assert (result.verified.verdict.pending, len(result.readings), len(seen)) == (
         True,
         MERGES_PER_RECONCILE,
@@ -177,8 +177,8 @@ async def test_a_forge_that_is_down_is_no_rejection_and_its_answer_is_reported()
     async def down(_merge: str) -> ReviewReading:
         raise Unavailable("no answer from the forge")
 
-    judge, _ = asked(MERGE)
-    result = await verify_with_reviews(REQUEST, verify=judge, read=down)
+    evaluate, _ = asked(MERGE)
+    result = await verify_with_reviews(REQUEST, verify=evaluate, read=down)
     assert (result.verified.verdict.verdict, result.verified.verdict.pending) == ("NeedsForgeReviews", True)
     facts = apply_verdict(
         GitSourceSnapshot(trusted=True, accepted=BEFORE), verified=result.verified, request=result.request
@@ -194,8 +194,8 @@ async def test_what_a_forge_said_in_the_last_reconcile_stands_while_it_is_down()
     async def down(_merge: str) -> ReviewReading:
         raise Unavailable("no answer from the forge")
 
-    judge, seen = asked(MERGE)
-    result = await verify_with_reviews(REQUEST, verify=judge, read=down, known={MERGE: await reading(MERGE)})
+    evaluate, seen = asked(MERGE)
+    result = await verify_with_reviews(REQUEST, verify=evaluate, read=down, known={MERGE: await reading(MERGE)})
     assert (result.verified.verdict.verdict, result.failure) == ("Accepted", None)
     assert list(seen[-1]) == [MERGE]
 
@@ -214,9 +214,9 @@ def accepted(
     before = replace(BEFORE, reviews=stored)
     digest = f"sha256:{'0' * 64}"
     verdict = replace(VERDICT, policy_digest=digest, key_set_digest=digest)
-    judged = VerificationResult(verdict, tree="c" * 40, counted=counted)
+    evaluated = VerificationResult(verdict, tree="c" * 40, counted=counted)
     return apply_verdict(
-        GitSourceSnapshot(trusted=True, accepted=before), verified=judged, request=REQUEST, readings=readings
+        GitSourceSnapshot(trusted=True, accepted=before), verified=evaluated, request=REQUEST, readings=readings
     )
 
 

@@ -33,7 +33,7 @@ def request_of(scenario: TrustScenario, **members: object) -> RangeRequest:
     return replace(request, **members)  # type: ignore[arg-type]
 
 
-def judged(scenario: TrustScenario, caches: SourceCaches, **members: object) -> VerificationResult:
+def evaluate(scenario: TrustScenario, caches: SourceCaches, **members: object) -> VerificationResult:
     result = verify_source(
         scenario.repo.git_dir, request=request_of(scenario, **members), caches=caches, limits=TreeLimits()
     )
@@ -45,20 +45,20 @@ def test_what_counted_for_an_accepted_merge_is_reported_and_what_is_stored_is_no
     tmp_path: Path, team: Team, caches: SourceCaches
 ) -> None:
     one: ForgeMerge = forged(tmp_path / "repo", team)
-    told = one.evidence(one.by("eve"), one.by("cid", minutes=2), one.by("bob", minutes=1))
-    result = judged(one.scenario, caches, reviews=told)
+    reported = one.evidence(one.by("eve"), one.by("cid", minutes=2), one.by("bob", minutes=1))
+    result = evaluate(one.scenario, caches, reviews=reported)
     assert result.verdict.accepted == one.merge
     assert [(person, review.account) for person, review in result.counted[one.merge]] == [
         ("bob", "bob#2"),
         ("cid", "cid#3"),
     ]
-    again = judged(one.scenario, caches, reviews=told, stored_reviews=frozenset(told))
+    again = evaluate(one.scenario, caches, reviews=reported, stored_reviews=frozenset(reported))
     assert again.counted == {}
 
 
 def test_the_evidence_of_a_rejected_merge_is_not_reported(tmp_path: Path, team: Team, caches: SourceCaches) -> None:
     one = forged(tmp_path / "repo", team)
-    result = judged(one.scenario, caches, reviews=one.evidence(one.by("ann")))
+    result = evaluate(one.scenario, caches, reviews=one.evidence(one.by("ann")))
     assert result.verdict.verdict == "PathNotAuthorised"
     assert result.counted == {}
 
@@ -69,10 +69,10 @@ def test_under_a_new_root_a_consent_that_stands_there_authorises_nothing_any_mor
     scenario = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES), files={FILE: cluster("enabled")})
     scenario.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
     tip = scenario.repo.commit({"clusters/note.txt": "n"}, signer=team["ann"])
-    assert judged(scenario, caches).provenance.get(CLUSTER, CONFIRM_SWITCH) is not None
+    assert evaluate(scenario, caches).provenance.get(CLUSTER, CONFIRM_SWITCH) is not None
     before = scenario.root.commit
     scenario.pin(tip)
-    result = judged(scenario, caches, accepted_root=before)
+    result = evaluate(scenario, caches, accepted_root=before)
     assert result.verdict.accepted == tip
     assert result.provenance.get(CLUSTER, CONFIRM_SWITCH) is None
     assert "since the pinned root" in result.provenance.get_void_reason(CLUSTER, CONFIRM_SWITCH)
@@ -81,8 +81,8 @@ def test_under_a_new_root_a_consent_that_stands_there_authorises_nothing_any_mor
 def test_the_signer_of_what_was_accepted_is_reported(tmp_path: Path, team: Team, caches: SourceCaches) -> None:
     scenario = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES))
     scenario.repo.commit({"clusters/note.txt": "n"}, signer=team["ann"])
-    assert judged(scenario, caches).verdict.signer == "ann"
-    assert judged(scenario, caches).verdict.signer == "", "nothing was judged in this pass"
+    assert evaluate(scenario, caches).verdict.signer == "ann"
+    assert evaluate(scenario, caches).verdict.signer == "", "nothing was judged in this pass"
     assert isinstance(scenario.root, Root)
     assert POLICY_PATH in scenario.repo.git("ls-tree", "-r", "--name-only", "main")
 
@@ -91,10 +91,10 @@ def test_under_a_root_that_the_clone_does_not_have_the_verdict_is_reported_and_n
     tmp_path: Path, team: Team, caches: SourceCaches
 ) -> None:
     one = forged(tmp_path / "repo", team)
-    told = one.evidence(one.by("cid", minutes=2), one.by("bob", minutes=1))
-    before = judged(one.scenario, caches, reviews=told)
+    reported = one.evidence(one.by("cid", minutes=2), one.by("bob", minutes=1))
+    before = evaluate(one.scenario, caches, reviews=reported)
     elsewhere = Root("1" * 40, "sha256:" + "0" * 64)
-    result = judged(one.scenario, caches, root=elsewhere, accepted_root=one.scenario.root.commit)
+    result = evaluate(one.scenario, caches, root=elsewhere, accepted_root=one.scenario.root.commit)
     assert result.verdict.accepted == before.verdict.accepted
     assert not result.verdict.effects_allowed
     assert result.provenance.fields == {}
@@ -107,7 +107,7 @@ def test_documents_of_one_identity_in_two_directories_each_have_their_own_consen
     files = {first.file: cluster("enabled"), second.file: cluster("enabled")}
     scenario = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES), files=files)
     agreed = scenario.repo.commit({second.file: cluster("replaced", "replaced")}, signer=team["bob"])
-    result = judged(scenario, caches).provenance
+    result = evaluate(scenario, caches).provenance
     assert result.list_fields(first).keys().isdisjoint([CONFIRM_SWITCH])
     assert result.list_fields(second)[CONFIRM_SWITCH].commit == agreed
 
@@ -119,7 +119,7 @@ def test_the_clone_of_a_consent_is_introduced_by_the_commit_that_clones_it(
     text, copy = cluster("replaced", "replaced"), DocumentKey("clusters/z/x.yaml", CLUSTER.id)
     agreed = scenario.repo.commit({FILE: text}, signer=team["bob"])
     copied = scenario.repo.commit({FILE: f"{text}\n", copy.file: text}, signer=team["bob"])
-    result = judged(scenario, caches).provenance
+    result = evaluate(scenario, caches).provenance
     assert (result.list_fields(CLUSTER)[CONFIRM_SWITCH].commit, result.list_fields(copy)[CONFIRM_SWITCH].commit) == (
         agreed,
         copied,
@@ -130,9 +130,9 @@ def test_a_changed_file_is_parsed_once_for_the_verdict_the_provenance_and_the_sy
     tmp_path: Path, team: Team, caches: SourceCaches
 ) -> None:
     scenario = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES), files={FILE: cluster("enabled")})
-    judged(scenario, caches)
+    evaluate(scenario, caches)
     shared, own = caches.documents, caches.verdicts.documents
     before = sum(cache.parsed for cache in {shared, own})
     tip = scenario.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
-    assert judged(scenario, caches).verdict.accepted == tip
+    assert evaluate(scenario, caches).verdict.accepted == tip
     assert sum(cache.parsed for cache in {shared, own}) == before + 1

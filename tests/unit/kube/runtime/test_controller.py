@@ -78,7 +78,7 @@ async def test_the_type_of_the_error_decides_when_a_key_comes_back(
             assert passes == 2
 
 
-async def test_a_pass_may_ask_to_be_called_again() -> None:
+async def test_a_reconcile_may_ask_to_be_called_again() -> None:
     clock, seen = SteppedClock(), []
 
     async def reconcile(key: str) -> float | None:
@@ -113,7 +113,7 @@ async def test_H04_a_failing_key_delays_no_healthy_one() -> None:
         assert healthy == 1
 
 
-async def test_H01_an_urgent_add_ends_the_wait_of_the_pass_that_runs() -> None:
+async def test_H01_an_urgent_add_ends_the_wait_of_the_reconcile_that_runs() -> None:
     clock, cut_short = SteppedClock(), []
 
     async def reconcile(key: str) -> None:
@@ -168,7 +168,7 @@ async def test_H14_a_stop_lets_running_passes_end_and_starts_no_other() -> None:
     assert ended == ["a"]
 
 
-async def test_H14_a_pass_that_outlives_the_drain_deadline_is_cancelled() -> None:
+async def test_H14_a_reconcile_that_outlives_the_drain_deadline_is_cancelled() -> None:
     clock, cancelled = SteppedClock(), []
 
     async def reconcile(key: str) -> None:
@@ -206,8 +206,10 @@ async def test_a_delayed_key_wakes_a_waiting_worker_on_the_real_clock() -> None:
 
 
 async def test_the_queue_measures_under_the_usual_names() -> None:
-    clock, told = SteppedClock(), []
-    queue = AsyncQueue[str](WorkQueue(workers=1), clock=clock, observe=lambda name, value: told.append((name, value)))
+    clock, reported = SteppedClock(), []
+    queue = AsyncQueue[str](
+        WorkQueue(workers=1), clock=clock, observe=lambda name, value: reported.append((name, value))
+    )
     queue.add("a", lane=Lane.RETRY)
     assert queue.collect_gauges()["depth_retry"] == 1
     clock.now_s += 2
@@ -215,7 +217,7 @@ async def test_the_queue_measures_under_the_usual_names() -> None:
     clock.now_s += 3
     assert queue.collect_gauges()["longest_running_processor_seconds"] == 3
     queue.done(key)
-    assert told == [("adds_total", 1), ("queue_duration_seconds", 2), ("work_duration_seconds", 3)]
+    assert reported == [("adds_total", 1), ("queue_duration_seconds", 2), ("work_duration_seconds", 3)]
 
 
 async def test_results_and_durations_are_exported_under_controller_runtimes_names() -> None:

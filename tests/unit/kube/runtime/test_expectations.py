@@ -63,8 +63,8 @@ def test_other_keys_do_not_wait_and_a_forgotten_one_neither(expectations: Expect
 
 
 @pytest.mark.parametrize(
-    ("version", "wanted", "reached"),
+    ("version", "desired", "reached"),
     [("10", "9", True), ("9", "10", False), ("007", "6", False), ("abc", "abc", True), ("abd", "abc", False)],
 )
-def test_versions_are_ordered_only_when_both_are_plain_decimals(version: str, wanted: str, reached: bool) -> None:
-    assert has_reached(version, target=wanted) is reached
+def test_versions_are_ordered_only_when_both_are_plain_decimals(version: str, desired: str, reached: bool) -> None:
+    assert has_reached(version, target=desired) is reached

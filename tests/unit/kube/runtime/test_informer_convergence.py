@@ -135,19 +135,19 @@ def test_H09_the_cache_becomes_the_store_whatever_happens_on_the_way(script: lis
 
 async def _converges(store: Store) -> None:
     informer = Informer(cast("KubeClient", store), CONFIG_MAPS, trim=lambda obj: get_str(obj, "data", "value"))
-    told: dict[str, str] = {}
+    reported: dict[str, str] = {}
     informer.cache.add_index("value", lambda _, value: [value])
 
     def note(change: CacheChange[str]) -> None:
         match change.kind:
             case "added":
-                assert change.key.name not in told
+                assert change.key.name not in reported
             case "modified" | "deleted":
-                assert change.key.name in told
+                assert change.key.name in reported
         if change.new is None:
-            del told[change.key.name]
+            del reported[change.key.name]
         else:
-            told[change.key.name] = change.new.uid
+            reported[change.key.name] = change.new.uid
 
     informer.add_handler(note)
     task = asyncio.create_task(informer.run())
@@ -160,7 +160,7 @@ async def _converges(store: Store) -> None:
     task.cancel()
     await asyncio.gather(task, return_exceptions=True)
     expected = {name: get_str(obj, "metadata", "uid") for name, obj in store.objects.items()}
-    assert told == expected
+    assert reported == expected
     assert {key.name: entry.uid for key, entry in informer.cache.entries().items()} == expected
     assert {key.name: entry.version for key, entry in informer.cache.entries().items()} == {
         name: get_str(obj, "metadata", "resourceVersion") for name, obj in store.objects.items()

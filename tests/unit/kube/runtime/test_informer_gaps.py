@@ -190,7 +190,7 @@ async def test_403_is_asked_for_slowly_and_names_the_missing_right(server: KubeS
     assert rounds_in_a_minute(result.clock) <= 10
 
 
-async def test_H18_a_kind_that_disappears_is_parked_and_its_objects_are_not_judged_missing(
+async def test_H18_a_kind_that_disappears_is_parked_and_its_objects_are_not_evaluated_missing(
     server: KubeServer, hold: asyncio.Event
 ) -> None:
     gone = reply(404, "404 page not found")
@@ -256,7 +256,7 @@ async def test_a_handler_that_raises_stops_nothing_and_its_key_is_rescued(
     assert result.informer.health.state is InformerState.STOPPED
 
 
-async def test_an_object_that_cannot_be_taken_hides_its_kind_until_it_is_mended(
+async def test_an_object_that_cannot_be_taken_hides_its_kind_until_it_is_fixed(
     server: KubeServer, hold: asyncio.Event
 ) -> None:
     lists = [a_list(an_object("a")), a_list(an_object("a", version="12", value="mended"), version="12")]

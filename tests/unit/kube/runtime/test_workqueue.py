@@ -123,7 +123,7 @@ def test_a_dropped_key_runs_no_more() -> None:
     assert queue.failures("b") == 0
 
 
-def test_the_time_in_the_queue_is_told() -> None:
+def test_the_time_in_the_queue_is_reported() -> None:
     queue: WorkQueue[str] = WorkQueue(workers=4)
     queue.add("a", now_s=10)
     queue.take(now_s=12.5)
@@ -210,5 +210,5 @@ QueueMachine.TestCase.settings = settings(max_examples=examples(150), stateful_s
 
 
 @pytest.mark.property
-class TestQueueLaws(QueueMachine.TestCase):  # type: ignore[misc, name-defined]
+class TestQueueInvariants(QueueMachine.TestCase):  # type: ignore[misc, name-defined]
     """No lost key, no key twice at once, no tenant over its share, whatever the order of events."""

@@ -27,10 +27,10 @@ async def late() -> None:
 
 
 async def test_a_step_that_does_not_come_ends_the_demo_and_is_named() -> None:
-    told: list[str] = []
+    reported: list[str] = []
     with pytest.raises(TerminalError, match=r"^step 2, it comes: it did not come$") as caught:
-        await run_steps([("it begins", nothing), ("it comes", late), ("it ends", nothing)], write_line=told.append)
-    assert told == ["\n1. it begins", "\n2. it comes"]
+        await run_steps([("it begins", nothing), ("it comes", late), ("it ends", nothing)], write_line=reported.append)
+    assert reported == ["\n1. it begins", "\n2. it comes"]
     assert (caught.value.code, caught.value.subject, caught.value.hint) == (
         ErrorCode.CHECK_ENDED,
         "/logs",
@@ -39,18 +39,18 @@ async def test_a_step_that_does_not_come_ends_the_demo_and_is_named() -> None:
 
 
 async def test_all_of_it_stays_until_a_user_ends_it() -> None:
-    told: list[str] = []
-    staying = asyncio.create_task(finish_demo(WORLD, command="gitops-ctl demo", keep=True, write_line=told.append))
-    while len(told) < 2:
+    reported: list[str] = []
+    staying = asyncio.create_task(finish_demo(WORLD, command="gitops-ctl demo", keep=True, write_line=reported.append))
+    while len(reported) < 2:
         await asyncio.sleep(0)
-    assert told[0].startswith("\nStill running")
-    assert "export KUBECONFIG=/somewhere/config" in told[1]
-    assert "/somewhere/kubectl get gsync -A" in told[1]
-    assert "gitops-ctl ui -C '/my clone'" in told[1]
-    assert "gitops-ctl down --directory /demo" in told[1]
+    assert reported[0].startswith("\nStill running")
+    assert "export KUBECONFIG=/somewhere/config" in reported[1]
+    assert "/somewhere/kubectl get gsync -A" in reported[1]
+    assert "gitops-ctl ui -C '/my clone'" in reported[1]
+    assert "gitops-ctl down --directory /demo" in reported[1]
     assert not staying.done()
     staying.cancel()
     await asyncio.gather(staying, return_exceptions=True)
-    assert len(told) == 2
-    await finish_demo(WORLD, command="gitops-ctl demo", keep=False, write_line=told.append)
-    assert "`gitops-ctl demo --keep`" in told[2]
+    assert len(reported) == 2
+    await finish_demo(WORLD, command="gitops-ctl demo", keep=False, write_line=reported.append)
+    assert "`gitops-ctl demo --keep`" in reported[2]

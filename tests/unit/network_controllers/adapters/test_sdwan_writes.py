@@ -15,7 +15,7 @@ from gitops_ctl.network_controllers.adapters.sdwan.profiles.model import FEATURE
 from gitops_ctl.network_controllers.adapters.sdwan.profiles.payload import build_payload, compare_feature
 from gitops_ctl.network_controllers.adapters.sdwan.values import OTHER_SETTINGS
 from tests.support.network_controllers.sdwan import EXAMPLE, NORTH, SOUTH
-from tests.support.network_controllers.writes import Member, WriteBench, get_parent, start_bench
+from tests.support.network_controllers.writes import Member, WriteHarness, get_parent, start_harness
 
 pytestmark = pytest.mark.slow
 
@@ -128,22 +128,22 @@ def sections() -> Any:
 
 
 @pytest.fixture
-async def bench(sections: Any, tmp_path: Path) -> AsyncIterator[WriteBench]:
-    async with start_bench(replace(EXAMPLE, sections=sections), tmp_path) as bench:
-        yield bench
+async def harness(sections: Any, tmp_path: Path) -> AsyncIterator[WriteHarness]:
+    async with start_harness(replace(EXAMPLE, sections=sections), tmp_path) as harness:
+        yield harness
 
 
 def get_variables(sections: Any) -> Any:
     return sections["sites"][1]["routers"][0]["device_variables"]
 
 
-async def test_an_update_of_a_group_keeps_or_shows_every_member(bench: WriteBench, sections: Any) -> None:
-    state = bench.simulator.state
+async def test_an_update_of_a_group_keeps_or_shows_every_member(harness: WriteHarness, sections: Any) -> None:
+    state = harness.simulator.state
     (group,) = state.groups.values()
     other = replace(state.profiles[group.profile_ids[0]], type="other", name="by-hand", parcels={}, id="by-hand")
     state.profiles[other.id] = other
     sections["configuration_groups"][0]["description"] = "changed"
-    bench.declare(sections)
+    harness.declare(sections)
     changes: dict[Member, Any] = {
         ("description",): OTHER,
         ("solution",): "sd-routing",
@@ -156,24 +156,24 @@ async def test_an_update_of_a_group_keeps_or_shows_every_member(bench: WriteBenc
             setattr(group, name, value)
 
     key = Key("configuration_group", group.name)
-    await bench.check_update(key, lambda: {name: getattr(group, name) for (name,) in changes}, store, changes)
+    await harness.check_update(key, lambda: {name: getattr(group, name) for (name,) in changes}, store, changes)
 
-    sent = {name for request in bench.simulator.mutations[-2:] for name in json.loads(request.body)}
+    sent = {name for request in harness.simulator.mutations[-2:] for name in json.loads(request.body)}
     assert sent == {"name", "description", "solution", "topology", "profiles"}
 
 
-async def test_an_update_of_variables_keeps_or_shows_every_value_and_type(bench: WriteBench, sections: Any) -> None:
-    router = bench.simulator.state.routers[SOUTH]
+async def test_an_update_of_variables_keeps_or_shows_every_value_and_type(harness: WriteHarness, sections: Any) -> None:
+    router = harness.simulator.state.routers[SOUTH]
     del get_variables(sections)["tacacs_key"]
     sections["sites"][1]["routers"][0]["configuration_group_deploy"] = False
     get_variables(sections).update(host_name="changed", wan_gateway=10)
     router.variables["wan_gateway"] = "10"
-    bench.declare(sections)
+    harness.declare(sections)
     others = {bool: True, int: 9, str: "$CRYPT_CLUSTER$other"}
     changes: dict[Member, Any] = {(name,): others[type(value)] for name, value in router.variables.items()}
     changes |= {(name,): OTHER for name, value in get_variables(sections).items() if name != "site_id"}
 
-    await bench.check_update(
+    await harness.check_update(
         VARIABLES, lambda: router.variables, lambda new: setattr(router, "variables", new), changes
     )
 
@@ -182,25 +182,25 @@ async def test_an_update_of_variables_keeps_or_shows_every_value_and_type(bench:
     ("name", "declared", "stored"), [("domain", 65000, "65000"), ("wan_gateway", "0815", "0815"), ("site_id", "07", 7)]
 )
 async def test_a_variable_that_looks_like_a_number_reads_back_as_declared(
-    bench: WriteBench, sections: Any, name: str, declared: Any, stored: Any
+    harness: WriteHarness, sections: Any, name: str, declared: Any, stored: Any
 ) -> None:
-    del bench.simulator.state.routers[SOUTH].variables[name]
+    del harness.simulator.state.routers[SOUTH].variables[name]
     get_variables(sections)[name] = declared
-    bench.declare(sections)
-    await bench.converge()
-    assert bench.simulator.state.routers[SOUTH].variables[name] == stored
+    harness.declare(sections)
+    await harness.converge()
+    assert harness.simulator.state.routers[SOUTH].variables[name] == stored
 
 
-async def test_a_deploy_names_only_the_routers_that_its_plan_lists(bench: WriteBench) -> None:
-    north, south = (bench.simulator.state.routers[name] for name in (NORTH, SOUTH))
+async def test_a_deploy_names_only_the_routers_that_its_plan_lists(harness: WriteHarness) -> None:
+    north, south = (harness.simulator.state.routers[name] for name in (NORTH, SOUTH))
     north.is_up_to_date, south.is_up_to_date, south.status = False, False, "Sync Pending"
-    plan = await bench.plan()
-    await bench.send(plan, plan.ready[0])
+    plan = await harness.plan()
+    await harness.send(plan, plan.ready[0])
     assert (plan.ready[0].paths, north.deploys, south.deploys) == ((f"/deployed/{NORTH}",), 2, 1)
 
 
-async def test_only_the_encrypted_words_of_a_text_are_left_out_of_the_comparison(bench: WriteBench) -> None:
-    data = bench.simulator.state.find_parcel("config").payload["data"]
+async def test_only_the_encrypted_words_of_a_text_are_left_out_of_the_comparison(harness: WriteHarness) -> None:
+    data = harness.simulator.state.find_parcel("config").payload["data"]
     for text, is_drift in (("ip domain name $CRYPT_CLUSTER$a$b\n", False), ("ip host name $CRYPT_CLUSTER$a$b\n", True)):
         data["config"] = text
-        assert any(item.key.kind == "cli_config" for item in (await bench.plan()).differences) is is_drift
+        assert any(item.key.kind == "cli_config" for item in (await harness.plan()).differences) is is_drift

@@ -16,7 +16,7 @@ from tests.support.network_controllers.catalyst_center import (
     build_sections,
     edit,
 )
-from tests.support.network_controllers.writes import Member, list_members, start_bench
+from tests.support.network_controllers.writes import Member, list_members, start_harness
 
 pytestmark = pytest.mark.slow
 
@@ -73,14 +73,14 @@ OTHER_VALUES = {
     ],
 )
 async def test_an_update_keeps_or_shows_every_member(tmp_path, key: Key, change: dict[str, Any], quirks: set[Quirk]):
-    async with start_bench(build_case(), tmp_path) as bench:
-        design, identifier = bench.simulator.design, (await bench.plan()).observed[key].id
-        bench.simulator.quirks = quirks
+    async with start_harness(build_case(), tmp_path) as harness:
+        design, identifier = harness.simulator.design, (await harness.plan()).observed[key].id
+        harness.simulator.quirks = quirks
         (records,) = (table for table in (design.sites, design.pools, design.reservations) if identifier in table)
         changes: dict[Member, Any] = dict(list_members(OTHER_VALUES[key.kind]))
-        bench.declare(edit(build_sections(), change))
+        harness.declare(edit(build_sections(), change))
 
-        await bench.check_update(key, lambda: records[identifier], partial(records.__setitem__, identifier), changes)
+        await harness.check_update(key, lambda: records[identifier], partial(records.__setitem__, identifier), changes)
 
-        bodies = [json.loads(request.body) for request in bench.simulator.mutations if request.method == "PUT"]
+        bodies = [json.loads(request.body) for request in harness.simulator.mutations if request.method == "PUT"]
         assert {path for body in bodies for path, _ in list_members(body) if path[0] not in IDENTITY} <= changes.keys()

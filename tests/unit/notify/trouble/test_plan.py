@@ -61,14 +61,14 @@ def test_a_site_whose_switches_go_and_return_minutes_apart_is_one_message_and_so
     assert timeline.incidents == []
 
 
-def test_a_short_outage_is_not_told(timeline):
+def test_a_short_outage_is_not_reported(timeline):
     timeline.hold(1.5, unreachable("sw-1"))
     timeline.hold(10)
     assert (timeline.told, timeline.incidents) == ([], [])
 
 
 @pytest.mark.parametrize(("down", "up", "pairs"), [(0.5, 0.5, 1), (1, 5, 1), (3, 5, 1), (3, 20, 2)])
-def test_a_flapping_link_is_not_told_at_each_flap(timeline, down, up, pairs):
+def test_a_flapping_link_is_not_reported_at_each_flap(timeline, down, up, pairs):
     for _ in range(10):
         timeline.hold(down, unreachable("sw-1"))
         timeline.hold(up)
@@ -84,7 +84,7 @@ def test_a_switch_that_stays_dead_hides_no_later_outage_of_its_site(timeline):
     assert timeline.told == ["start dead", "start sw-1", "end sw-1"]
 
 
-def test_two_sites_are_told_apart(timeline):
+def test_two_sites_are_distinguished(timeline):
     timeline.hold(5, unreachable("sw-1") + unreachable("sw-2", site="south"))
     timeline.hold(10, unreachable("sw-1"))
     assert timeline.told == ["start sw-1", "start sw-2", "end sw-2"]
@@ -99,7 +99,7 @@ def test_trouble_that_cannot_be_checked_does_not_end(timeline):
     assert timeline.told == ["start fabric", "end fabric"]
 
 
-def test_only_a_new_revision_is_told_again(timeline):
+def test_only_a_new_revision_is_reported_again(timeline):
     for trouble in (TOKEN, replace(TOKEN, message="expired"), replace(TOKEN, revision="a second key")):
         timeline.hold(2, [trouble])
     assert timeline.told == ["start fabric"] * 2

@@ -91,7 +91,7 @@ def list_files(directory):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("filename", ["tool-1-0.conda", "tool-1-0.tar.bz2"])
-async def test_concurrent_installs_download_once_and_take_only_the_wanted_files(channel, filename):
+async def test_concurrent_installs_download_once_and_take_only_the_desired_files(channel, filename):
     package = channel.publish(filename, ["bin/tool", "bin/tool-extra"])
     first, second = await asyncio.gather(*(install_package(package, progress=QUIET) for _ in range(2)))
     assert first == second

@@ -12,7 +12,7 @@ from gitops_ctl.server.programs.recipes import ETCD, GITEA, KWOK
 from tests.support.runner.fake_go import FakeGo
 
 
-class Quiet:
+class SilentProgress:
     def update(self, text: str, *, done: int = 0, total: int = 0) -> None:
         pass
 
@@ -42,7 +42,7 @@ def test_what_is_built_without_c_stays_so():
 
 async def test_a_missing_compiler_is_named_with_the_command_that_installs_it(go):
     with pytest.raises(BlockedError, match="building gitea requires gcc, which is not installed") as caught:
-        await ProgramBuilder(progress=Quiet()).ensure_programs((GITEA,))
+        await ProgramBuilder(progress=SilentProgress()).ensure_programs((GITEA,))
     assert caught.value.code is ErrorCode.TOOL_MISSING
     assert "apt-get install gcc" in caught.value.hint
     assert go.built == []
@@ -53,10 +53,10 @@ async def test_another_compiler_may_be_named(go, tmp_path, monkeypatch):
     compiler.write_text("#!/bin/sh\n")
     compiler.chmod(0o755)
     monkeypatch.setenv("CC", f"{compiler} -m64")
-    assert os.path.exists((await ProgramBuilder(progress=Quiet()).ensure_programs((GITEA,)))["gitea"])
+    assert os.path.exists((await ProgramBuilder(progress=SilentProgress()).ensure_programs((GITEA,)))["gitea"])
     assert go.built == ["gitea"]
 
 
 async def test_what_needs_no_c_needs_no_compiler(go):
-    await ProgramBuilder(progress=Quiet()).ensure_programs((ETCD,))
+    await ProgramBuilder(progress=SilentProgress()).ensure_programs((ETCD,))
     assert go.built == ["etcd"]

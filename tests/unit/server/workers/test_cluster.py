@@ -12,7 +12,7 @@ from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers import cluster as module
 
 
-class Bench:
+class RunnerHarness:
     """A runner, and the API server that it reads."""
 
     def __init__(self, path):
@@ -49,38 +49,40 @@ class Bench:
 
 
 @pytest.fixture
-def bench(tmp_path, monkeypatch):
-    made = Bench(tmp_path)
+def harness(tmp_path, monkeypatch):
+    made = RunnerHarness(tmp_path)
     monkeypatch.setattr(module, "RestartingProcess", Mock(return_value=made.process))
     monkeypatch.setattr(module, "grant_worker_rights", AsyncMock())
     return made
 
 
-async def test_a_worker_runs_while_a_talosconfig_is_stored_and_gets_only_that_key(bench):
-    assert await bench.store() == (0, 0)
-    assert await bench.store(north=b"first") == (1, 0)
-    assert [(file.name, file.stat().st_mode & 0o777) for file in bench.mounted.glob("*/*")] == [("talosconfig", 0o600)]
-    assert await bench.store() == (1, 1)
-    assert not bench.mounted.parent.exists()
+async def test_a_worker_runs_while_a_talosconfig_is_stored_and_gets_only_that_key(harness):
+    assert await harness.store() == (0, 0)
+    assert await harness.store(north=b"first") == (1, 0)
+    assert [(file.name, file.stat().st_mode & 0o777) for file in harness.mounted.glob("*/*")] == [
+        ("talosconfig", 0o600)
+    ]
+    assert await harness.store() == (1, 1)
+    assert not harness.mounted.parent.exists()
 
 
-async def test_a_secret_of_an_earlier_release_starts_no_worker(bench):
-    bench.labels = {}
-    assert await bench.store(north=b"first") == (0, 0)
+async def test_a_secret_of_an_earlier_release_starts_no_worker(harness):
+    harness.labels = {}
+    assert await harness.store(north=b"first") == (0, 0)
 
 
-async def test_a_new_cluster_replaces_the_worker_and_a_renewed_secret_does_not(bench):
-    await bench.store(north=b"first")
-    assert await bench.store(north=b"second") == (1, 0)
-    assert (bench.mounted / "north/talosconfig").read_bytes() == b"second"
-    assert await bench.store(north=b"second", south=b"other") == (2, 1)
+async def test_a_new_cluster_replaces_the_worker_and_a_renewed_secret_does_not(harness):
+    await harness.store(north=b"first")
+    assert await harness.store(north=b"second") == (1, 0)
+    assert (harness.mounted / "north/talosconfig").read_bytes() == b"second"
+    assert await harness.store(north=b"second", south=b"other") == (2, 1)
 
-    await bench.runner.stop()
-    assert not bench.mounted.parent.exists()
+    await harness.runner.stop()
+    assert not harness.mounted.parent.exists()
 
 
-async def test_a_failed_read_keeps_the_worker_and_is_logged_once(bench):
-    await bench.store(north=b"first")
+async def test_a_failed_read_keeps_the_worker_and_is_logged_once(harness):
+    await harness.store(north=b"first")
     for _ in range(2):
-        assert await bench.store(north=TransientError("down")) == (1, 0)
-    assert len(bench.log) == 1
+        assert await harness.store(north=TransientError("down")) == (1, 0)
+    assert len(harness.log) == 1

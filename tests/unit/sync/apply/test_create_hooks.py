@@ -41,7 +41,7 @@ CREATION = CreateHook(
 TRIAL = GroupKind("trial.example.net", "Trial")
 
 
-def wanted() -> DesiredManifest:
+def expected() -> DesiredManifest:
     return desired(QUEUE, unit=SyncScope(OWNER, target_namespace="lab"))
 
 
@@ -65,8 +65,8 @@ class Server:
 
 async def test_a_queue_that_this_apply_created_keeps_its_hold():
     server = Server(entry("gitops-ctl-scheduling"))
-    await prepare_new_object(CREATION, wanted(), send=server)
-    assert server.sent == [("gitops-ctl-scheduling", build_initial_apply(wanted().manifest))]
+    await prepare_new_object(CREATION, expected(), send=server)
+    assert server.sent == [("gitops-ctl-scheduling", build_initial_apply(expected().manifest))]
 
 
 async def test_a_repeated_apply_keeps_the_hold_of_a_queue_that_kueue_has_seen_in_between():
@@ -74,7 +74,7 @@ async def test_a_repeated_apply_keeps_the_hold_of_a_queue_that_kueue_has_seen_in
     finalizers = {"f:metadata": {"f:finalizers": {".": {}, 'v:"kueue.x-k8s.io/resource-in-use"': {}}}}
     status = entry("kueue", subresource="status", fieldsV1={"f:status": {"f:conditions": {}}})
     server = Server(entry("gitops-ctl-scheduling"), entry("kueue", fieldsV1=finalizers), status)
-    await prepare_new_object(CREATION, wanted(), send=server)
+    await prepare_new_object(CREATION, expected(), send=server)
     assert len(server.sent) == 1
 
 
@@ -83,7 +83,7 @@ async def test_a_repeated_apply_keeps_the_hold_of_a_queue_that_kueue_has_seen_in
 )
 async def test_a_queue_that_somebody_created_in_between_gets_both_fields_back(fields):
     server = Server(entry("gitops-ctl-scheduling"), entry("somebody", fieldsV1=fields))
-    await prepare_new_object(CREATION, wanted(), send=server)
+    await prepare_new_object(CREATION, expected(), send=server)
     assert [body.get("spec") for _, body in server.sent] == [{"stopPolicy": "Hold"}, None]
     assert server.sent[1] == (
         "gitops-ctl-scheduling",
@@ -93,7 +93,7 @@ async def test_a_queue_that_somebody_created_in_between_gets_both_fields_back(fi
 
 async def test_a_queue_whose_policy_somebody_holds_is_left_as_it_is():
     server = Server(error=FieldConflict("taken", causes=()))
-    await prepare_new_object(CREATION, wanted(), send=server)
+    await prepare_new_object(CREATION, expected(), send=server)
     assert len(server.sent) == 1
 
 
@@ -158,7 +158,7 @@ async def test_a_policy_that_somebody_has_set_in_the_meantime_is_theirs():
 
 async def test_a_server_that_does_not_answer_leaves_the_document_unsent():
     with pytest.raises(TransientError):
-        await prepare_new_object(CREATION, wanted(), send=Server(error=TransientError("lost")))
+        await prepare_new_object(CREATION, expected(), send=Server(error=TransientError("lost")))
 
 
 def test_only_what_asks_for_it_is_created_so():

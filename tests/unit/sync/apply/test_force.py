@@ -14,7 +14,7 @@ from gitops_ctl.sync.desired.last_applied import LastApplied
 from gitops_ctl.sync.model import DesiredManifest
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.builders import config_map, desired
-from tests.support.sync.harness import SyncHarness, fake_bench
+from tests.support.sync.harness import SyncHarness, fake_harness
 
 pytestmark = pytest.mark.simulation
 
@@ -23,7 +23,7 @@ EDITOR = "kubectl-edit"
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as made:
         yield made
 
 

@@ -11,7 +11,7 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import FakeApiServer, Request
 from tests.doubles.peer_crds import install, kueue_crds
-from tests.support.sync.harness import SyncHarness, document, fake_bench, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -36,7 +36,7 @@ async def server() -> AsyncIterator[FakeApiServer]:
 @pytest.fixture
 async def site(server: FakeApiServer, tmp_path: Path) -> AsyncIterator[SyncHarness]:
     """A tenant with a running room."""
-    async with fake_bench(server, tmp_path, domains=(WORKER_GROUP,)) as made:
+    async with fake_harness(server, tmp_path, domains=(WORKER_GROUP,)) as made:
         await made.sync(targetNamespace="lab")
         yield made
 
@@ -80,19 +80,19 @@ def writes(server: FakeApiServer) -> list[tuple[str, int]]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("wanted", [None, "None", "Hold", "HoldAndDrain"])
+@pytest.mark.parametrize("desired", [None, "None", "Hold", "HoldAndDrain"])
 async def test_a_managed_queue_is_created_held_and_marked_whatever_git_wants(
-    site: SyncHarness, server: FakeApiServer, wanted: str | None
+    site: SyncHarness, server: FakeApiServer, desired: str | None
 ):
-    site.push({"pool.yaml": queue(**({"stopPolicy": wanted} if wanted else {}))})
+    site.push({"pool.yaml": queue(**({"stopPolicy": desired} if desired else {}))})
     await site.until_ready()
     obj = await live(site)
     assert obj["spec"]["stopPolicy"] == "Hold"
     noted = {key: value for key, value in obj["metadata"]["annotations"].items() if key.startswith("topology.")}
-    assert noted == {MARK: "true", **({WANTED: wanted} if wanted else {})}
+    assert noted == {MARK: "true", **({WANTED: desired} if desired else {})}
     by = owners(obj)
     assert (by["policy"], by["empty-plan-hold"]) == (SCHEDULING, SCHEDULING)
-    assert by.get("wanted-stop-policy") == ("gitops-ctl" if wanted else None)
+    assert by.get("wanted-stop-policy") == ("gitops-ctl" if desired else None)
     assert obj["metadata"]["labels"].items() >= LABELS.items()
     assert [code for _, code in writes(server)] == [201, 200]
 
@@ -112,7 +112,7 @@ async def test_an_ordinary_queue_is_applied_as_it_is_written(site: SyncHarness, 
     assert [code for _, code in writes(server)] == [201]
 
 
-async def test_killed_between_the_two_applies_the_next_pass_applies_the_rest_and_holds_no_second_time(
+async def test_killed_between_the_two_applies_the_next_reconcile_applies_the_rest_and_holds_no_second_time(
     site: SyncHarness, server: FakeApiServer
 ):
     left = {

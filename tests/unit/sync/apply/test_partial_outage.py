@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SyncHarness, document, fake_bench, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -17,7 +17,7 @@ PRUNE = {"enabled": True, "maxPercent": 100, "allowEmpty": True}
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as made:
         yield made
 
 

@@ -67,7 +67,7 @@ def test_without_any_namespace_the_object_is_held_and_prune_stops() -> None:
     assert (state.held[0].file, state.held[0].line) == ("site.yaml", 1)
 
 
-def test_the_scope_of_a_kind_that_is_not_served_comes_from_its_definition_in_the_unit() -> None:
+def test_the_scope_of_a_kind_that_is_not_served_comes_from_its_definition_in_the_sync() -> None:
     text = (
         "---\n{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: ws.example.net},"
         " spec: {group: example.net, scope: Cluster, names: {kind: W}}}\n"

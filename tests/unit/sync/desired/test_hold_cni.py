@@ -10,7 +10,7 @@ from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_GROUP
 from gitops_ctl.core.ids import ObjectId
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.talos import a_cluster
-from tests.support.sync.harness import SyncHarness, document, fake_bench, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -25,7 +25,7 @@ POINTER = "/metadata/annotations/ichor.maesh.dev~1confirm-kube-proxy-switch"
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
     """A tenant with one cluster in mode `enabled`, applied from Git."""
-    async with FakeApiServer() as server, fake_bench(server, tmp_path, domains=(ICHOR_GROUP,)) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path, domains=(ICHOR_GROUP,)) as made:
         made.push({"north.yaml": cluster(made, "enabled"), **made.config_maps(1)})
         await made.sync()
         await made.until_ready()

@@ -13,14 +13,14 @@ from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.rollouts import an_approval
 from tests.support.devices.upgrades.git import APPROVER, AUTHOR, bare_plan, introduced, live, path_of, rollout
-from tests.support.sync.harness import SyncHarness, fake_bench, until
+from tests.support.sync.harness import SyncHarness, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path, domains=(CISCO_GROUP, OPS_GROUP)) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path, domains=(CISCO_GROUP, OPS_GROUP)) as made:
         await made.sync()
         introduced(made, "/spec/plan", AUTHOR, verb="plan")
         yield made
@@ -94,8 +94,8 @@ async def test_diff_shows_no_difference_in_names_that_a_sync_fills_in(site: Sync
     assert (await what_diff_says(site)).action is DiffAction.SAME
     site.repo.commit({"spring.yaml": rollout(site, control={"revision": 1, "pause": True})})
     changed = await what_diff_says(site)
-    told = {change.pointer: change.desired for change in changed.changes}
-    assert (told["/spec/control/revision"], told["/spec/control/pause"]) == (1, True)
+    reported = {change.pointer: change.desired for change in changed.changes}
+    assert (reported["/spec/control/revision"], reported["/spec/control/pause"]) == (1, True)
 
 
 async def test_diff_calls_an_approval_of_an_absent_object_history_as_a_sync_does(site: SyncHarness):

@@ -14,14 +14,14 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.devices import a_lock
 from tests.support.api.rollouts import OTHER_DIGEST, a_control, a_device, a_frozen_plan, an_approval
 from tests.support.devices.upgrades.git import APPROVER, AUTHOR, introduced, live, path_of, rollout
-from tests.support.sync.harness import SyncHarness, document, fake_bench, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path, domains=(CISCO_GROUP, OPS_GROUP)) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path, domains=(CISCO_GROUP, OPS_GROUP)) as made:
         await made.sync()
         introduced(made, "/spec/plan", AUTHOR, verb="plan")
         yield made
@@ -98,7 +98,7 @@ async def test_an_approval_of_another_plan_is_held_and_the_right_one_is_stored_w
     assert (await live(site))["spec"]["approval"]["approvedBy"] == APPROVER
 
 
-async def test_a_change_of_a_locked_device_waits_for_the_campaign_without_another_commit(site: SyncHarness):
+async def test_a_change_of_a_locked_device_waits_for_the_rollout_without_another_commit(site: SyncHarness):
     device = a_device(namespace=site.namespace)
     site.push({"switch.yaml": document(device)})
     await site.until_ready()

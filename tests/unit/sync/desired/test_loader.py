@@ -61,7 +61,7 @@ def test_kinds_and_objects_that_others_may_know_are_no_errors(tmp_path: Path) ->
     assert Repository(tmp_path).load({"w.yaml": custom, "a.yaml": elsewhere}).problems == ()
 
 
-def test_a_definition_of_the_unit_checks_its_resources_also_after_it_changed(tmp_path: Path) -> None:
+def test_a_definition_of_the_sync_checks_its_resources_also_after_it_changed(tmp_path: Path) -> None:
     def definition(kind: str) -> str:
         schema = f"{{type: object, properties: {{spec: {{type: object, properties: {{size: {{type: {kind}}}}}}}}}}}"
         version = f"{{name: v1, served: true, storage: true, schema: {{openAPIV3Schema: {schema}}}}}"

@@ -11,7 +11,7 @@ import pytest
 
 from gitops_ctl.api.names import API_VERSION
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import RIGHTS, SOURCE, SyncHarness, document, fake_bench, until
+from tests.support.sync.harness import RIGHTS, SOURCE, SyncHarness, document, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -20,7 +20,7 @@ PRUNE = {"enabled": True}
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as made:
         yield made
 
 

@@ -16,7 +16,7 @@ def an(**members: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(
-    ("live", "wanted", "pointers"),
+    ("live", "desired", "pointers"),
     [
         (an(data={"k": "1"}), an(data={"k": "2"}), ["/data/k"]),
         (an(data={"k": "1"}), an(), ["/data"]),
@@ -31,15 +31,15 @@ def an(**members: Any) -> dict[str, Any]:
     ],
     ids=["value", "member", "escaped", "status is left out", "lists with keys", "lists with an order"],
 )
-def test_every_place_that_differs_is_named_once(live: Any, wanted: Any, pointers: list[str]) -> None:
-    assert [item.pointer for item in diff_objects(live, wanted)] == pointers
+def test_every_place_that_differs_is_named_once(live: Any, desired: Any, pointers: list[str]) -> None:
+    assert [item.pointer for item in diff_objects(live, desired)] == pointers
 
 
 DEFAULT, UDP, TCP = {"name": "default", "namespace": "lab"}, {"port": 53, "protocol": "UDP"}, {"port": 53}
 
 
 @pytest.mark.parametrize(
-    ("live", "wanted", "pointers"),
+    ("live", "desired", "pointers"),
     [
         ([DEFAULT], [{**DEFAULT, "namespace": "other"}, DEFAULT], ["/spec/name=default"]),
         ([UDP, TCP], [TCP], ["/spec/port=53"]),
@@ -49,16 +49,16 @@ DEFAULT, UDP, TCP = {"name": "default", "namespace": "lab"}, {"port": 53, "proto
     ],
     ids=["a namesake comes", "a namesake goes", "namesakes stay", "order", "a new first one moves nothing"],
 )
-def test_namesakes_and_the_order_of_a_list_count(live: Any, wanted: Any, pointers: list[str]) -> None:
-    assert [item.pointer for item in diff_objects(an(spec=live), an(spec=wanted))] == pointers
+def test_namesakes_and_the_order_of_a_list_count(live: Any, desired: Any, pointers: list[str]) -> None:
+    assert [item.pointer for item in diff_objects(an(spec=live), an(spec=desired))] == pointers
 
 
 LISTS = st.lists(st.fixed_dictionaries({}, optional={"name": st.sampled_from(["a", 1, "1", True])}), max_size=3)
 
 
 @given(LISTS, LISTS)
-def test_lists_differ_exactly_when_their_json_does(live: Any, wanted: Any) -> None:
-    assert bool(diff_objects(an(spec=live), an(spec=wanted))) == (json.dumps(live) != json.dumps(wanted))
+def test_lists_differ_exactly_when_their_json_does(live: Any, desired: Any) -> None:
+    assert bool(diff_objects(an(spec=live), an(spec=desired))) == (json.dumps(live) != json.dumps(desired))
 
 
 def test_secret_values_of_namesakes_are_not_shown() -> None:
@@ -79,7 +79,7 @@ def test_of_a_secret_only_the_keys_are_shown() -> None:
     assert diff_redacted(live, desired) == (FieldDifference("/data/a", None, None),)
 
 
-def test_a_change_of_a_secret_member_is_told_and_its_value_is_not() -> None:
+def test_a_change_of_a_secret_member_is_reported_and_its_value_is_not() -> None:
     live = an(spec={"password": "old-value", "env": [{"name": "DB_PASSWORD", "value": "old-value"}]})
     desired = an(spec={"password": "new-value", "env": [{"name": "DB_PASSWORD", "value": "new-value"}], "size": 1})
     lines = format_differences(diff_objects(live, desired))

@@ -9,7 +9,7 @@ from gitops_ctl.sync.inventory.rebuild import merge_recovered
 from gitops_ctl.sync.model import InventoryEntry
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.builders import config_map, desired, entry
-from tests.support.sync.harness import SyncHarness, fake_bench, until
+from tests.support.sync.harness import SyncHarness, fake_harness, until
 
 pytestmark = pytest.mark.simulation
 
@@ -20,7 +20,7 @@ INVENTORIES = "gitops-ctl.dev/v1alpha1"
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
     """A tenant with three objects that are applied and on record."""
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as made:
         made.push(made.config_maps(3))
         await made.sync(prune=PRUNE)
         await made.until_ready()
@@ -44,8 +44,8 @@ async def test_a_record_that_was_deleted_is_written_again_at_once_and_somebody_i
         return await site.inventory() == before
 
     await until(is_back, what="the record is back")
-    (told,) = [note for kind, reason, note in site.events if (kind, reason) == ("Warning", "InventoryRestored")]
-    assert told == (
+    (reported,) = [note for kind, reason, note in site.events if (kind, reason) == ("Warning", "InventoryRestored")]
+    assert reported == (
         "1 of 1 Inventory objects of this Sync were deleted externally; the inventory was restored with 3 entries"
     )
 

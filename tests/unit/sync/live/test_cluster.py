@@ -131,7 +131,7 @@ def test_a_kind_that_may_not_be_watched_is_read_by_name() -> None:
     assert not stage.cluster.is_watched(GroupVersionKind("", "v1", "Secret"))
 
 
-def test_a_kind_that_may_not_be_watched_is_told_to_the_units_that_have_it_alone() -> None:
+def test_a_kind_that_may_not_be_watched_is_reported_to_the_syncs_that_have_it_alone() -> None:
     stage = Stage()
     stage.informer.health = InformerHealth(
         InformerState.FORBIDDEN, BlockedError("may not list configmaps", code=ErrorCode.FORBIDDEN)

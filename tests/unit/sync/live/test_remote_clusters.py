@@ -44,7 +44,7 @@ async def test_H12_a_former_leader_writes_nothing_to_a_remote_cluster() -> None:
             await remote.client.delete("/api/v1/namespaces/team-a")
 
 
-async def test_no_informer_is_started_on_a_cluster_that_was_closed_under_a_pass() -> None:
+async def test_no_informer_is_started_on_a_cluster_that_was_closed_under_a_reconcile() -> None:
     kind = GroupVersionKind("", "v1", "ConfigMap")
     async with direct_client(ApiServer(), component="test", clock=SystemClock()) as client:
         async with LiveCluster(client, on_change=lambda *_: None) as cluster:

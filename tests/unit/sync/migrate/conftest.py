@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.sync.migrate.checkouts import MigrationBench
+from tests.support.sync.migrate.checkouts import MigrateHarness
 
 
 @pytest.fixture
-def bench(tmp_path: Path) -> MigrationBench:
+def harness(tmp_path: Path) -> MigrateHarness:
     (tmp_path / "checkout").mkdir()
-    return MigrationBench(tmp_path / "checkout")
+    return MigrateHarness(tmp_path / "checkout")

@@ -7,7 +7,7 @@ from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.sync.migrate.pins import choose_version
 from tests.support.sync.migrate.checkouts import (
     CHARTS,
-    MigrationBench,
+    MigrateHarness,
     build_config_map,
     build_kustomization,
     build_object,
@@ -20,7 +20,7 @@ from tests.support.sync.migrate.checkouts import (
 ENTRY = "clusters/lab/all.yaml"
 
 
-def test_a_kustomization_keeps_its_settings_and_names_what_is_dropped(bench: MigrationBench) -> None:
+def test_a_kustomization_keeps_its_settings_and_names_what_is_dropped(harness: MigrateHarness) -> None:
     patch = {"patch": "- {op: add, path: /data/added, value: x}\n", "target": {"kind": "ConfigMap"}}
     check = {"apiVersion": "example.net/v1", "kind": "Probe", "current": "status.phase == 'status'"}
     settings = {
@@ -34,7 +34,7 @@ def test_a_kustomization_keeps_its_settings_and_names_what_is_dropped(bench: Mig
         "decryption": {"provider": "sops", "secretRef": {"name": "age"}},
         "futureField": 1,
     }
-    bench.write(
+    harness.write(
         {
             ENTRY: build_kustomization("apps", "./apps", **settings),
             "clusters/lab/settings.yaml": build_config_map("settings", namespace="flux-system"),
@@ -42,9 +42,9 @@ def test_a_kustomization_keeps_its_settings_and_names_what_is_dropped(bench: Mig
         }
     )
 
-    migration = bench.migrate()
+    migration = harness.migrate()
 
-    assert bench.read_specs()["apps"] == {
+    assert harness.read_specs()["apps"] == {
         "sourceRef": {"name": "main"},
         "serviceAccountName": "gitops-ctl-sync",
         "path": "apps",
@@ -60,12 +60,14 @@ def test_a_kustomization_keeps_its_settings_and_names_what_is_dropped(bench: Mig
             "substitute": {"variables": {"SIZE": "3"}, "files": ["clusters/lab/settings.yaml"], "undefined": "Empty"},
         },
     }
-    assert list_places(migration, "dropped") == {find_line(bench, ENTRY, text) for text in ("futureField", "48h")}
+    assert list_places(migration, "dropped") == {find_line(harness, ENTRY, text) for text in ("futureField", "48h")}
 
 
-def test_a_release_gets_its_patched_values_a_pin_and_the_dependents_of_its_kustomization(bench: MigrationBench) -> None:
+def test_a_release_gets_its_patched_values_a_pin_and_the_dependents_of_its_kustomization(
+    harness: MigrateHarness,
+) -> None:
     values = {"host": "${HOST}", "removed": None}
-    bench.write(
+    harness.write(
         {
             ENTRY: [
                 build_kustomization("base", "base", wait=True, postBuild={"substitute": {"HOST": "example.net"}}),
@@ -86,9 +88,9 @@ def test_a_release_gets_its_patched_values_a_pin_and_the_dependents_of_its_kusto
         }
     )
 
-    bench.migrate()
+    harness.migrate()
 
-    specs = bench.read_specs()
+    specs = harness.read_specs()
     helm = specs["shop-web-chart"]["render"]["helm"]
     pin = {"repository": CHARTS, "name": "web", "version": "1.3.0", "digest": digest_bytes(pack_chart("1.3.0"))}
     assert (helm["chart"], helm["releaseName"], helm["valuesFiles"]) == (pin, "web-web", ["base/values.yaml"])
@@ -98,25 +100,25 @@ def test_a_release_gets_its_patched_values_a_pin_and_the_dependents_of_its_kusto
 
 
 @pytest.mark.slow
-def test_an_unpinned_chart_is_pending_until_it_is_reachable_and_then_keeps_its_pin(bench: MigrationBench) -> None:
-    bench.write({ENTRY: build_kustomization("apps", "apps"), "apps/release.yaml": build_release(version="1.x")})
+def test_an_unpinned_chart_is_pending_until_it_is_reachable_and_then_keeps_its_pin(harness: MigrateHarness) -> None:
+    harness.write({ENTRY: build_kustomization("apps", "apps"), "apps/release.yaml": build_release(version="1.x")})
 
-    offline = bench.migrate(offline=True)
-    assert (bench.requests, bench.read_specs()) == ([], {})
-    assert list_places(offline, "blocked") == {find_line(bench, "apps/release.yaml", "helm.toolkit")}
+    offline = harness.migrate(offline=True)
+    assert (harness.requests, harness.read_specs()) == ([], {})
+    assert list_places(offline, "blocked") == {find_line(harness, "apps/release.yaml", "helm.toolkit")}
 
-    online = bench.migrate()
+    online = harness.migrate()
     assert [(change.path.rpartition("/")[2], change.action) for change in online.files if "chart" in change.path] == [
         ("shop-web-chart.yaml", "create"),
         ("shop-web-chart.yaml.pending", "delete"),
     ]
-    bench.versions.append("1.4.0")
-    assert {change.action for change in bench.migrate().files} == {"same"}
+    harness.versions.append("1.4.0")
+    assert {change.action for change in harness.migrate().files} == {"same"}
 
 
-def test_what_needs_a_secret_of_the_cluster_is_blocked_and_nothing_beside_it(bench: MigrationBench) -> None:
+def test_what_needs_a_secret_of_the_cluster_is_blocked_and_nothing_beside_it(harness: MigrateHarness) -> None:
     post_build = {"substituteFrom": [{"kind": "Secret", "name": "in-cluster"}]}
-    bench.write(
+    harness.write(
         {
             ENTRY: build_kustomization("apps", "apps", postBuild=post_build),
             "apps/map.yaml": build_config_map("map"),
@@ -126,18 +128,18 @@ def test_what_needs_a_secret_of_the_cluster_is_blocked_and_nothing_beside_it(ben
         }
     )
 
-    migration = bench.migrate()
+    migration = harness.migrate()
 
-    assert set(bench.read_specs()) == {"apps", "shop-plain-chart"}
+    assert set(harness.read_specs()) == {"apps", "shop-plain-chart"}
     assert {file for file, _ in list_places(migration, "blocked")} == {"apps/variable.yaml", "apps/values.yaml"}
 
 
 @pytest.mark.slow
-def test_values_from_a_secret_are_referred_to_in_their_plain_file_and_never_copied(bench: MigrationBench) -> None:
+def test_values_from_a_secret_are_referred_to_in_their_plain_file_and_never_copied(harness: MigrateHarness) -> None:
     secret = {"kind": "Secret", "name": "values"}
     literal = {"kind": "ConfigMap", "name": "map", "valuesKey": "text", "targetPath": "a.b", "literal": True}
     generator = {"name": "values", "files": ["values.yaml"], "options": {"disableNameSuffixHash": True}}
-    bench.write(
+    harness.write(
         {
             ENTRY: build_kustomization("apps", "apps"),
             "apps/kustomization.yaml": {"namespace": "shop", "resources": ["all.yaml"], "secretGenerator": [generator]},
@@ -150,9 +152,9 @@ def test_values_from_a_secret_are_referred_to_in_their_plain_file_and_never_copi
         }
     )
 
-    drafts = bench.migrate().clusters[0].drafts
+    drafts = harness.migrate().clusters[0].drafts
 
-    helm = bench.read_specs()["shop-file-chart"]["render"]["helm"]
+    helm = harness.read_specs()["shop-file-chart"]["render"]["helm"]
     assert (helm["valuesFiles"], helm["values"]) == (["apps/values.yaml"], {"a": {"b": "{1,2}"}})
     assert [(draft.name, "size" in str(draft.spec)) for draft in drafts if draft.is_blocked] == [
         ("shop-path-chart", False)
@@ -160,7 +162,7 @@ def test_values_from_a_secret_are_referred_to_in_their_plain_file_and_never_copi
 
 
 def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_kustomization(
-    bench: MigrationBench,
+    harness: MigrateHarness,
 ) -> None:
     hooks = [
         build_config_map(event, metadata={"annotations": {"helm.sh/hook": event}})
@@ -175,15 +177,15 @@ def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_ku
         )
         for name, spec in (("with", {}), ("without", off), ("upgrade", upgrade))
     ]
-    bench.write({ENTRY: [build_kustomization("plain", "chart/templates"), *releases]})
-    bench.write({"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"})
-    bench.write({"chart/templates/all.yaml": [*hooks, build_config_map("map")]})
+    harness.write({ENTRY: [build_kustomization("plain", "chart/templates"), *releases]})
+    harness.write({"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"})
+    harness.write({"chart/templates/all.yaml": [*hooks, build_config_map("map")]})
 
-    (cluster,) = bench.migrate().clusters
+    (cluster,) = harness.migrate().clusters
 
-    modes = {name: spec["render"].get("hooks") for name, spec in bench.read_specs().items()}
+    modes = {name: spec["render"].get("hooks") for name, spec in harness.read_specs().items()}
     assert modes == {"plain": None, "with-chart": "Run", "without-chart": "Skip", "upgrade-chart": "Skip"}
-    assert bench.read_specs()["upgrade-chart"]["timeout"] == "20m"
+    assert harness.read_specs()["upgrade-chart"]["timeout"] == "20m"
     assert [len(draft.objects or ()) for draft in cluster.drafts] == [4, 1, 2, 1]
     assert [(item.severity, item.object.rpartition("/")[2]) for item in cluster.findings] == [
         ("todo", "upgrade"),
@@ -192,9 +194,9 @@ def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_ku
     ]
 
 
-def test_a_variable_from_outside_git_can_be_given(bench: MigrationBench) -> None:
+def test_a_variable_from_outside_git_can_be_given(harness: MigrateHarness) -> None:
     post_build = {"substituteFrom": [{"kind": "Secret", "name": "in-cluster"}]}
-    bench.write(
+    harness.write(
         {
             ENTRY: build_kustomization("apps", "apps", postBuild=post_build),
             "apps/map.yaml": build_config_map("map", data={"host": "${DOMAIN}"}),
@@ -202,20 +204,20 @@ def test_a_variable_from_outside_git_can_be_given(bench: MigrationBench) -> None
         }
     )
 
-    bench.migrate(variables={"DOMAIN": "example.net", "UNUSED": "1"})
+    harness.migrate(variables={"DOMAIN": "example.net", "UNUSED": "1"})
 
-    specs = bench.read_specs()
+    specs = harness.read_specs()
     assert specs["apps"]["render"]["substitute"]["variables"] == {"DOMAIN": "example.net"}
     assert specs["shop-web-chart"]["render"]["helm"]["values"] == {"host": "example.net"}
 
 
-def test_an_encrypted_secret_is_carried_over_but_its_values_are_no_variables(bench: MigrationBench) -> None:
+def test_an_encrypted_secret_is_carried_over_but_its_values_are_no_variables(harness: MigrateHarness) -> None:
     encrypted = "ENC[AES256_GCM,data:AAAA,iv:AAAA,tag:AAAA,type:str]"
     sops = {"age": [{"recipient": "age1example", "enc": "none"}], "mac": encrypted, "version": "3.9.0"}
     secret = build_object("v1", "Secret", "vars", namespace="flux-system", stringData={"DOMAIN": encrypted}, sops=sops)
     post_build = {"substituteFrom": [{"kind": "Secret", "name": "vars", "optional": True}]}
     decryption = {"provider": "sops", "secretRef": {"name": "age"}}
-    bench.write(
+    harness.write(
         {
             ENTRY: [
                 build_kustomization("apps", "apps", postBuild=post_build),
@@ -226,14 +228,14 @@ def test_an_encrypted_secret_is_carried_over_but_its_values_are_no_variables(ben
         }
     )
 
-    migration = bench.migrate()
+    migration = harness.migrate()
 
     assert {draft.name: draft.is_blocked for draft in migration.clusters[0].drafts} == {"apps": True, "secrets": False}
 
 
 @pytest.mark.slow
 def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is_followed(
-    bench: MigrationBench,
+    harness: MigrateHarness,
 ) -> None:
     pushed = {"kind": "OCIRepository", "name": "flux-system"}
     artifacts = [
@@ -243,8 +245,8 @@ def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is
     spec = {"sources": [{"alias": "repo", **pushed}], "artifacts": artifacts}
     for name in ("whole", "content", "inner", "unused"):
         reader = build_kustomization(name, "./app", sourceRef={"kind": "ExternalArtifact", "name": name})
-        bench.write({f"k8s/{name}/ks.yaml": reader, f"k8s/{name}/app/map.yaml": build_config_map(name)})
-    bench.write(
+        harness.write({f"k8s/{name}/ks.yaml": reader, f"k8s/{name}/app/map.yaml": build_config_map(name)})
+    harness.write(
         {
             f"k8s/{ENTRY}": build_kustomization("all", "./all", sourceRef=pushed),
             "k8s/all/kustomization.yaml": {
@@ -258,9 +260,9 @@ def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is
         }
     )
 
-    migration = bench.migrate()
+    migration = harness.migrate()
 
-    assert {name: (spec["path"], spec["render"].get("ignore")) for name, spec in bench.read_specs().items()} == {
+    assert {name: (spec["path"], spec["render"].get("ignore")) for name, spec in harness.read_specs().items()} == {
         "whole": ("k8s/whole", ["/ks.yaml"]),
         "content": ("k8s/content/app", None),
         "inner": ("k8s/inner/app", None),
@@ -268,36 +270,36 @@ def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is
     assert (list_places(migration, "blocked"), list_places(migration, "todo")) == (set(), {("k8s", 1)})
 
 
-def test_a_sync_that_waits_for_a_blocked_one_is_reported(bench: MigrationBench) -> None:
+def test_a_sync_that_waits_for_a_blocked_one_is_reported(harness: MigrateHarness) -> None:
     later = build_kustomization("later", "later", dependsOn=[{"name": "base"}])
-    bench.write(
+    harness.write(
         {
             ENTRY: [build_kustomization("base", "base", wait=True), later],
             "base/release.yaml": build_release(),
             "later/map.yaml": build_config_map("map"),
         }
     )
-    assert list_places(bench.migrate(offline=True), "todo") == {find_line(bench, ENTRY, "dependsOn")}
+    assert list_places(harness.migrate(offline=True), "todo") == {find_line(harness, ENTRY, "dependsOn")}
 
 
 @pytest.mark.parametrize("is_hashed", [True, False])
-def test_an_encrypted_secret_whose_name_hash_changes_is_reported(bench: MigrationBench, is_hashed: bool) -> None:
+def test_an_encrypted_secret_whose_name_hash_changes_is_reported(harness: MigrateHarness, is_hashed: bool) -> None:
     generator = {"name": "login", "envs": ["login.env"], "options": {"disableNameSuffixHash": not is_hashed}}
     encrypted = "ENC[AES256_GCM,data:AA==,iv:AA==,tag:AA==,type:str]"
-    bench.write(
+    harness.write(
         {
             ENTRY: build_kustomization("apps", "apps", decryption={"provider": "sops"}),
             "apps/kustomization.yaml": {"namespace": "shop", "secretGenerator": [generator]},
             "apps/login.env": f"USER={encrypted}\nsops_mac={encrypted}\n",
         }
     )
-    assert len(list_places(bench.migrate(), "todo") - {find_line(bench, ENTRY, "decryption")}) == is_hashed
+    assert len(list_places(harness.migrate(), "todo") - {find_line(harness, ENTRY, "decryption")}) == is_hashed
 
 
-def test_each_cluster_is_found_and_flux_itself_is_left_out(bench: MigrationBench) -> None:
+def test_each_cluster_is_found_and_flux_itself_is_left_out(harness: MigrateHarness) -> None:
     labels = {"labels": {"app.kubernetes.io/part-of": "flux", "app.kubernetes.io/instance": "flux-system"}}
     for name in ("lab", "production"):
-        bench.write(
+        harness.write(
             {
                 f"clusters/{name}/flux-system/sync.yaml": build_kustomization("flux-system", f"./clusters/{name}"),
                 f"clusters/{name}/flux-system/components.yaml": build_config_map("controller", metadata=labels),
@@ -305,21 +307,21 @@ def test_each_cluster_is_found_and_flux_itself_is_left_out(bench: MigrationBench
             }
         )
     once = {"annotations": {"kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent"}}
-    bench.write({"apps/map.yaml": build_config_map("map", metadata=once), "unused/release.yaml": build_release()})
+    harness.write({"apps/map.yaml": build_config_map("map", metadata=once), "unused/release.yaml": build_release()})
 
-    migration = bench.migrate()
+    migration = harness.migrate()
 
     assert {cluster.name: [draft.name for draft in cluster.drafts] for cluster in migration.clusters} == {
         "lab": ["apps"],
         "production": ["apps"],
     }
-    spec = bench.read_specs()["apps"]
+    spec = harness.read_specs()["apps"]
     assert spec["serviceAccountName"] == "flux-system-tenant"
     assert "gitops-ctl.dev/apply: IfNotPresent" in spec["render"]["kustomize"]["patches"][0]["patch"]
     assert [item.file for item in migration.findings] == ["unused/release.yaml"]
 
 
-def test_a_source_that_is_out_of_reach_is_listed(bench: MigrationBench) -> None:
+def test_a_source_that_is_out_of_reach_is_listed(harness: MigrateHarness) -> None:
     spec = {"url": "ssh://git@git.example.net/other/repository"}
     other = build_object("source.toolkit.fluxcd.io/v1", "GitRepository", "other", namespace="flux-system", spec=spec)
     objects = [
@@ -327,16 +329,16 @@ def test_a_source_that_is_out_of_reach_is_listed(bench: MigrationBench) -> None:
         build_kustomization("oci", "apps", sourceRef={"kind": "OCIRepository", "name": "other"}),
         build_kustomization("outside", "../apps"),
     ]
-    bench.write({ENTRY: [other, *objects], "apps/map.yaml": build_config_map("map")})
+    harness.write({ENTRY: [other, *objects], "apps/map.yaml": build_config_map("map")})
 
-    assert (len(list_places(bench.migrate(), "blocked")), bench.read_specs()) == (3, {})
+    assert (len(list_places(harness.migrate(), "blocked")), harness.read_specs()) == (3, {})
 
 
-def test_a_tool_that_reads_the_whole_repository_has_nothing_hidden_from_it(bench: MigrationBench) -> None:
-    bench.write({"sync.yaml": build_kustomization("flux-system", "./"), "apps/map.yaml": build_config_map("map")})
+def test_a_tool_that_reads_the_whole_repository_has_nothing_hidden_from_it(harness: MigrateHarness) -> None:
+    harness.write({"sync.yaml": build_kustomization("flux-system", "./"), "apps/map.yaml": build_config_map("map")})
 
-    bench.migrate()
-    again = bench.migrate()
+    harness.migrate()
+    again = harness.migrate()
 
     assert {change.action for change in again.files} == {"same"}
     assert [len(draft.objects or ()) for draft in again.clusters[0].drafts] == [1]
@@ -350,16 +352,16 @@ def test_a_range_selects_the_version_that_helm_would(constraint: str, chosen: st
     assert choose_version(["1.2.0", "v1.10.0", "2.0.0-rc.1", "latest"], constraint) == chosen
 
 
-def test_settings_of_a_release_that_a_sync_does_not_follow_are_named(bench: MigrationBench) -> None:
+def test_settings_of_a_release_that_a_sync_does_not_follow_are_named(harness: MigrateHarness) -> None:
     install, access = {"disableWait": True, "createNamespace": True}, {"secretRef": {"name": "edge"}}
-    bench.write({ENTRY: build_release(install=install, upgrade={"crds": "Skip"}, kubeConfig=access)})
-    migration = bench.migrate()
-    assert list_places(migration, "dropped") == {find_line(bench, ENTRY, text) for text in ("disableWait", "crds")}
-    assert find_line(bench, ENTRY, "createNamespace") in list_places(migration, "todo")
+    harness.write({ENTRY: build_release(install=install, upgrade={"crds": "Skip"}, kubeConfig=access)})
+    migration = harness.migrate()
+    assert list_places(migration, "dropped") == {find_line(harness, ENTRY, text) for text in ("disableWait", "crds")}
+    assert find_line(harness, ENTRY, "createNamespace") in list_places(migration, "todo")
 
 
-def test_what_the_repository_hides_from_flux_stays_hidden(bench: MigrationBench) -> None:
+def test_what_the_repository_hides_from_flux_stays_hidden(harness: MigrateHarness) -> None:
     files = {"apps/used.yaml": build_config_map("used"), "apps/draft.yaml": build_config_map("draft")}
-    bench.write({ENTRY: build_kustomization("apps", "./apps"), ".sourceignore": "draft.yaml\n", **files})
-    bench.migrate()
-    assert bench.read_specs()["apps"]["render"]["ignore"] == ["/draft.yaml"]
+    harness.write({ENTRY: build_kustomization("apps", "./apps"), ".sourceignore": "draft.yaml\n", **files})
+    harness.migrate()
+    assert harness.read_specs()["apps"]["render"]["ignore"] == ["/draft.yaml"]

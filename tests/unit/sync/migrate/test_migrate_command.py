@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.runner.cli import run_cli
 from tests.support.sync.migrate.checkouts import (
-    MigrationBench,
+    MigrateHarness,
     build_application,
     build_config_map,
     build_kustomization,
@@ -15,8 +15,8 @@ SYNC = "gitops-ctl/lab/apps.yaml"
 
 
 @pytest.fixture
-def checkout(bench: MigrationBench) -> MigrationBench:
-    bench.write(
+def checkout(harness: MigrateHarness) -> MigrateHarness:
+    harness.write(
         {
             "clusters/lab/apps.yaml": [
                 build_kustomization("apps", "apps", targetNamespace="shop", wait=True),
@@ -32,14 +32,14 @@ def checkout(bench: MigrationBench) -> MigrationBench:
             "docs/mkdocs.yml": "site_name: not a manifest\n",
         }
     )
-    return bench
+    return harness
 
 
-def read_all(bench: MigrationBench) -> dict[str, bytes]:
-    return {str(file): file.read_bytes() for file in bench.root.rglob("*") if file.is_file()}
+def read_all(harness: MigrateHarness) -> dict[str, bytes]:
+    return {str(file): file.read_bytes() for file in harness.root.rglob("*") if file.is_file()}
 
 
-async def test_the_result_passes_check_and_no_existing_file_changes(checkout: MigrationBench) -> None:
+async def test_the_result_passes_check_and_no_existing_file_changes(checkout: MigrateHarness) -> None:
     before = read_all(checkout)
     dry = await run_cli("migrate", "--offline", "--dry-run", "-o", "json", cwd=checkout.root)
     assert (dry.code, read_all(checkout)) == (0, before)
@@ -54,7 +54,7 @@ async def test_the_result_passes_check_and_no_existing_file_changes(checkout: Mi
     assert checked.code == 0, checked.out + checked.err
 
 
-async def test_a_file_of_the_user_changes_only_with_force(checkout: MigrationBench) -> None:
+async def test_a_file_of_the_user_changes_only_with_force(checkout: MigrateHarness) -> None:
     checkout.migrate(offline=True)
     generated = (checkout.root / SYNC).read_text()
     checkout.write({SYNC: f"{generated}  suspend: true\n", ".gitops-ctlignore": "# mine\ndocs/\n"})
@@ -70,6 +70,6 @@ async def test_a_file_of_the_user_changes_only_with_force(checkout: MigrationBen
 
 
 @pytest.mark.parametrize("arguments", [(), ("missing",), ("--into", "../out"), ("-n", "Not_A_Name")])
-async def test_bad_input_is_refused_and_writes_nothing(bench: MigrationBench, arguments: tuple[str, ...]) -> None:
-    done = await run_cli("migrate", "--offline", *arguments, cwd=bench.root)
-    assert (done.code, "GC9" in done.err, read_all(bench)) == (1, True, {})
+async def test_bad_input_is_refused_and_writes_nothing(harness: MigrateHarness, arguments: tuple[str, ...]) -> None:
+    done = await run_cli("migrate", "--offline", *arguments, cwd=harness.root)
+    assert (done.code, "GC9" in done.err, read_all(harness)) == (1, True, {})

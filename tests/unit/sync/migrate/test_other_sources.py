@@ -14,7 +14,7 @@ from tests.support.sync.migrate.checkouts import (
     CHARTS,
     TEMPLATE,
     URL,
-    MigrationBench,
+    MigrateHarness,
     build_application,
     build_config_map,
     build_kustomization,
@@ -34,12 +34,12 @@ CHART = {
 }
 
 
-def publish(bench: MigrationBench, directory: Path, url: str, files: dict[str, str]) -> RepoBuilder:
+def publish(harness: MigrateHarness, directory: Path, url: str, files: dict[str, str]) -> RepoBuilder:
     """Return a repository with these files at the tag `v1`."""
     repository = RepoBuilder(directory / "other")
     repository.git("remote", "add", "origin", url)
     repository.git("tag", "v1", repository.commit(files))
-    bench.clones.append(repository.path)
+    harness.clones.append(repository.path)
     return repository
 
 
@@ -49,7 +49,7 @@ def build_source(kind: str, **spec: Any) -> dict[str, Any]:
 
 @pytest.mark.slow
 def test_another_revision_is_pinned_once_with_the_objects_that_it_declares(
-    bench: MigrationBench, tmp_path: Path
+    harness: MigrateHarness, tmp_path: Path
 ) -> None:
     reference = {"kind": "GitRepository", "name": "other"}
     chart = {"spec": {"chart": "./chart", "sourceRef": reference, "valuesFiles": ["./chart/small.yaml"]}}
@@ -57,43 +57,43 @@ def test_another_revision_is_pinned_once_with_the_objects_that_it_declares(
         "helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", namespace="flux-system", spec={"chart": chart}
     )
     files = {"deploy/release.yaml": yaml.safe_dump(release), "deploy/map.yaml": config_map("map"), "mkdocs.yml": "a: b"}
-    repository = publish(bench, tmp_path, URL, CHART | files)
+    repository = publish(harness, tmp_path, URL, CHART | files)
     source = build_source("GitRepository", url=URL, ref={"tag": "v1"}, ignore="/*\n!/deploy\n")
-    bench.write({ENTRY: [source, build_kustomization("team", "./", sourceRef=reference)]})
+    harness.write({ENTRY: [source, build_kustomization("team", "./", sourceRef=reference)]})
     pin = {"url": URL, "ref": "v1", "commit": repository.head()}
 
-    migration = bench.migrate()
+    migration = harness.migrate()
 
-    team, web = (bench.read_specs()[name]["render"] for name in ("team", "web-chart"))
+    team, web = (harness.read_specs()[name]["render"] for name in ("team", "web-chart"))
     assert (team["remote"], team["ignore"]) == (pin, ["/chart/", "/mkdocs.yml"])
     assert web["remote"] == {**pin, "path": "chart", "valuesFiles": ["chart/small.yaml"]}
     objects: Any = [obj["data"] for draft in migration.clusters[0].drafts for obj in draft.objects or ()]
     assert objects == [{"value": "1"}, {"values": '{"size":"small"}'}]
-    assert find_line(bench, ENTRY, "sourceRef") in list_places(migration, "todo")
+    assert find_line(harness, ENTRY, "sourceRef") in list_places(migration, "todo")
     repository.git("tag", "--force", "v1", repository.commit({"deploy/map.yaml": config_map("map", "2")}))
-    assert {change.action for change in bench.migrate().files} == {"same"}
+    assert {change.action for change in harness.migrate().files} == {"same"}
 
 
-def test_an_artifact_is_pinned_at_its_highest_version(bench: MigrationBench) -> None:
+def test_an_artifact_is_pinned_at_its_highest_version(harness: MigrateHarness) -> None:
     archive = pack({"./deploy/map.yaml": config_map("map")})
     manifest = json.dumps({"layers": [{"digest": digest_bytes(archive)}]}).encode()
     served = {"tags/list?n=10000": b'{"tags": ["v1.0.0", "v1.1.0", "v2.0.0"]}', "manifests/v1.1.0": manifest}
     served[f"blobs/{digest_bytes(archive)}"] = archive
-    bench.served = {f"https://registry.example.net/v2/product/{path}": data for path, data in served.items()}
+    harness.served = {f"https://registry.example.net/v2/product/{path}": data for path, data in served.items()}
     source = build_source("OCIRepository", url="oci://registry.example.net/product", ref={"semver": "1.x"})
     reference = {"kind": "OCIRepository", "name": "other"}
-    bench.write({ENTRY: [source, build_kustomization("product", "deploy", sourceRef=reference)]})
+    harness.write({ENTRY: [source, build_kustomization("product", "deploy", sourceRef=reference)]})
 
-    bench.migrate()
+    harness.migrate()
 
     pin = {"url": source["spec"]["url"], "ref": "v1.1.0", "digest": digest_bytes(manifest), "path": "deploy"}
-    assert bench.read_specs()["product"]["render"] == {"remote": pin, "kustomize": {}}
-    assert {change.action for change in bench.migrate(offline=True).files} == {"same"}
+    assert harness.read_specs()["product"]["render"] == {"remote": pin, "kustomize": {}}
+    assert {change.action for change in harness.migrate(offline=True).files} == {"same"}
 
 
 @pytest.mark.slow
 def test_applications_of_another_repository_equal_those_of_the_bare_programs(
-    bench: MigrationBench, tmp_path: Path
+    harness: MigrateHarness, tmp_path: Path
 ) -> None:
     at = {"repoURL": OTHER, "targetRevision": "v1"}
     children = [
@@ -101,19 +101,19 @@ def test_applications_of_another_repository_equal_those_of_the_bare_programs(
         build_application("plain", {**at, "path": "plain"}),
     ]
     files = {"plain/map.yaml": config_map("map"), "plain/tests/map.yaml": config_map("not-read")}
-    publish(bench, tmp_path, OTHER, {**CHART, **files, "apps/all.yaml": yaml.safe_dump_all(children)})
-    bench.write({"root.yaml": build_application("root", {**at, "path": "apps"})})
+    publish(harness, tmp_path, OTHER, {**CHART, **files, "apps/all.yaml": yaml.safe_dump_all(children)})
+    harness.write({"root.yaml": build_application("root", {**at, "path": "apps"})})
 
-    results = compare_checkout(bench.root, sources={}, clones=bench.clones)
+    results = compare_checkout(harness.root, sources={}, clones=harness.clones)
 
     assert [(verdict, detail) for verdict, _, detail in results] == [(Verdict.EQUAL, "1 objects")] * 2
 
 
 @pytest.mark.parametrize(("order", "is_complete"), [(("other", "own"), True), (("own", "other"), False)])
 def test_values_of_another_repository_are_pinned_if_they_come_first(
-    bench: MigrationBench, tmp_path: Path, order: tuple[str, str], is_complete: bool
+    harness: MigrateHarness, tmp_path: Path, order: tuple[str, str], is_complete: bool
 ) -> None:
-    publish(bench, tmp_path, OTHER, {"values.yaml": "{a: other, b: other}"})
+    publish(harness, tmp_path, OTHER, {"values.yaml": "{a: other, b: other}"})
     helm = {"valueFiles": [f"${name}/values.yaml" for name in order]}
     sources = [
         {"repoURL": OTHER, "targetRevision": "v1", "ref": "other"},
@@ -122,9 +122,9 @@ def test_values_of_another_repository_are_pinned_if_they_come_first(
     ]
     application = build_application("web", {}, sources=sources)
     del application["spec"]["source"]
-    bench.write({"web.yaml": application, "values.yaml": "b: own\n"})
+    harness.write({"web.yaml": application, "values.yaml": "b: own\n"})
 
-    (draft,) = bench.migrate().clusters[0].drafts
+    (draft,) = harness.migrate().clusters[0].drafts
 
     expected = [build_config_map("web", data={"values": '{"a":"other","b":"own"}'})]
     assert (draft.is_blocked, draft.objects) == ((False, expected) if is_complete else (True, None))

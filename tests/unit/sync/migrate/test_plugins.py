@@ -7,7 +7,7 @@ import yaml
 
 from gitops_ctl.api.names import ENV_RENDER_PLUGINS
 from gitops_ctl.cli.main import run
-from tests.support.sync.migrate.checkouts import MigrationBench, build_application, build_config_map
+from tests.support.sync.migrate.checkouts import MigrateHarness, build_application, build_config_map
 from tests.support.sync.render.inputs import install_plugin
 from tools.migration.__main__ import Verdict, compare_checkout
 
@@ -19,9 +19,11 @@ PLUGIN = {
 }
 
 
-def write_checkout(bench: MigrationBench, script: str, files: Any = None, *, plugin: Any = PLUGIN, **spec: Any) -> None:
+def write_checkout(
+    harness: MigrateHarness, script: str, files: Any = None, *, plugin: Any = PLUGIN, **spec: Any
+) -> None:
     definition = {"generate": {"command": ["sh", "-c", script]}, **spec}
-    bench.write(
+    harness.write(
         {
             "web.yaml": build_application("my.web", {"path": "web", "plugin": plugin}),
             "web/layers": "../base/map.yaml\n",
@@ -34,31 +36,31 @@ def write_checkout(bench: MigrationBench, script: str, files: Any = None, *, plu
 
 @pytest.mark.slow
 def test_a_definition_in_git_is_carried_over_and_runs_only_once_it_is_installed(
-    bench: MigrationBench, monkeypatch: pytest.MonkeyPatch
+    harness: MigrateHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    write_checkout(bench, SCRIPT)
-    assert [result[0] for result in compare_checkout(bench.root, sources={})] == [Verdict.NO_PLUGIN]
+    write_checkout(harness, SCRIPT)
+    assert [result[0] for result in compare_checkout(harness.root, sources={})] == [Verdict.NO_PLUGIN]
 
-    findings = bench.migrate().clusters[0].findings
+    findings = harness.migrate().clusters[0].findings
 
-    render = bench.read_specs()["my-web"]["render"]
+    render = harness.read_specs()["my-web"]["render"]
     assert render["plugin"] == {**PLUGIN, "appName": "my.web", "inputs": ["base/map.yaml"], "env": {"TEXT": "in-shop"}}
     assert {item["kind"] for item in render["exclude"]} == {"Application", "ApplicationSet", "AppProject"}
     assert [item.severity for item in findings if "install plugin tool" in item.message] == ["todo"]
-    monkeypatch.chdir(bench.root)
+    monkeypatch.chdir(harness.root)
     monkeypatch.setenv(ENV_RENDER_PLUGINS, "")  # so that the flag's effect is undone
     assert run(["check", "--no-cache"]) == 1
     assert run(["--render-plugins", "gitops-ctl/_plugins", "check", "--no-cache"]) == 0
-    assert [result[0] for result in compare_checkout(bench.root, sources={})] == [Verdict.EQUAL]
+    assert [result[0] for result in compare_checkout(harness.root, sources={})] == [Verdict.EQUAL]
 
 
 @pytest.mark.parametrize("script", ["exit 1", 'sed "s/value/$PASSWORD/" ../base/map.yaml'])
 def test_an_installed_plugin_that_fails_or_lacks_a_variable_blocks(
-    bench: MigrationBench, monkeypatch: pytest.MonkeyPatch, script: str
+    harness: MigrateHarness, monkeypatch: pytest.MonkeyPatch, script: str
 ) -> None:
-    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(bench.root.with_name("plugins"), script)))
-    write_checkout(bench, "")
-    assert [draft.is_blocked for draft in bench.migrate().clusters[0].drafts] == [True]
+    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(harness.root.with_name("plugins"), script)))
+    write_checkout(harness, "")
+    assert [draft.is_blocked for draft in harness.migrate().clusters[0].drafts] == [True]
 
 
 @pytest.mark.parametrize(
@@ -80,11 +82,11 @@ def test_an_installed_plugin_that_fails_or_lacks_a_variable_blocks(
     ],
 )
 def test_what_a_plugin_would_lack_is_reported(
-    bench: MigrationBench, script: str, files: Any, severity: str, word: str
+    harness: MigrateHarness, script: str, files: Any, severity: str, word: str
 ) -> None:
-    write_checkout(bench, script, files)
-    assert [item.severity for item in bench.migrate().clusters[0].findings if word in item.message] == [severity]
-    assert bool(bench.read_specs()) is (severity == "todo")
+    write_checkout(harness, script, files)
+    assert [item.severity for item in harness.migrate().clusters[0].findings if word in item.message] == [severity]
+    assert bool(harness.read_specs()) is (severity == "todo")
 
 
 @pytest.mark.parametrize(
@@ -96,11 +98,13 @@ def test_what_a_plugin_would_lack_is_reported(
         ({"find": {"command": ["true"]}}, False),
     ],
 )
-def test_a_plugin_without_a_name_is_found_by_its_pattern(bench: MigrationBench, discover: Any, is_found: bool) -> None:
-    write_checkout(bench, "cat *", plugin={}, discover=discover, version="v1")
-    bench.migrate()
-    names = [spec["render"]["plugin"]["name"] for spec in bench.read_specs().values()]
+def test_a_plugin_without_a_name_is_found_by_its_pattern(
+    harness: MigrateHarness, discover: Any, is_found: bool
+) -> None:
+    write_checkout(harness, "cat *", plugin={}, discover=discover, version="v1")
+    harness.migrate()
+    names = [spec["render"]["plugin"]["name"] for spec in harness.read_specs().values()]
     written = [
-        yaml.safe_load(file.read_text())["metadata"]["name"] for file in bench.root.glob("gitops-ctl/_plugins/*")
+        yaml.safe_load(file.read_text())["metadata"]["name"] for file in harness.root.glob("gitops-ctl/_plugins/*")
     ]
     assert names == written == (["tool-v1"] if is_found else [])

@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.core.ids import NamespacedName
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SOURCE, SyncHarness, fake_bench, until
+from tests.support.sync.harness import SOURCE, SyncHarness, fake_harness, until
 
 BROKEN = "  bad: [\n"
 
@@ -15,7 +15,7 @@ BROKEN = "  bad: [\n"
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
     """Two Syncs with a file of the same name; `a` has the object `x` too."""
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_harness(server, tmp_path) as made:
         files = {"a/x.yaml": "x", "a/config.yaml": "a", "b/config.yaml": "b"}
         made.push({file: made.config_map(name) for file, name in files.items()})
         for name in "ab":
@@ -65,7 +65,7 @@ async def test_a_broken_namesake_elsewhere_does_not_keep_what_an_ending_sync_sti
     assert await left_after_the_end(site) == []
 
 
-async def test_what_an_ending_sync_leaves_for_a_doubt_is_told(site: SyncHarness) -> None:
+async def test_what_an_ending_sync_leaves_for_a_doubt_is_reported(site: SyncHarness) -> None:
     site.push({"b/x.yaml": site.config_map("x") + BROKEN}, delete=["a/x.yaml"])
     await site.admin.delete(site.sync_path("a"))
     assert await left_after_the_end(site) == ["x"]

@@ -65,7 +65,7 @@ def test_an_ignored_object_is_listed_and_never_pruned() -> None:
     assert list_ignored(state, held) == (item,)
 
 
-def test_each_entry_has_one_fate() -> None:
+def test_each_entry_has_one_outcome() -> None:
     doomed, gone, taken, kept, blind, going = (
         stale(name) for name in ("doomed", "gone", "taken", "kept", "blind", "going")
     )
@@ -103,7 +103,7 @@ def test_D08_without_prune_everything_is_kept_and_says_so() -> None:
     assert sort({item: live(item)}, enabled=False).kept == {item.id: "spec.prune.enabled is not set"}
 
 
-def test_R07_what_another_unit_lists_is_let_go_once_that_one_has_taken_it_over() -> None:
+def test_R07_what_another_sync_lists_is_let_go_once_that_one_has_taken_it_over() -> None:
     item = stale("shared")
     listed = frozenset({item.id})
     waiting = sort({item: live(item)}, listed=listed)
@@ -147,18 +147,18 @@ def test_the_guard(doomed: int, remaining: int, total: int, spec: PruneSpec, blo
 def test_R02_a_consent_fits_exactly_one_set() -> None:
     result = _set(8)
     spec = PruneSpec(consent=compute_set_digest(result))
-    judged = check_size_guard(result, remaining=1, total=9, spec=spec)
-    assert judged.consented
-    assert not judged.message
+    evaluated = check_size_guard(result, remaining=1, total=9, spec=spec)
+    assert evaluated.consented
+    assert not evaluated.message
     assert check_size_guard(result[1:], remaining=1, total=8, spec=spec).message
 
 
 def test_the_message_names_objects_digest_and_the_way_out() -> None:
     result = _set(12)
-    judged = check_size_guard(result, remaining=0, total=12, spec=PruneSpec())
-    assert "ConfigMap/lab/n0" in judged.message
-    assert "and 2 more" in judged.message
-    assert f"gitops-ctl.dev/allow-prune: {judged.digest}" in judged.message
+    evaluated = check_size_guard(result, remaining=0, total=12, spec=PruneSpec())
+    assert "ConfigMap/lab/n0" in evaluated.message
+    assert "and 2 more" in evaluated.message
+    assert f"gitops-ctl.dev/allow-prune: {evaluated.digest}" in evaluated.message
 
 
 def test_the_digest_is_over_sorted_lines_with_uids() -> None:

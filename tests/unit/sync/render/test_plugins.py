@@ -46,7 +46,7 @@ AS_OBJECT = (
 
 
 @dataclass
-class Bench:
+class PluginHarness:
     root: Path
     renderer: SyncRenderer = field(default_factory=lambda: SyncRenderer(Programs(locate_renderer)))
 
@@ -72,18 +72,18 @@ class Bench:
 
 
 @pytest.fixture
-def bench(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Bench:
+def harness(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> PluginHarness:
     monkeypatch.setenv(ENV_RENDER_PLUGINS, str(tmp_path / "plugins"))
-    return Bench(tmp_path)
+    return PluginHarness(tmp_path)
 
 
-def test_a_plugin_gets_the_variables_of_argo_cd_and_none_of_the_manager(bench: Bench) -> None:
+def test_a_plugin_gets_the_variables_of_argo_cd_and_none_of_the_manager(harness: PluginHarness) -> None:
     parameters = [
         {"name": "a-b", "string": ""},
         {"array": ["x", "y"], "name": "files"},
         {"map": {"image.tag": "v1"}, "name": "set"},
     ]
-    lines = bench.capture(
+    lines = harness.capture(
         "env | grep -Ev '^(PATH|HOME|TMPDIR|PWD|SHLVL|_)='", env={"PATH": "$X"}, parameters=parameters
     )
     variables = dict(line.split("=", 1) for line in lines)
@@ -103,32 +103,32 @@ def test_a_plugin_gets_the_variables_of_argo_cd_and_none_of_the_manager(bench: B
     }
 
 
-def test_init_and_generate_share_a_fresh_copy_and_have_helm_and_kustomize(bench: Bench) -> None:
-    bench.renderer = SyncRenderer(Programs(locate_renderer, budget=MemoryBudget(-1)))  # every run is repeated
+def test_init_and_generate_share_a_fresh_copy_and_have_helm_and_kustomize(harness: PluginHarness) -> None:
+    harness.renderer = SyncRenderer(Programs(locate_renderer, budget=MemoryBudget(-1)))  # every run is repeated
     init = {"command": ["sh", "-c", "echo noise; test ! -e all.yaml && helm template . > all.yaml"]}
-    bench.install("kustomize build", init=init)
+    harness.install("kustomize build", init=init)
     files = chart("app", {"a.yaml": template("web", ".Capabilities.KubeVersion.Version")})
-    rendered = bench.render({**files, "app/kustomization.yaml": kustomization("all.yaml", namePrefix="new-")})
+    rendered = harness.render({**files, "app/kustomization.yaml": kustomization("all.yaml", namePrefix="new-")})
     assert get_values(rendered.documents) == {"new-web": "v1.36.0"}
-    assert not (bench.root / "repo/app/all.yaml").exists()
+    assert not (harness.root / "repo/app/all.yaml").exists()
 
 
-def test_the_inputs_are_exactly_the_files_that_a_plugin_can_read(bench: Bench) -> None:
+def test_the_inputs_are_exactly_the_files_that_a_plugin_can_read(harness: PluginHarness) -> None:
     files = dict.fromkeys(("app/.hidden", "lib/deep/a", "one/b", "one/c", "other/d"), "text")
     inputs = ["lib", "one/b"]
-    seen = bench.capture("cd ..; find * -type f | sort", files, inputs=inputs)
+    seen = harness.capture("cd ..; find * -type f | sort", files, inputs=inputs)
     assert (
         seen
-        == sorted(bench.render(inputs=inputs).inputs.files)
+        == sorted(harness.render(inputs=inputs).inputs.files)
         == ["app/.hidden", "app/map.yaml", "lib/deep/a", "one/b"]
     )
-    bench.render({"other/d": "changed"}, inputs=inputs)
-    assert bench.renderer.renders == 1
-    assert "gone" in bench.fail(inputs=["gone"]).message
+    harness.render({"other/d": "changed"}, inputs=inputs)
+    assert harness.renderer.renders == 1
+    assert "gone" in harness.fail(inputs=["gone"]).message
 
 
-def test_a_plugin_reaches_no_file_process_or_socket_outside_its_copy(bench: Bench) -> None:
-    token = bench.root / "token"
+def test_a_plugin_reaches_no_file_process_or_socket_outside_its_copy(harness: PluginHarness) -> None:
+    token = harness.root / "token"
     token.write_text("private")
     mode = token.stat().st_mode
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as other:
@@ -136,7 +136,7 @@ def test_a_plugin_reaches_no_file_process_or_socket_outside_its_copy(bench: Benc
             "own": "echo a > b; perl -e 'socketpair(A, B, 1, 1, 0) or die'; prlimit --nofile=99 true",
             "read": f"cat {token}",
             "write": f"echo a > {token}",
-            "install": f"echo a > {bench.root}/plugins/new.yaml",
+            "install": f"echo a > {harness.root}/plugins/new.yaml",
             "environment": f"cat /proc/{other.pid}/environ",
             "signal": f"kill -0 {other.pid}",
             "limit": f"prlimit --pid {other.pid} --nofile=99",
@@ -146,13 +146,13 @@ def test_a_plugin_reaches_no_file_process_or_socket_outside_its_copy(bench: Benc
         script = "".join(
             f"(set -e; {line}) > /dev/null; [ $? = 0 ] && echo {name}; " for name, line in attempts.items()
         )
-        assert bench.capture(f"{script} chmod 777 {token}") == ["own"]
+        assert harness.capture(f"{script} chmod 777 {token}") == ["own"]
     assert (token.read_text(), token.stat().st_mode) == ("private", mode)
 
 
-def test_no_process_outlives_a_plugin(bench: Bench) -> None:
-    bench.install("setsid sleep 600 > /dev/null 2>&1 & echo $! >&2; exit 1")
-    pid = int(bench.fail().message.split()[3])
+def test_no_process_outlives_a_plugin(harness: PluginHarness) -> None:
+    harness.install("setsid sleep 600 > /dev/null 2>&1 & echo $! >&2; exit 1")
+    pid = int(harness.fail().message.split()[3])
     with suppress(ProcessLookupError), open(os.pidfd_open(pid), "rb") as process:
         assert select.select([process], [], [], 30)[0]
 
@@ -171,51 +171,53 @@ def test_no_process_outlives_a_plugin(bench: Bench) -> None:
     ],
 )
 def test_a_plugin_that_fails_or_exceeds_a_limit_renders_nothing(
-    bench: Bench, script: str, limits: Any, word: str
+    harness: PluginHarness, script: str, limits: Any, word: str
 ) -> None:
-    bench.renderer = SyncRenderer(Programs(locate_renderer, ProgramLimits(**limits)))
-    bench.install(script)
-    assert word in bench.fail().message
+    harness.renderer = SyncRenderer(Programs(locate_renderer, ProgramLimits(**limits)))
+    harness.install(script)
+    assert word in harness.fail().message
 
 
-def test_an_error_does_not_quote_a_secret_that_the_plugin_removed(bench: Bench) -> None:
-    bench.install("cat secret.yaml >&2; rm secret.yaml; exit 1")
-    message = bench.fail({"app/secret.yaml": manifest("Secret", "login", stringData={"a": "correct-horse"})}).message
+def test_an_error_does_not_quote_a_secret_that_the_plugin_removed(harness: PluginHarness) -> None:
+    harness.install("cat secret.yaml >&2; rm secret.yaml; exit 1")
+    message = harness.fail({"app/secret.yaml": manifest("Secret", "login", stringData={"a": "correct-horse"})}).message
     assert ("login" in message, "correct-horse" in message) == (True, False)
 
 
-def test_an_error_does_not_quote_a_secret_variable(bench: Bench) -> None:
-    bench.install('echo "$ARGOCD_ENV_STAGE $ARGOCD_ENV_DB_PASSWORD" >&2; exit 1')
-    message = bench.fail(env={"STAGE": "staging", "DB_PASSWORD": "correct-horse"}).message
+def test_an_error_does_not_quote_a_secret_variable(harness: PluginHarness) -> None:
+    harness.install('echo "$ARGOCD_ENV_STAGE $ARGOCD_ENV_DB_PASSWORD" >&2; exit 1')
+    message = harness.fail(env={"STAGE": "staging", "DB_PASSWORD": "correct-horse"}).message
     assert ("staging" in message, "correct-horse" in message) == (True, False)
 
 
-def test_an_object_that_differs_between_runs_is_held(bench: Bench) -> None:
-    bench.install(f"head -c 12 /dev/urandom{AS_OBJECT}; cat map.yaml")
-    held = bench.render().documents.held
+def test_an_object_that_differs_between_runs_is_held(harness: PluginHarness) -> None:
+    harness.install(f"head -c 12 /dev/urandom{AS_OBJECT}; cat map.yaml")
+    held = harness.render().documents.held
     assert {name.name: problem.code for name, problem in held.items()} == {"out": ErrorCode.RENDER_UNSTABLE}
 
 
-def test_scripts_of_the_repository_are_executable_only_if_the_operator_allows_it(bench: Bench) -> None:
-    bench.install("./run")
-    bench.fail({"app/run": "#!/bin/sh\ncat map.yaml\n"})
-    bench.install("./run", preserveFileMode=True)
-    assert get_values(bench.render().documents) == {"map": "1"}
+def test_scripts_of_the_repository_are_executable_only_if_the_operator_allows_it(harness: PluginHarness) -> None:
+    harness.install("./run")
+    harness.fail({"app/run": "#!/bin/sh\ncat map.yaml\n"})
+    harness.install("./run", preserveFileMode=True)
+    assert get_values(harness.render().documents) == {"map": "1"}
 
 
-def test_only_one_valid_definition_under_its_versioned_name_is_run(bench: Bench) -> None:
-    bench.install("cat map.yaml", version="v1")
-    write_files(bench.root / "plugins", {"broken.yaml": "{"})
-    missing = bench.fail({"app/tool.yaml": (bench.root / "plugins/tool.yaml").read_text()})
+def test_only_one_valid_definition_under_its_versioned_name_is_run(harness: PluginHarness) -> None:
+    harness.install("cat map.yaml", version="v1")
+    write_files(harness.root / "plugins", {"broken.yaml": "{"})
+    missing = harness.fail({"app/tool.yaml": (harness.root / "plugins/tool.yaml").read_text()})
     assert (type(missing), "broken.yaml" in missing.message) == (PluginMissing, True)
-    assert get_values(bench.render(name="tool-v1").documents) == {"map": "1"}
-    bench.install("cat map.yaml", name="tool-v1")
-    assert "tool-v1.yaml" in bench.fail(name="tool-v1").message
-    bench.install("cat map.yaml; echo \\# $ARGOCD_APP_REVISION")
-    assert "ARGOCD_APP_REVISION" in bench.fail().message
+    assert get_values(harness.render(name="tool-v1").documents) == {"map": "1"}
+    harness.install("cat map.yaml", name="tool-v1")
+    assert "tool-v1.yaml" in harness.fail(name="tool-v1").message
+    harness.install("cat map.yaml; echo \\# $ARGOCD_APP_REVISION")
+    assert "ARGOCD_APP_REVISION" in harness.fail().message
 
 
-def test_a_machine_that_cannot_isolate_a_plugin_does_not_run_it(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_machine_that_cannot_isolate_a_plugin_does_not_run_it(
+    harness: PluginHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(confinement, "get_landlock_version", lambda: 5)
-    bench.install("cat map.yaml")
-    assert ("isolate" in bench.fail().message, bench.renderer.renders) == (True, 0)
+    harness.install("cat map.yaml")
+    assert ("isolate" in harness.fail().message, harness.renderer.renders) == (True, 0)

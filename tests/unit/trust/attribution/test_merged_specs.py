@@ -84,13 +84,13 @@ def test_after_an_approval_its_signer_is_the_author(tmp_path):
     assert (origin.commit, origin.person) == (heads["ann"], "ann")
 
 
-@pytest.mark.parametrize(("giver", "counts"), [("ann", False), ("bob", False), ("adm", True)])
-def test_neither_author_is_the_second_person_of_a_consent(tmp_path, giver, counts):
+@pytest.mark.parametrize(("consenter", "counts"), [("ann", False), ("bob", False), ("adm", True)])
+def test_neither_author_is_the_second_person_of_a_consent(tmp_path, consenter, counts):
     scenario = begin(tmp_path / "repo")
     diverge(scenario, side=build_files(hostname="two"), main=build_files(mtu=9000))
     scenario.repo.merge("side", signer=usual_team()["forge"])
     consent = {ANNOTATION_ALLOW_MASS_REMOVAL: "sha256:" + "a" * 64}
-    scenario.repo.commit(build_files(hostname="two", mtu=9000, annotations=consent), signer=usual_team()[giver])
+    scenario.repo.commit(build_files(hostname="two", mtu=9000, annotations=consent), signer=usual_team()[consenter])
 
     pointer = format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_MASS_REMOVAL))
     assert (provenance(scenario).get(PLACE, pointer) is not None) == counts

@@ -207,9 +207,9 @@ def plain(first: int, last: int, *, recreate: bool = False) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("merger", ["adm", "forge"])
-@pytest.mark.parametrize(("giver", "counts"), [("bob", False), ("ann", True)])
+@pytest.mark.parametrize(("consenter", "counts"), [("bob", False), ("ann", True)])
 def test_a_spec_that_a_clean_merge_made_has_the_authors_of_both_sides(
-    tmp_path: Path, team: Team, merger: str, giver: str, counts: bool
+    tmp_path: Path, team: Team, merger: str, consenter: str, counts: bool
 ) -> None:
     merges = {"forgeKeys": [{"ssh": ssh_line(team["forge"])}]}
     scenario = TrustScenario.begin(
@@ -220,7 +220,7 @@ def test_a_spec_that_a_clean_merge_made_has_the_authors_of_both_sides(
     scenario.repo.switch("main")
     scenario.repo.commit({FILE: plain(0, 1)}, signer=team["bob"])
     scenario.repo.merge("side", signer=team[merger])
-    scenario.repo.commit({FILE: plain(1, 1, recreate=True)}, signer=team[giver])
+    scenario.repo.commit({FILE: plain(1, 1, recreate=True)}, signer=team[consenter])
 
     place = DocumentKey(FILE, ObjectId("example.net", "Plain", "demo", "p"))
     why = provenance(scenario).get_void_reason(place, "/metadata/annotations/gitops-ctl.dev~1recreate")

@@ -97,7 +97,7 @@ def test_a_sync_beside_the_devices_needs_some_verb_for_devices_and_its_tuning_no
     }
 
 
-def test_each_value_is_judged_by_its_last_author(sites):
+def test_each_value_is_evaluated_by_its_last_author(sites):
     def commit(by, **values):
         return sites.commit(by, {OWN: a_secret("sw2-login", **values)})
 
@@ -119,7 +119,7 @@ def test_the_address_and_the_credentials_of_a_device_need_topology_and_a_move_do
 
 
 @pytest.mark.parametrize(("target", "held"), [(NAMESPACE, {"enable": MISSING, "sync": MISSING}), ("shop", {})])
-def test_a_document_without_a_namespace_is_judged_in_that_of_its_sync(tmp_path, target, held):
+def test_a_document_without_a_namespace_is_evaluated_in_that_of_its_sync(tmp_path, target, held):
     sites = Sites(tmp_path / "repo", targetNamespace=target)
     sites.commit("bob", SITE_B)
     documents = [a_secret("enable", value="x"), a_binding("sync", "view")]

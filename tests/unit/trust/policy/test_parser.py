@@ -39,7 +39,7 @@ def refused(text: str) -> str:
     return caught.value.message
 
 
-def test_a_sound_policy_has_people_roles_rules_and_digests(team: Team) -> None:
+def test_a_valid_policy_has_people_roles_rules_and_digests(team: Team) -> None:
     text = team.policy()
     policy = load_policy(text.encode())
     assert list(policy.people) == ["ann", "bob", "eve", "adm"]
@@ -285,13 +285,13 @@ PATHS = st.lists(st.sampled_from(["a", "b", "ab", "abc"]), min_size=1, max_size=
 @pytest.mark.property
 @given(st.lists(st.tuples(st.lists(PATTERNS, min_size=1, max_size=3), st.booleans()), max_size=8), PATHS)
 def test_the_first_rule_that_matches_is_found_by_directories_as_by_asking_each(
-    wanted: list[tuple[list[str], bool]], path: str
+    desired: list[tuple[list[str], bool]], path: str
 ) -> None:
     rules = [
         PolicyRule(number, tuple(Glob(each) for each in patterns), None, frozenset({"edit", "delete"}), ("r",))
         if by_path
         else PolicyRule(number, None, frozenset({POLICY_KIND}), frozenset({"edit"}), ("r",))
-        for number, (patterns, by_path) in enumerate(wanted, start=1)
+        for number, (patterns, by_path) in enumerate(desired, start=1)
     ]
     for verb, kind in (("edit", None), ("edit", POLICY_KIND), ("delete", None), ("merge", None)):
         asked_each = next((rule for rule in rules if rule.matches(path=path, verb=verb, kind=kind)), None)

@@ -43,9 +43,9 @@ def test_a_name_identifies_a_key_only_if_the_person_has_one(team):
     policy = load_policy(team.policy(ROLES, people=people).encode())
     assert (find_fingerprint(policy, "bob", allows_unlisted=False),) == policy.fingerprints["bob"]
     assert find_fingerprint(policy, "A" * 40, allows_unlisted=True) == "a" * 40
-    for wanted in ("ann", "", "A" * 40):
+    for desired in ("ann", "", "A" * 40):
         with pytest.raises(Refused):
-            find_fingerprint(policy, wanted, allows_unlisted=False)
+            find_fingerprint(policy, desired, allows_unlisted=False)
 
 
 @pytest.mark.parametrize("start", [{}, {"from": "a" * 40, "after": "a" * 40}])

@@ -110,7 +110,7 @@ def test_one_person_cannot_ratify_a_plan_and_its_approval(scenario, team) -> Non
     assert_stays(scenario, scenario.root.commit, reason="bob introduced what it authorizes")
 
 
-def test_whoever_ratifies_a_plan_is_its_author_and_cannot_approve_it(scenario, team) -> None:
+def test_whoever_endorses_a_plan_is_its_author_and_cannot_approve_it(scenario, team) -> None:
     scenario.repo.commit({A: config_map("a")})
     scenario.repo.commit({FILE: PLAN}, signer=team["ann"])
     commit = ratify(scenario.repo, scenario.root.commit, signer=team["bob"])

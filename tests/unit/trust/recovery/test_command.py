@@ -110,7 +110,7 @@ def test_commits_that_need_the_forge_are_the_choice_of_the_user(scenario, team, 
     assert list_files(scenario) == {B}
 
 
-def test_a_commit_whose_key_became_valid_only_later_can_be_ratified(scenario, team, recover) -> None:
+def test_a_commit_whose_key_became_valid_only_later_can_be_endorsed(scenario, team, recover) -> None:
     early = person("ann", {"ssh": ssh_line(team["ann"]), "validFrom": "2020-01-02T00:00:00Z"})
     people = [early, *(person(name, team[name]) for name in ("bob", "adm"))]
     base = scenario.repo.commit({POLICY_PATH: team.policy(people=people)}, signer=team["adm"])
@@ -156,27 +156,27 @@ def test_verify_follows_a_recovery_below_the_upstream_branch(scenario, team, cap
 
 
 def test_the_pull_request_check_verifies_a_recovery_for_its_net_change(tmp_path: Path) -> None:
-    bench = CheckHarness.make(tmp_path)
-    repo = bench.scenario.repo
+    harness = CheckHarness.make(tmp_path)
+    repo = harness.scenario.repo
     bad = repo.commit({C: config_map("c")})
-    ordinary = check_pull(bench.order(bench.head({A: config_map("a")}, signer=bench.team["ann"], at=bad)))
+    ordinary = check_pull(harness.order(harness.head({A: config_map("a")}, signer=harness.team["ann"], at=bad)))
     assert ([item.commit for item in ordinary.refused], ordinary.recovered_by) == ([bad], "")
-    command = f"gitops-ctl recover revert {bench.base}"
+    command = f"gitops-ctl recover revert {harness.base}"
     assert f"`{command}`" in format_comment(ordinary, head=bad, base_branch="main", recover_command=command)
-    wrong = ratify(repo, bench.base, signer=bench.team["bob"])
-    assert [(item.commit, item.reason) for item in check_pull(bench.order(wrong)).refused] == [
+    wrong = ratify(repo, harness.base, signer=harness.team["bob"])
+    assert [(item.commit, item.reason) for item in check_pull(harness.order(wrong)).refused] == [
         (wrong, "PathNotAuthorised")
     ]
-    report = check_pull(bench.order(ratify(repo, bench.base, signer=bench.team["ann"])))
+    report = check_pull(harness.order(ratify(repo, harness.base, signer=harness.team["ann"])))
     assert (report.recovered_by, report.refused, report.commits) == ("ann", (), 1)
     assert [(item.action, item.object) for item in report.touched] == [("added", "ConfigMap/demo/c")]
 
 
 def test_the_pull_request_check_rejects_a_branch_from_a_skipped_commit(tmp_path: Path) -> None:
-    bench = CheckHarness.make(tmp_path)
-    bad = bench.scenario.repo.commit({C: config_map("c")})
-    bench.base = revert(bench.scenario.repo, bench.base, signer=bench.team["ann"])
-    report = check_pull(bench.order(bench.head({A: config_map("a")}, signer=bench.team["ann"], at=bad)))
+    harness = CheckHarness.make(tmp_path)
+    bad = harness.scenario.repo.commit({C: config_map("c")})
+    harness.base = revert(harness.scenario.repo, harness.base, signer=harness.team["ann"])
+    report = check_pull(harness.order(harness.head({A: config_map("a")}, signer=harness.team["ann"], at=bad)))
     assert [item.commit for item in report.refused] == [bad]
 
 

@@ -51,7 +51,7 @@ def test_a_recovery_takes_the_place_of_rejected_commits_and_is_recorded(scenario
     assert verdict.recoveries == (RecoveryRecord(commit, "ann", base, bad, "Unsigned", 2),)
 
 
-def test_an_ordinary_commit_or_a_git_revert_ratifies_nothing(scenario, team) -> None:
+def test_an_ordinary_commit_or_a_git_revert_endorses_nothing(scenario, team) -> None:
     scenario.repo.commit({A: config_map("a")})
     scenario.repo.commit({A: config_map("a", v="2")}, signer=team["ann"])
     scenario.repo.commit(delete=[A], signer=team["ann"])

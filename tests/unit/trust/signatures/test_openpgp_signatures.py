@@ -113,7 +113,7 @@ def test_X10_two_blocks_and_two_packets_in_one_block_are_rejected(
         assert verdict_on(PAYLOAD, block, ring, at=now()) == "MalformedObject"
 
 
-def test_a_key_that_expired_before_first_sight_is_an_unknown_signer_although_its_signature_is_older(
+def test_a_key_that_expired_before_first_seen_time_is_an_unknown_signer_although_its_signature_is_older(
     gpg_home: GpgHome,
 ) -> None:
     made = now() - timedelta(days=10)
@@ -124,7 +124,7 @@ def test_a_key_that_expired_before_first_sight_is_an_unknown_signer_although_its
     assert verdict_on(PAYLOAD, signature, ring, at=made + timedelta(days=3), now=now()) == "UnknownSigner"
 
 
-def test_an_expired_signing_sub_key_is_verified_at_first_sight_too(gpg_home: GpgHome) -> None:
+def test_an_expired_signing_sub_key_is_verified_at_the_first_seen_time_too(gpg_home: GpgHome) -> None:
     made = now() - timedelta(days=10)
     key = GpgKey.generate(gpg_home, name="sub-exp", signing_subkey=True, created=gpg_moment(made))
     gpg_home.run(

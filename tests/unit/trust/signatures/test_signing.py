@@ -105,7 +105,7 @@ def test_an_expired_openpgp_key_signs_nothing():
 
 
 @pytest.mark.parametrize(
-    ("secret", "told"),
+    ("secret", "reported"),
     [
         ({}, "it has none"),
         ({"identity": b"x", "openpgp": b"y"}, "it has identity and openpgp"),
@@ -114,8 +114,10 @@ def test_an_expired_openpgp_key_signs_nothing():
         ({"openpgp": b"SECRETBYTES"}, "OpenPGP secret key cannot be read"),
     ],
 )
-def test_a_secret_without_one_usable_key_is_one_clear_error_that_shows_none_of_it(secret: dict[str, bytes], told: str):
-    with pytest.raises(BlockedError, match=told) as error:
+def test_a_secret_without_one_usable_key_is_one_clear_error_that_shows_none_of_it(
+    secret: dict[str, bytes], reported: str
+):
+    with pytest.raises(BlockedError, match=reported) as error:
         load_signer(secret, subject="Secret/team-a/signing")
     assert error.value.code is ErrorCode.SIGNING_KEY_INVALID
     assert error.value.subject == "Secret/team-a/signing"

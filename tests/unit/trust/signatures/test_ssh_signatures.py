@@ -209,7 +209,7 @@ def test_a_certificate_by_an_unlisted_ca_is_an_unknown_signer(team: Team) -> Non
     assert verdict_on(PAYLOAD, signature, _authority_ring(team)) == "UnknownSigner"
 
 
-def test_a_certificate_counts_only_inside_its_validity_at_first_sight(team: Team) -> None:
+def test_a_certificate_counts_only_inside_its_validity_at_the_first_seen_time(team: Team) -> None:
     signature = _certified(team, validity="20260601000000Z:20260701000000Z").sign(PAYLOAD)
     ring = _authority_ring(team)
     moments = {

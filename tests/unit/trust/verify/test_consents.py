@@ -184,7 +184,9 @@ def test_two_keys_of_one_person_count_once(tmp_path: Path, team: Team) -> None:
     assert "has 1 (ann)" in refused.message
 
 
-def test_the_limit_is_compared_with_the_first_sight_of_the_changing_commit(scenario: TrustScenario, team: Team) -> None:
+def test_the_limit_is_compared_with_the_first_seen_time_of_the_changing_commit(
+    scenario: TrustScenario, team: Team
+) -> None:
     scenario.repo.commit(
         {f"{FOLDER}/1.yaml": consent(WANTED, not_after=to_rfc3339(NOW + timedelta(hours=1)))}, signer=team["bob"]
     )
@@ -215,14 +217,14 @@ def test_a_consent_that_was_spent_on_main_is_spent_on_a_branch_that_began_before
     assert (refused.commit, refused.path, refused.reason) == (again, A, "PathNotAuthorised")
 
 
-def test_a_comment_on_a_consent_does_not_make_its_writer_the_giver(scenario: TrustScenario, team: Team) -> None:
+def test_a_comment_on_a_consent_does_not_make_its_writer_the_introducer(scenario: TrustScenario, team: Team) -> None:
     scenario.repo.commit({f"{FOLDER}/1.yaml": consent(WANTED)}, signer=team["ann"])
     scenario.repo.commit({f"{FOLDER}/1.yaml": f"# seen\n{consent(WANTED)}"}, signer=team["bob"])
     scenario.repo.commit({A: WANTED}, signer=team["ann"])
     assert scenario.verify().verdict == "PathNotAuthorised"
 
 
-def test_a_merge_of_comments_on_a_consent_does_not_make_the_merger_its_giver(
+def test_a_merge_of_comments_on_a_consent_does_not_make_the_merger_its_introducer(
     scenario: TrustScenario, team: Team
 ) -> None:
     repo, file = scenario.repo, f"{FOLDER}/1.yaml"
@@ -241,7 +243,7 @@ def named(name: str, text: str) -> str:
     return consent(text) + (f"metadata: {{name: {name}}}\n" if name else "")
 
 
-def test_a_merge_that_leaves_a_consent_alone_in_its_file_does_not_make_the_merger_its_giver(
+def test_a_merge_that_leaves_a_consent_alone_in_its_file_does_not_make_the_merger_its_introducer(
     scenario: TrustScenario, team: Team
 ) -> None:
     file, gap = f"{FOLDER}/1.yaml", "# 1\n# 2\n# 3\n"
@@ -258,7 +260,7 @@ def test_a_merge_that_leaves_a_consent_alone_in_its_file_does_not_make_the_merge
 
 @pytest.mark.parametrize("name", ["c", ""])
 @pytest.mark.parametrize(("signer", "verdict"), [("bob", "PathNotAuthorised"), ("ann", "Accepted")])
-def test_a_moved_consent_is_still_that_of_its_giver(
+def test_a_moved_consent_is_still_that_of_its_introducer(
     scenario: TrustScenario, team: Team, name: str, signer: str, verdict: str
 ) -> None:
     scenario.repo.commit({f"{FOLDER}/1.yaml": named(name, WANTED)}, signer=team["bob"])
@@ -293,7 +295,9 @@ def test_a_draft_that_someone_else_moves_into_the_directory_is_nobodys_consent(t
     assert scenario.verify().accepted == moved
 
 
-def test_a_consent_that_its_giver_moved_out_of_the_directory_does_not_come_back(tmp_path: Path, team: Team) -> None:
+def test_a_consent_that_its_introducer_moved_out_of_the_directory_does_not_come_back(
+    tmp_path: Path, team: Team
+) -> None:
     rules = ({**RULES[1], "paths": [f"{FOLDER}/**", "drafts/**"]}, RULES[0], *RULES[2:])
     scenario, file = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES, rules=rules)), f"{FOLDER}/1.yaml"
     scenario.repo.commit({file: named("c", WANTED)}, signer=team["bob"])

@@ -72,7 +72,9 @@ def _limited(tmp_path: Path, team: Team, **limits: str) -> TrustScenario:
     return TrustScenario.begin(tmp_path / "limited", team.policy(people=people))
 
 
-def test_X07_a_back_dated_commit_by_an_expired_key_is_verified_at_first_sight(tmp_path: Path, team: Team) -> None:
+def test_X07_a_back_dated_commit_by_an_expired_key_is_verified_at_the_first_seen_time(
+    tmp_path: Path, team: Team
+) -> None:
     scenario = _limited(tmp_path, team, validUntil=to_rfc3339(NOW - timedelta(days=1)))
     scenario.repo.commit({A: config_map("a")}, signer=team["ann"], date=NOW - timedelta(days=300))
     refused = scenario.verify().refused

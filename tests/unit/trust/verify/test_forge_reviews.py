@@ -184,15 +184,15 @@ def test_without_evidence_it_waits_and_says_what_the_reviews_would_have_to_satis
 
 
 def test_the_introducer_is_the_earliest_reviewer_whom_the_rule_counts(forge_merge: ForgeMerge) -> None:
-    told = forge_merge.evidence(
+    reported = forge_merge.evidence(
         forge_merge.by("ann"), forge_merge.by("cid", minutes=3), forge_merge.by("bob", minutes=2)
     )
-    assert forge_merge.scenario.verify(reviews=told).accepted == forge_merge.merge
-    result = answers(forge_merge.scenario, told).get(OBJECT, "/spec/approval")
+    assert forge_merge.scenario.verify(reviews=reported).accepted == forge_merge.merge
+    result = answers(forge_merge.scenario, reported).get(OBJECT, "/spec/approval")
     assert result is not None
     # ann approved first and is the author of the plan: the rule does not count her.
     assert (result.person, result.commit, result.principals) == ("bob", forge_merge.head, ("ann", "bob", "cid"))
-    plan = answers(forge_merge.scenario, told).get(OBJECT, "/spec/plan")
+    plan = answers(forge_merge.scenario, reported).get(OBJECT, "/spec/plan")
     assert plan is not None
     assert plan.person == "ann"
 
@@ -220,10 +220,10 @@ def test_a_consent_document_that_two_reviewed_counts_for_the_earliest_alone(tmp_
     scenario.repo.switch("main")
     merge = scenario.repo.merge("robot", signer=team["forge"])
     reviews = tuple(Review(name, 1 + place, head, True, NOW) for place, name in enumerate(("bob", "cid")))
-    told = {merge: ReviewEvidence(merge, head, reviews)}
-    assert scenario.verify(reviews=told).accepted == merge
+    reported = {merge: ReviewEvidence(merge, head, reviews)}
+    assert scenario.verify(reviews=reported).accepted == merge
     scenario.repo.commit({POLICY_PATH: desired}, signer=team["adm"])
-    refused = scenario.verify(reviews=told).refused
+    refused = scenario.verify(reviews=reported).refused
     assert refused is not None
     assert "requires 3 people but has 2 (adm, bob)" in refused.message
 

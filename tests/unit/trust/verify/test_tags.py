@@ -99,7 +99,7 @@ def _releasing(tmp_path: Path, team: Team, **limits: object) -> TrustScenario:
     return TrustScenario.begin(tmp_path / "releasing", team.policy(roles, people=people))
 
 
-def test_X07_a_new_tag_is_not_verified_at_the_first_sight_of_its_commit(tmp_path: Path, team: Team) -> None:
+def test_X07_a_new_tag_is_not_verified_at_the_first_seen_time_of_its_commit(tmp_path: Path, team: Team) -> None:
     scenario = _releasing(tmp_path, team, validUntil=to_rfc3339(NOW + timedelta(hours=1)))
     scenario.repo.commit({A: config_map("a")}, signer=team["ann"])
     assert _judge(scenario, scenario.repo.tag("v1", signer=team["stranger"])).verdict == "UnknownSigner"

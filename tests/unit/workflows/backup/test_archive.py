@@ -45,13 +45,13 @@ def test_every_cut_and_every_changed_byte_is_refused():
     refuse(data + b"\0")
 
 
-def test_a_wrong_key_is_told_from_damage():
+def test_a_wrong_key_is_distinguished_from_damage():
     data = archive.encrypt_backup(BACKUP, RECIPIENTS)
     assert refuse(data, [pyrage.x25519.Identity.generate()]) != refuse(data[:-1])
 
 
 @pytest.mark.parametrize(
-    ("backup", "told"),
+    ("backup", "reported"),
     [
         (a_backup(format=FORMAT + 1, version="9.0.0"), "9.0.0"),
         (a_backup({**an_object("Secret"), "kind": "Pod"}), "object 1"),
@@ -60,8 +60,8 @@ def test_a_wrong_key_is_told_from_damage():
     ],
     ids=["newer format", "other kind", "no namespace", "invalid object"],
 )
-def test_content_that_cannot_be_restored_is_refused(backup, told):
-    assert told in refuse(archive.encrypt_backup(backup, RECIPIENTS))
+def test_content_that_cannot_be_restored_is_refused(backup, reported):
+    assert reported in refuse(archive.encrypt_backup(backup, RECIPIENTS))
 
 
 def test_another_age_file_is_refused():
@@ -127,8 +127,8 @@ def test_bad_arguments_are_refused_before_the_cluster_is_read(tmp_path, monkeypa
     (tmp_path / "key").write_text(str(IDENTITY))
     (tmp_path / "empty").write_text("\n")
     assert run(["backup", *arguments, "--kubeconfig", "empty"]) == 1
-    told = capsys.readouterr().err
-    assert ("GC9002" in told, str(IDENTITY) in told) == (True, False)
+    reported = capsys.readouterr().err
+    assert ("GC9002" in reported, str(IDENTITY) in reported) == (True, False)
     assert sorted(file.name for file in tmp_path.iterdir()) == ["empty", "key"]
 
 

@@ -29,9 +29,9 @@ def test_a_directory_with_too_many_entries_is_rejected_before_one_is_read(
     monkeypatch.chdir(tmp_path)
     for command in (["cni", "values", str(tmp_path)], ["cni", "kube-proxy", "replaced"]):
         assert run(command) == 1
-        told = capsys.readouterr().err
-        assert "the directory contains more than 5 files and directories" in told
-        assert "pass a checkout of the repository, or a directory inside one" in told
+        reported = capsys.readouterr().err
+        assert "the directory contains more than 5 files and directories" in reported
+        assert "pass a checkout of the repository, or a directory inside one" in reported
 
 
 def test_more_bytes_than_a_search_reads_are_rejected(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

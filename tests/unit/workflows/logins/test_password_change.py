@@ -221,7 +221,7 @@ DIGEST, AT = "sha256:" + "0" * 64, "2026-01-01T00:00:00Z"
 PASSWORD_CHANGE = {"operation": "update", "path": "/native/username[name=admin]/secret/secret"}
 
 
-def judge(*entries, consented="", grant=None, spec=None, **status):
+def evaluate(*entries, consented="", grant=None, spec=None, **status):
     status = {
         "observedGeneration": 2,
         "grant": {"generation": 2, "state": "Waiting", **(grant or {})},
@@ -239,10 +239,10 @@ def judge(*entries, consented="", grant=None, spec=None, **status):
     ["/native/hostname", "/native/username[name=admin]/privilege", "/native/username[name=admin2]/secret/secret"],
 )
 def test_a_consent_is_given_only_for_a_plan_that_changes_nothing_but_the_password(path):
-    assert judge(PASSWORD_CHANGE) == "NeedsConsent"
-    assert judge(PASSWORD_CHANGE, consented=DIGEST) == "Writing"
-    assert judge(PASSWORD_CHANGE, {"operation": "update", "path": path}) == "Blocked"
-    assert judge(drift={"total": 51, "entries": [PASSWORD_CHANGE]}) == "Blocked"
+    assert evaluate(PASSWORD_CHANGE) == "NeedsConsent"
+    assert evaluate(PASSWORD_CHANGE, consented=DIGEST) == "Writing"
+    assert evaluate(PASSWORD_CHANGE, {"operation": "update", "path": path}) == "Blocked"
+    assert evaluate(drift={"total": 51, "entries": [PASSWORD_CHANGE]}) == "Blocked"
 
 
 @pytest.mark.parametrize(
@@ -257,7 +257,7 @@ def test_a_consent_is_given_only_for_a_plan_that_changes_nothing_but_the_passwor
     ],
 )
 def test_a_password_counts_as_written_only_when_nothing_can_take_it_back(more, result):
-    assert judge(outcome={"generation": 2, "result": "Applied", "at": AT}, **more) == result
+    assert evaluate(outcome={"generation": 2, "result": "Applied", "at": AT}, **more) == result
 
 
 @pytest.mark.parametrize("result", [item for item in LoginResult if item not in ("Changed", "UsesKey")])

@@ -9,7 +9,7 @@ from gitops_ctl.workflows.status.migrations import (
     summarize_operation,
     summarize_proposal,
 )
-from tests.support.clusters.operations.plan_harness import make_bench
+from tests.support.clusters.operations.plan_harness import make_harness
 
 
 def operation(name: str = "north-1", phase: str = "AwaitingCNIChange", created: str = "2026-03-01T08:00:00Z") -> Any:
@@ -21,9 +21,9 @@ def operation(name: str = "north-1", phase: str = "AwaitingCNIChange", created: 
 
 
 def test_a_running_switch_shows_its_phase_and_what_it_waits_for() -> None:
-    bench = make_bench("replaced")
-    bench.run()
-    result = summarize_operation(bench.operation)
+    harness = make_harness("replaced")
+    harness.run()
+    result = summarize_operation(harness.operation)
     assert (result["ready"], result["reason"]) == ("Unknown", "AwaitingCNIChange")
     assert "set kubeProxyReplacement: true" in str(result["message"])
     assert result["step"] == "replaced/2-await-cni"
@@ -31,10 +31,10 @@ def test_a_running_switch_shows_its_phase_and_what_it_waits_for() -> None:
 
 
 def test_a_paused_switch_shows_why_and_is_not_fine() -> None:
-    bench = make_bench("replaced")
-    bench.live.machines["cp-1"].staged = True
-    bench.run()
-    result = summarize_operation(bench.operation)
+    harness = make_harness("replaced")
+    harness.live.machines["cp-1"].staged = True
+    harness.run()
+    result = summarize_operation(harness.operation)
     assert (result["ready"], result["reason"]) == ("False", "StagedConfigPending")
     assert "spec.cni.operation.resume: 1" in str(result["message"])
     assert not is_acceptable(result)
@@ -52,21 +52,21 @@ def test_only_the_newest_of_those_that_are_over_is_shown() -> None:
 
 
 def test_explain_prints_counts_step_clocks_and_machines() -> None:
-    bench = make_bench("replaced")
-    bench.run()
-    bench.live.change_cni("true")
-    bench.live.agents_ready = False
-    bench.run()
-    facts = explain_operation(bench.operation)
+    harness = make_harness("replaced")
+    harness.run()
+    harness.live.change_cni("true")
+    harness.live.agents_ready = False
+    harness.run()
+    facts = explain_operation(harness.operation)
     assert facts["agents"] == "4 of 5 ready, 4 of 5 updated"
     assert facts["waitsFor"] == "the Cilium agents are rolling out"
     assert facts["lagging"] == "cilium-x1"
     assert facts["requestedBy"] == "consent=network-author"
     assert str(facts["until verify-cni"]).startswith("2026-03-01T08:")
-    bench.live.agents_ready = True
-    bench.live.machines["cp-2"].gates = {"node"}
-    bench.run()
-    facts = explain_operation(bench.operation)
+    harness.live.agents_ready = True
+    harness.live.machines["cp-2"].gates = {"node"}
+    harness.run()
+    facts = explain_operation(harness.operation)
     assert facts["machines"] == "1 of 5 done"
     assert facts["machine cp-2"] == "Verifying"
 

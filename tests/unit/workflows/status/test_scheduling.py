@@ -79,10 +79,10 @@ def test_status_of_all_namespaces_shows_them_and_that_of_one_does_not(tmp_path, 
     }
     with listed_cluster(tmp_path, lists, reads=empty) as kubeconfig:
         assert run(["status", "--kubeconfig", str(kubeconfig)]) == 0
-        told = capsys.readouterr().out
-        assert "TopologySource" in told
-        assert "draining for" in told
-        assert "plain" not in told
+        reported = capsys.readouterr().out
+        assert "TopologySource" in reported
+        assert "draining for" in reported
+        assert "plain" not in reported
         assert run(["status", "-n", "team", "--kubeconfig", str(kubeconfig)]) == 0
         assert "TopologySource" not in capsys.readouterr().out
 

@@ -16,7 +16,7 @@ def build_plan(*devices, image="a"):
     return {"image": {"sha256": image}, "targets": {"devices": list(devices)}}
 
 
-def judge(phase, plan, *, text=HEADER, selected=None):
+def evaluate(phase, plan, *, text=HEADER, selected=None):
     """The earlier rollout takes the image `a` to s1 and s2. With a phase, it is approved."""
     spec = {"plan": build_plan("s1", "s2")}
     status = {}
@@ -41,7 +41,7 @@ def judge(phase, plan, *, text=HEADER, selected=None):
     ],
 )
 def test_a_request_replaces_only_what_does_not_run(phase, plan, expected):
-    assert judge(phase, plan) == expected
+    assert evaluate(phase, plan) == expected
 
 
 @pytest.mark.parametrize(
@@ -56,14 +56,14 @@ def test_a_request_replaces_only_what_does_not_run(phase, plan, expected):
 )
 def test_a_running_or_hand_written_rollout_keeps_its_switches(phase, plan, text):
     with pytest.raises(Refused) as caught:
-        judge(phase, plan, text=text)
+        evaluate(phase, plan, text=text)
     assert caught.value.code is ErrorCode.ROLLOUT_STATE
 
 
 def test_a_hand_written_file_is_never_removed():
-    assert judge("Succeeded", build_plan("s1"), text=b"# by hand") == EarlierRollouts()
+    assert evaluate("Succeeded", build_plan("s1"), text=b"# by hand") == EarlierRollouts()
 
 
 def test_a_request_without_work_ends_a_plan_only_if_it_covers_all_its_switches():
-    assert judge("Failed", build_plan(), selected=["s1"]) == EarlierRollouts()
-    assert judge("Failed", build_plan(), selected=["s1", "s2"]) == EarlierRollouts(halted=["old"])
+    assert evaluate("Failed", build_plan(), selected=["s1"]) == EarlierRollouts()
+    assert evaluate("Failed", build_plan(), selected=["s1", "s2"]) == EarlierRollouts(halted=["old"])

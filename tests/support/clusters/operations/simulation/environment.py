@@ -171,7 +171,7 @@ class FakeProposals:
 
 
 @dataclass
-class CniSimulation:
+class TalosClusterSimulation:
     """The state that outlives a process."""
 
     api: ApiServer
@@ -181,8 +181,8 @@ class CniSimulation:
     git: Git
     clock: LoopClock = field(default_factory=LoopClock)
     executor: "Executor | None" = None
-    worker: "Process[CniSimulation] | None" = None
-    make_worker: "Callable[[CniSimulation], Process[CniSimulation]] | None" = None
+    worker: "Process[TalosClusterSimulation] | None" = None
+    make_worker: "Callable[[TalosClusterSimulation], Process[TalosClusterSimulation]] | None" = None
     deaths: int = 0
     server_back_s: float = 0.0
 
@@ -311,10 +311,10 @@ class CniSimulation:
         }
 
 
-class Executor(Process[CniSimulation]):
+class Executor(Process[TalosClusterSimulation]):
     """The manager process. It learns the accepted revision shortly after starting, as from the GitSource controller."""
 
-    def __init__(self, harness: CniSimulation) -> None:
+    def __init__(self, harness: TalosClusterSimulation) -> None:
         super().__init__(harness, name="executor")
         self.revisions = AcceptedRevisions()
         self.controller = TalosClusterController(
@@ -328,16 +328,16 @@ class Executor(Process[CniSimulation]):
     def start(self) -> None:
         async def accept() -> None:
             await asyncio.sleep(2.0)
-            self.revisions.publish(self._world.git.revision())
+            self.revisions.publish(self._simulation.git.revision())
 
         self.run(self.controller.run)
         self._tasks.append(asyncio.create_task(accept(), name="source"))
 
 
-class Worker(Process[CniSimulation]):
+class Worker(Process[TalosClusterSimulation]):
     """A process that runs the model worker in a loop."""
 
-    def __init__(self, harness: CniSimulation) -> None:
+    def __init__(self, harness: TalosClusterSimulation) -> None:
         super().__init__(harness, name="worker")
         self._model = ModelWorker(
             self.client, namespace=NAMESPACE, cluster=CLUSTER, live=harness.live, wall=harness.clock.wall
@@ -417,7 +417,7 @@ def first_store(target: str) -> Snapshot:
     return api.snapshot()
 
 
-def new_simulation(snapshot: Snapshot, *, target: str, plan: FaultPlan, seed: int) -> CniSimulation:
+def new_simulation(snapshot: Snapshot, *, target: str, plan: FaultPlan, seed: int) -> TalosClusterSimulation:
     """Build a simulation in the other mode, just before the signed commit."""
     clock = LoopClock()
     api = ApiServer(seed=seed, now=clock.wall)
@@ -429,7 +429,7 @@ def new_simulation(snapshot: Snapshot, *, target: str, plan: FaultPlan, seed: in
         live.value, live.agents_run, live.proxy, live.proxy_pods = "true", "replaced", False, 0
     rules = MigrationInvariants(api.store)
     rules.begin()
-    return CniSimulation(api, plan, rules, live, Git(target), clock)
+    return TalosClusterSimulation(api, plan, rules, live, Git(target), clock)
 
 
 def _plain(cni: Tree) -> Tree:

@@ -13,7 +13,7 @@ from gitops_ctl.core.conditions import get_condition
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.store import Change
 from tests.support.clusters.operations.helm import ACCOUNT, build_helm, read_values
-from tests.support.clusters.operations.simulation.environment import API, CLUSTER, REST_S, CniSimulation
+from tests.support.clusters.operations.simulation.environment import API, CLUSTER, REST_S, TalosClusterSimulation
 from tests.support.clusters.operations.simulation.real_worker import Scripted
 from tests.support.clusters.operations.simulation.scenarios import Play, Scenario, succeeded
 from tests.support.clusters.operations.target_cluster_fakes import SYSTEM
@@ -104,16 +104,18 @@ def verbose(level: str) -> dict[str, Any]:
     return build_helm(values={"debug": {"verbose": level}})
 
 
-def get_helm_status(harness: CniSimulation) -> Any:
+def get_helm_status(harness: TalosClusterSimulation) -> Any:
     return harness.get("talosclusters")[CLUSTER]["status"]["cni"].get("helm", {})
 
 
-def get_ready(harness: CniSimulation) -> tuple[str, str]:
+def get_ready(harness: TalosClusterSimulation) -> tuple[str, str]:
     ready: Any = get_condition(harness.get("talosclusters")[CLUSTER]["status"], "Ready") or {}
     return ready.get("status", ""), ready.get("reason", "")
 
 
-async def expect_applied(harness: CniSimulation, runs: list[tuple[bool, str]], *, quiet_s: float = 0.0) -> None:
+async def expect_applied(
+    harness: TalosClusterSimulation, runs: list[tuple[bool, str]], *, quiet_s: float = 0.0
+) -> None:
     """Wait until the last of these runs is recorded as applied. No other Job may have been created."""
 
     def is_applied() -> bool:
@@ -127,7 +129,7 @@ async def expect_applied(harness: CniSimulation, runs: list[tuple[bool, str]], *
     assert status["appliedValuesHash"].startswith(f"sha256:{status['job'].rpartition('-')[2]}")
 
 
-async def opt_in(harness: CniSimulation) -> tuple[bool, str]:
+async def opt_in(harness: TalosClusterSimulation) -> tuple[bool, str]:
     """Opt in without changing the mode, and return the run that takes Cilium over."""
     target, run = harness.git.target, (harness.live.is_replacing, "flow")
     locator = {"spec": {"cni": {"values": None}}}  # the first store has it under another field manager
@@ -138,13 +140,13 @@ async def opt_in(harness: CniSimulation) -> tuple[bool, str]:
     return run
 
 
-async def migrate(harness: CniSimulation) -> None:
+async def migrate(harness: TalosClusterSimulation) -> None:
     """The migration runs one Job, which is adopted afterwards. No pull request is needed for the values."""
     await opt_in(harness)
     await consent_and_finish(harness)
 
 
-async def consent_and_finish(harness: CniSimulation) -> None:
+async def consent_and_finish(harness: TalosClusterSimulation) -> None:
     [first] = harness.live.runs
     harness.commit(annotated=True)
     await succeeded(harness)
@@ -153,7 +155,7 @@ async def consent_and_finish(harness: CniSimulation) -> None:
     assert get_ready(harness) == ("True", "Observed")
 
 
-async def change_spec_only(harness: CniSimulation) -> None:
+async def change_spec_only(harness: TalosClusterSimulation) -> None:
     """The live object gets the other mode and new values, but no migration starts. Then the old values return."""
     first = await opt_in(harness)
     harness.commit(helm=verbose("policy"))
@@ -164,7 +166,7 @@ async def change_spec_only(harness: CniSimulation) -> None:
     assert (harness.get("talosoperations"), harness.live.is_replacing) == ({}, first[0])
 
 
-async def migrate_during_job(harness: CniSimulation) -> None:
+async def migrate_during_job(harness: TalosClusterSimulation) -> None:
     """A migration starts while a slow Job with the old mode is pending, and the values change again meanwhile."""
     first = await opt_in(harness)
     harness.live.delay_s = 120.0
@@ -178,7 +180,7 @@ async def migrate_during_job(harness: CniSimulation) -> None:
     await expect_applied(harness, [first, (False, "policy"), (True, "policy"), (True, "kvstore")], quiet_s=REST_S)
 
 
-async def fail_and_resume(harness: CniSimulation) -> None:
+async def fail_and_resume(harness: TalosClusterSimulation) -> None:
     """The Job fails after it has changed cilium-config. Nothing goes on until a user resumes."""
     first = await opt_in(harness)
     harness.live.failures = 1
@@ -191,7 +193,7 @@ async def fail_and_resume(harness: CniSimulation) -> None:
     await expect_applied(harness, [first, (True, "flow"), (True, "flow")], quiet_s=REST_S)
 
 
-async def cancel_during_job(harness: CniSimulation) -> None:
+async def cancel_during_job(harness: TalosClusterSimulation) -> None:
     """A cancel ends the migration before any machine changes. Its Job finishes, and nothing reverts it."""
     first = await opt_in(harness)
     harness.live.delay_s = 120.0

@@ -13,7 +13,13 @@ from gitops_ctl.lab.simulators.talos.config import SimulatedConfig
 from tests.doubles.apiserver.answers import ApiError
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.request import Answer, Request
-from tests.support.clusters.operations.simulation.environment import API, CLUSTER, DEADLINE_S, NAMESPACE, CniSimulation
+from tests.support.clusters.operations.simulation.environment import (
+    API,
+    CLUSTER,
+    DEADLINE_S,
+    NAMESPACE,
+    TalosClusterSimulation,
+)
 from tests.support.clusters.operations.simulation.real_worker import Scripted, ScriptedMachine
 from tests.support.clusters.operations.simulation.scenarios import Play, Scenario
 from tests.support.clusters.operations.target_cluster_fakes import APPS, COMPONENTS, IMAGE, SYSTEM
@@ -190,7 +196,7 @@ class MaintainedCluster(Scripted):
 def scenario_of(play: Play, *, mode: str = "replaced") -> Scenario:
     """A scenario in a cluster that runs in `mode`. No secret may be in any object at its end."""
 
-    async def wrapped(harness: CniSimulation) -> None:
+    async def wrapped(harness: TalosClusterSimulation) -> None:
         spec = {"clusterRef": {"name": CLUSTER}, "address": "cp-3.example.net", "role": "controlplane"}
         metadata = {"name": "cp-3", "namespace": NAMESPACE}
         body = {"apiVersion": ICHOR_API_VERSION, "kind": "TalosMachine", "metadata": metadata, "spec": spec}
@@ -207,7 +213,7 @@ def scenario_of(play: Play, *, mode: str = "replaced") -> Scenario:
     return Scenario(play.__name__, other, wrapped, real_worker=True, cluster=MaintainedCluster)
 
 
-def kill_after_every_write(harness: CniSimulation) -> None:
+def kill_after_every_write(harness: TalosClusterSimulation) -> None:
     """From now on, a process dies right after each of its effects, and each write to the cluster or the operation.
 
     Only the claim of a second attempt is spared, so that every effect is also sent once.
@@ -237,24 +243,24 @@ def patches(text: str, *, roles: tuple[str, ...] = (), **members: Any) -> dict[s
     return {"machineConfig": {"patches": [patch], "minReadySeconds": 0, **members}}
 
 
-def counts(harness: CniSimulation) -> list[tuple[int, int]]:
+def counts(harness: TalosClusterSimulation) -> list[tuple[int, int]]:
     """How often each machine got a configuration and a reboot request."""
     return [(machine.applies, machine.reboots) for machine in harness.live.machines.values()]
 
 
-def cluster_ready(harness: CniSimulation) -> tuple[Any, Any]:
+def cluster_ready(harness: TalosClusterSimulation) -> tuple[Any, Any]:
     """Status and reason of the cluster's Ready condition."""
     ready = get_condition(harness.get("talosclusters")[CLUSTER].get("status", {}), "Ready") or {}
     return ready.get("status"), ready.get("reason")
 
 
-async def paused(harness: CniSimulation) -> str:
+async def paused(harness: TalosClusterSimulation) -> str:
     """Wait for a pause, and return its reason."""
     await harness.until(lambda: harness.phase in ("Paused", "Succeeded"), quiet_s=5.0)
     return str((get_condition(harness.operation["status"], "Paused") or {})["reason"])
 
 
-async def ended(harness: CniSimulation, *phases: str, deadline_s: float = DEADLINE_S) -> None:
+async def ended(harness: TalosClusterSimulation, *phases: str, deadline_s: float = DEADLINE_S) -> None:
     """Wait until the operations have these phases, in any order, and the lock is free."""
 
     def reached() -> bool:

@@ -29,7 +29,13 @@ from gitops_ctl.kube.request import ApiRequest
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.apiserver.store import Change
-from tests.support.clusters.operations.simulation.environment import CLUSTER, NAMESPACE, PLANES, WORKERS, CniSimulation
+from tests.support.clusters.operations.simulation.environment import (
+    CLUSTER,
+    NAMESPACE,
+    PLANES,
+    WORKERS,
+    TalosClusterSimulation,
+)
 from tests.support.clusters.operations.target_cluster_fakes import (
     APPS,
     IMAGE,
@@ -166,10 +172,10 @@ class TickingClock:
         await self._clock.sleep(seconds)
 
 
-class RealWorker(Process[CniSimulation]):
+class RealWorker(Process[TalosClusterSimulation]):
     """A process that runs the real worker."""
 
-    def __init__(self, harness: CniSimulation, *, name: str = "worker") -> None:
+    def __init__(self, harness: TalosClusterSimulation, *, name: str = "worker") -> None:
         super().__init__(harness, name="worker", clock=TickingClock(harness.clock))
         self._scripted: Scripted = harness.live
         directory = _credentials()
@@ -218,7 +224,7 @@ class RealWorker(Process[CniSimulation]):
 
     def _require_one_claim(self, machine: ScriptedMachine) -> None:
         """An apply has a claim of its own, and no other machine is between claim and receipt."""
-        harness = self._world
+        harness = self._simulation
         status = harness.operation.get("status", {})
         done = {item["id"] for item in status.get("receipts", ())}
         open_claims = [item["id"] for item in status.get("claims", ()) if item["id"] not in done]

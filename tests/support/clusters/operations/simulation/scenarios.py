@@ -12,8 +12,8 @@ from tests.support.clusters.operations.simulation.environment import (
     NAMESPACE,
     PLANES,
     REST_S,
-    CniSimulation,
     Executor,
+    TalosClusterSimulation,
     first_store,
     new_simulation,
 )
@@ -23,7 +23,7 @@ from tests.support.simulation.faults import FaultPlan
 from tests.support.simulation.loop import run_virtually
 from tests.support.simulation.search import Search
 
-Play = Callable[[CniSimulation], Awaitable[None]]
+Play = Callable[[TalosClusterSimulation], Awaitable[None]]
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class Scenario:
     cluster: type[Scripted] = Scripted
 
 
-async def succeeded(harness: CniSimulation, *, lost: int = 0) -> None:
+async def succeeded(harness: TalosClusterSimulation, *, lost: int = 0) -> None:
     """The end.  Two faults may leave one machine without an effect twice: then a person is asked, and lets the operation go on once.
 
     Args:
@@ -57,7 +57,7 @@ async def succeeded(harness: CniSimulation, *, lost: int = 0) -> None:
     await harness.until(lambda: harness.phase == "Succeeded", quiet_s=REST_S)
 
 
-async def to_replaced(harness: CniSimulation, *, lost: int = 0) -> None:
+async def to_replaced(harness: TalosClusterSimulation, *, lost: int = 0) -> None:
     """The pull request is merged, and the owner's tool rolls the values out."""
     harness.commit()
     await harness.until(lambda: harness.phase == "AwaitingCNIChange" and bool(harness.get("proposals")))
@@ -66,7 +66,7 @@ async def to_replaced(harness: CniSimulation, *, lost: int = 0) -> None:
     await succeeded(harness, lost=lost)
 
 
-async def to_enabled(harness: CniSimulation) -> None:
+async def to_enabled(harness: TalosClusterSimulation) -> None:
     """The values are changed by hand: the pull request is not needed any more."""
     harness.commit()
     await harness.until(lambda: harness.phase == "AwaitingCNIChange" and bool(harness.get("proposals")))
@@ -74,7 +74,7 @@ async def to_enabled(harness: CniSimulation) -> None:
     await succeeded(harness)
 
 
-async def old_agents(harness: CniSimulation) -> None:
+async def old_agents(harness: TalosClusterSimulation) -> None:
     """The values are merged but no agent restarts. The machines follow only after a user restarts the agents."""
     harness.live.rolls_out = False
     harness.commit()
@@ -87,7 +87,7 @@ async def old_agents(harness: CniSimulation) -> None:
     await succeeded(harness)
 
 
-async def resumed(harness: CniSimulation) -> None:
+async def resumed(harness: TalosClusterSimulation) -> None:
     """A machine refuses; a person looks at it and lets the operation go on."""
     harness.live.machines["cp-2"].refuses = "ApplyRefused: proxy image cannot be empty"
     harness.commit()
@@ -99,13 +99,13 @@ async def resumed(harness: CniSimulation) -> None:
     await succeeded(harness)
 
 
-async def lost_apply(harness: CniSimulation) -> None:
+async def lost_apply(harness: TalosClusterSimulation) -> None:
     """The apply of one machine is lost on the way and had no effect."""
     harness.live.machines["cp-1"].loses = 1
     await to_replaced(harness, lost=1)
 
 
-async def cancelled(harness: CniSimulation) -> None:
+async def cancelled(harness: TalosClusterSimulation) -> None:
     """A person thinks better of it before anything was touched."""
     harness.commit()
     await harness.until(lambda: harness.phase == "AwaitingCNIChange" and bool(harness.get("proposals")))
@@ -113,7 +113,7 @@ async def cancelled(harness: CniSimulation) -> None:
     await harness.until(lambda: harness.phase == "Cancelled", quiet_s=REST_S)
 
 
-async def reverted(harness: CniSimulation) -> None:
+async def reverted(harness: TalosClusterSimulation) -> None:
     """Field and consent are taken back before anything was touched, and the owner's tool rolls out the values all the same.
 
     The way back has no consent of its own, so the object in the cluster stays as it was: what ends the operation is the revision alone.
@@ -127,7 +127,7 @@ async def reverted(harness: CniSimulation) -> None:
         raise Broken(f"touched although no accepted revision asks for it: {harness.live.effects}")
 
 
-async def there_and_back(harness: CniSimulation) -> None:
+async def there_and_back(harness: TalosClusterSimulation) -> None:
     """To replaced, and back with a consent of its own."""
     await to_replaced(harness)
     harness.commit(target="enabled", consent="b" * 40)
@@ -136,7 +136,7 @@ async def there_and_back(harness: CniSimulation) -> None:
     await succeeded(harness)
 
 
-async def from_a_base(harness: CniSimulation) -> None:
+async def from_a_base(harness: TalosClusterSimulation) -> None:
     """Somebody renders the new mode for the control planes as soon as Git asks for it: nobody is told to reboot into it, and the
     switch applies exactly what was rendered.
     """
@@ -158,13 +158,13 @@ async def from_a_base(harness: CniSimulation) -> None:
         raise Broken("a control plane does not have what was rendered for it")
 
 
-def _reports(harness: CniSimulation) -> set[str]:
+def _reports(harness: TalosClusterSimulation) -> set[str]:
     """What the control planes say of themselves."""
     result = [harness.get("talosmachines")[name].get("status", {}) for name in PLANES]
     return {item["reason"] for status in result for item in status.get("conditions", [{"reason": ""}])}
 
 
-def merged(harness: CniSimulation) -> None:
+def merged(harness: TalosClusterSimulation) -> None:
     """A person merged the open pull request."""
     for name in harness.get("proposals"):
         path = f"/apis/gitops-ctl.dev/v1alpha1/namespaces/{NAMESPACE}/proposals/{name}/status"
@@ -195,7 +195,7 @@ def end_of(scenario: Scenario) -> dict[str, Any]:
 def doubled(play: Play) -> Play:
     """The same with a second executor and a second real worker at work all the time, as when an old pod does not end."""
 
-    async def both(harness: CniSimulation) -> None:
+    async def both(harness: TalosClusterSimulation) -> None:
         others = (Executor(harness), RealWorker(harness, name="other"))
         for machine in harness.live.machines.values():
             machine.workers = 2

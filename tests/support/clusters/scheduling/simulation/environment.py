@@ -272,10 +272,10 @@ class _WrongClock(LoopClock):
     """The manager's clock, whose wall time may be wrong."""
 
     def __init__(self, harness: Simulation) -> None:
-        self._world = harness
+        self._simulation = harness
 
     def wall(self) -> datetime:
-        return super().wall() + timedelta(seconds=self._world.jumped_s)
+        return super().wall() + timedelta(seconds=self._simulation.jumped_s)
 
 
 class Manager(Process[Simulation]):
@@ -293,20 +293,23 @@ class Manager(Process[Simulation]):
         sources._deps = replace(sources._deps, http=self._ask)
 
     def _tell(self, obj: Any, _kind: str, reason: str, _note: str) -> None:
-        self._world.told.append(f"{reason} {obj['metadata']['name']}")
+        self._simulation.told.append(f"{reason} {obj['metadata']['name']}")
 
     async def _ask(self, _inquiry: WebhookRequest) -> bytes | SnapshotFailure:
-        return await self._world.inventory.get(self)
+        return await self._simulation.inventory.get(self)
 
     def _make_client(self, *, component: str, limits: KubeClientLimits | None = None) -> KubeClient:
         client: Any = super()._make_client(component=component, limits=limits)
         send = client._transport._send_once
 
         async def once(call: ApiRequest, authorization: str) -> bytes:
-            writes = self._world.leased and call.verb in WRITES and "/leases" not in call.path
-            if writes and self._world.plan.pass_by(f"sending {call.subject}", Side.BEFORE, state="") is Kind.STOPPED:
-                self._awake_s = self._world.clock.boot_s() + STOPPED_S
-            await self._world.clock.sleep(self._awake_s - self._world.clock.boot_s())
+            writes = self._simulation.leased and call.verb in WRITES and "/leases" not in call.path
+            if (
+                writes
+                and self._simulation.plan.pass_by(f"sending {call.subject}", Side.BEFORE, state="") is Kind.STOPPED
+            ):
+                self._awake_s = self._simulation.clock.boot_s() + STOPPED_S
+            await self._simulation.clock.sleep(self._awake_s - self._simulation.clock.boot_s())
             return bytes(await send(call, authorization))
 
         client._transport._send_once = once

@@ -57,7 +57,7 @@ class DrainSimulation(RolloutSimulation):
         for name in nodes:
             self.add_pod(name, "Running")
         self._report()
-        self.laws = DrainInvariants(self)
+        self.invariants = DrainInvariants(self)
         dispatch = self.api._dispatch
         self.api._dispatch = lambda request: self._serve(request) or dispatch(request)  # type: ignore[method-assign]
 
@@ -87,23 +87,25 @@ class DrainSimulation(RolloutSimulation):
         """Serve an eviction. It leaves the budget to the manager, so that the invariants show one that comes early."""
         if "/pods/" not in request.path:
             return None
-        self.laws.require(request.method != "DELETE", "a Pod is deleted")
+        self.invariants.require(request.method != "DELETE", "a Pod is deleted")
         target = target_of(request.path)
         pod = self.stored(PODS, target.name)
         if target.subresource != "eviction":
             is_released = request.method == "PATCH" and FINALIZER not in request.body.decode()
             is_current = pod is not None and f'"{pod["metadata"]["resourceVersion"]}"' in request.body.decode()
             if is_released and is_current and _is_terminating(pod) and not is_device_clean(pod):
-                self.laws.require(self.persons.git["recovery"], f"{target.name} is released while it runs")
+                self.invariants.require(self.persons.git["recovery"], f"{target.name} is released while it runs")
             return None
         options = json.loads(request.body)["deleteOptions"]
         if pod is None:
             raise ApiError(404, f'pods "{target.name}" not found', "NotFound")
         if any(pod["metadata"][name] != value for name, value in options["preconditions"].items()):
             raise ApiError(409, "the precondition failed", "Conflict")
-        self.laws.require(options["gracePeriodSeconds"] > 0, f"{target.name} is evicted by force")
-        self.laws.require(FINALIZER in pod["metadata"].get("finalizers", ()), f"{target.name} is evicted unprotected")
-        self.laws.require(self.is_cordoned(pod["spec"]["nodeName"]), f"{target.name} could return to its Node")
+        self.invariants.require(options["gracePeriodSeconds"] > 0, f"{target.name} is evicted by force")
+        self.invariants.require(
+            FINALIZER in pod["metadata"].get("finalizers", ()), f"{target.name} is evicted unprotected"
+        )
+        self.invariants.require(self.is_cordoned(pod["spec"]["nodeName"]), f"{target.name} could return to its Node")
         marks = {"deletionTimestamp": to_rfc3339(self.clock.wall()), "deletionGracePeriodSeconds": 30}
         self.put(PODS, {**pod, "metadata": {**pod["metadata"], **marks}})
         self._report()
@@ -138,11 +140,11 @@ class DrainSimulation(RolloutSimulation):
 class DrainInvariants(RolloutInvariants):
     """What a drain adds to the invariants of a rollout."""
 
-    _world: DrainSimulation
+    _simulation: DrainSimulation
 
     def after_write(self, actor: str) -> None:
         super().after_write(actor)
-        harness = self._world
+        harness = self._simulation
         self.require(harness.healthy >= harness.replicas - 1, "the PodDisruptionBudget is violated")
         self.require(all(map(harness.is_cordoned, harness.cordoned)), "a foreign cordon is removed")
         for upgrade in harness.upgrades():
@@ -153,12 +155,12 @@ class DrainInvariants(RolloutInvariants):
 
     def before_mutation(self, device: str, stages: set[str]) -> None:
         super().before_mutation(device, stages)
-        self.require(not self._world.pods(device), f"{device} is changed while it has Pods")
-        self.require(self._world.is_cordoned(device), f"{device} is changed without a cordon")
+        self.require(not self._simulation.pods(device), f"{device} is changed while it has Pods")
+        self.require(self._simulation.is_cordoned(device), f"{device} is changed without a cordon")
 
     def at_the_end(self) -> None:
         super().at_the_end()
-        harness = self._world
+        harness = self._simulation
         for name in harness.switches.keys() - set(self.held):
             self.require(harness.is_cordoned(name) == (name in harness.cordoned), f"{name} stays cordoned")
             self.require(CORDON_OWNER not in harness.node(name)["metadata"]["annotations"], f"{name} stays annotated")

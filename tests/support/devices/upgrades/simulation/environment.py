@@ -63,7 +63,7 @@ class Checkpoint:
     sights: Mapping[str, tuple[object, float]]
     away_until_s: Mapping[str, float]
     persons: Mapping[str, Any]
-    laws: Mapping[str, Any]
+    invariants: Mapping[str, Any]
     now_s: float
     turn: int
     ids: int
@@ -123,7 +123,7 @@ class RolloutSimulation(AdmissionHarness):
         self.under_way: list[tuple[float, Effect[Any]]] = []
         self.away_until_s: dict[str, float] = {}
         self.log: list[str] = []
-        self.persons, self.laws = Operators(self, decides=decides), RolloutInvariants(self)
+        self.persons, self.invariants = Operators(self, decides=decides), RolloutInvariants(self)
         self.worker = Worker(self, "journal-id", {})
         self.is_frozen = False
         self.api.store.listeners.append(self._written)
@@ -207,7 +207,7 @@ class RolloutSimulation(AdmissionHarness):
         self._index = 0
         await self._turn_of(self._actor)
         self.turn += 1
-        self.laws.after_turn()
+        self.invariants.after_turn()
 
     async def _turn_of(self, actor: str) -> None:
         if actor == "rest":
@@ -242,7 +242,7 @@ class RolloutSimulation(AdmissionHarness):
             await work()
         except (GitopsError, Crash) as error:
             self.log.append(f"turn {self.turn}: {error!r}")
-            self.laws.require(not isinstance(error, InternalError | Refused), repr(error))
+            self.invariants.require(not isinstance(error, InternalError | Refused), repr(error))
             self.quiet = 0
 
     async def _rest(self) -> None:
@@ -285,14 +285,14 @@ class RolloutSimulation(AdmissionHarness):
             if until() or (self._is_still and not await self.persons.step_in()):
                 return
             await self.take_turn()
-        self.laws.require(False, f"no end after {MOST_ROUNDS} rounds")
+        self.invariants.require(False, f"no end after {MOST_ROUNDS} rounds")
 
     @property
     def _is_still(self) -> bool:
         """Whether a whole round changed nothing: after the longest rest, or after any when nothing is left that time could change."""
         if self._actor != "rest" or not self.quiet or self.under_way or self.away_until_s or self.persons.will_resume:
             return False
-        return self.quiet >= len(RESTS_S) or (self.quiet > 1 and self.laws.is_idle)
+        return self.quiet >= len(RESTS_S) or (self.quiet > 1 and self.invariants.is_idle)
 
     # ---- what is there ----
 
@@ -338,7 +338,7 @@ class RolloutSimulation(AdmissionHarness):
             sights=dict(self.worker.sights),
             away_until_s=dict(self.away_until_s),
             persons=self.persons.memory(),
-            laws=self.laws.memory(),
+            invariants=self.invariants.memory(),
             now_s=self.clock.now_s,
             turn=self.turn,
             ids=self._ids_given,
@@ -361,4 +361,4 @@ class RolloutSimulation(AdmissionHarness):
         self.worker = Worker(self, to.journal_id, to.claims)
         self.worker.sights.update(to.sights)
         self.persons.remember(to.persons)
-        self.laws.remember(to.laws)
+        self.invariants.remember(to.invariants)

@@ -18,13 +18,13 @@ class Scenario:
 
     Attributes:
         phase: of the first rollout.
-        leaves: their phases, in the order of their names.
+        upgrades: their phases, in the order of their names.
     """
 
     name: str
     make: Callable[[], RolloutSimulation]
     phase: str
-    leaves: tuple[str, ...]
+    upgrades: tuple[str, ...]
 
 
 def _faulty(*faults: tuple[str, str], **members: Any) -> RolloutSimulation:
@@ -103,7 +103,7 @@ STORIES = (
     Scenario("lost_uplink", _one(losesUplinkOn=NEW), "Failed", ("RolledBack",)),
     Scenario("dead_switch", _one(rebootS=NEVER_S), "Failed", ("RebootTimeout",)),
     Scenario("failure_in_a_wave", _failure_in_a_wave, "Failed", ("Failed", "Staging", "")),
-    Scenario("two_campaigns", _two_rollouts, "Succeeded", ("Prepared", "Prepared")),
+    Scenario("two_rollouts", _two_rollouts, "Succeeded", ("Prepared", "Prepared")),
     Scenario("netconf_reload", lambda: RolloutSimulation(gnoi=False), "Succeeded", ("Succeeded", "Succeeded")),
     Scenario(
         "netconf_prepare_and_activate",

@@ -38,7 +38,7 @@ class End:
     """
 
     phase: str
-    leaves: tuple[str, ...]
+    upgrades: tuple[str, ...]
     targets: tuple[str, ...]
     held: tuple[str, ...]
     attested: tuple[str, ...]
@@ -53,7 +53,7 @@ class End:
         targets = tuple(map(standing_of, status.get("targets", ())))
         told = f"{status.get('message')}; {[upgrade.get('message') for upgrade in upgrades]}"
         phase = "owns receipts" if is_deleted and "Prepared" in phases else phase
-        return cls(phase, phases, targets, tuple(harness.laws.held), harness.persons.attested, told)
+        return cls(phase, phases, targets, tuple(harness.invariants.held), harness.persons.attested, told)
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +97,10 @@ class Search:
         await harness.finish(until=lambda: bool(self._turns.append(harness.checkpoint())))
         harness.at_point = lambda _: None
         end = End.of(harness)
-        assert (end.phase, end.leaves, end.held) == (self.scenario.phase, self.scenario.leaves, ()), (end, harness.log)
+        assert (end.phase, end.upgrades, end.held) == (self.scenario.phase, self.scenario.upgrades, ()), (
+            end,
+            harness.log,
+        )
 
     def forget(self) -> None:
         """Count from the beginning, and join no run so far."""
@@ -122,8 +125,8 @@ class Search:
         self.harness.go_back(self._turns[events[0].at.turn])
         self.harness.events, self.harness.log = list(events), [f"then {event}" for event in events[1:]]
         end = run_virtually(self._played())
-        self.harness.laws.require(not self.harness.events, "the run never came there")
-        self.harness.laws.require(self._may_end(end, events), f"it ends {end}")
+        self.harness.invariants.require(not self.harness.events, "the run never came there")
+        self.harness.invariants.require(self._may_end(end, events), f"it ends {end}")
         return end
 
     def _may_end(self, end: End, events: Sequence[Event]) -> bool:
@@ -180,7 +183,7 @@ class Search:
         self.harness.go_back(
             timestamp if what.with_journal else replace(timestamp, journal_id=OTHER_JOURNAL, claims={})
         )
-        self.harness.laws.is_restored = True
+        self.harness.invariants.is_restored = True
         run_virtually(self.harness.persons.apply())
         if what.cancels:
             # The harder order of each: the manager does not know of the claims yet, or knows of the loss already.
@@ -189,7 +192,7 @@ class Search:
         end = run_virtually(self._played())
         phases = {"Cancelled", "Succeeded"} if what.cancels else {self.scenario.phase, "Failed"}
         is_blocked = not what.with_journal and not _UNKNOWN.isdisjoint(end.targets)
-        self.harness.laws.require((end.phase in phases or is_blocked) and not end.held, f"it ends {end}")
+        self.harness.invariants.require((end.phase in phases or is_blocked) and not end.held, f"it ends {end}")
         return end
 
     def wrong(self, items: Iterable[T], run: Callable[[T], object]) -> list[str]:

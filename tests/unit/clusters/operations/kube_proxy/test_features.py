@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_values
-from tests.support.clusters.operations.plan_harness import make_bench
+from tests.support.clusters.operations.plan_harness import make_harness
 from tests.support.clusters.operations.values import ENABLED, files, planned, refused
 
 NODE_PORT = {"nodePort.enabled": True}
@@ -84,28 +84,28 @@ def test_values_that_are_switched_back_already_only_get_a_note():
 
 
 def test_the_preflight_pauses_until_the_feature_is_ignored():
-    bench = make_bench("enabled")
-    bench.live.features = ["gatewayAPI.enabled"]
-    bench.run()
-    assert (bench.paused[0], bench.live.effects) == ("FeatureNeedsReplacement", [])
-    bench.cluster["spec"]["cni"]["ignoredFeatures"] = ["gatewayAPI.enabled"]
-    bench.steer(resume=1)
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("enabled")
+    harness.live.features = ["gatewayAPI.enabled"]
+    harness.run()
+    assert (harness.paused[0], harness.live.effects) == ("FeatureNeedsReplacement", [])
+    harness.cluster["spec"]["cni"]["ignoredFeatures"] = ["gatewayAPI.enabled"]
+    harness.steer(resume=1)
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_a_feature_that_is_turned_on_during_the_migration_pauses_it():
-    bench = make_bench("enabled")
-    bench.run()
-    bench.live.features = ["l2announcements.enabled"]
-    bench.run()
-    assert (bench.step, bench.paused[0]) == ("enabled/5-await-cni", "FeatureNeedsReplacement")
+    harness = make_harness("enabled")
+    harness.run()
+    harness.live.features = ["l2announcements.enabled"]
+    harness.run()
+    assert (harness.step, harness.paused[0]) == ("enabled/5-await-cni", "FeatureNeedsReplacement")
 
 
 @pytest.mark.parametrize("target", ["enabled", "replaced"])
 def test_features_stop_nothing_while_the_replacement_is_off(target):
-    bench = make_bench(target)
-    bench.live.features = ["gatewayAPI.enabled"]
-    bench.live.change_cni("false")
-    bench.run()
-    assert bench.phase == ("Succeeded" if target == "enabled" else "AwaitingCNIChange")
+    harness = make_harness(target)
+    harness.live.features = ["gatewayAPI.enabled"]
+    harness.live.change_cni("false")
+    harness.run()
+    assert harness.phase == ("Succeeded" if target == "enabled" else "AwaitingCNIChange")

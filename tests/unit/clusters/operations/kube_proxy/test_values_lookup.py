@@ -20,7 +20,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, Provenance
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
-from tests.support.clusters.operations.plan_harness import PlanHarness, make_bench
+from tests.support.clusters.operations.plan_harness import PlanHarness, make_harness
 from tests.support.clusters.operations.simulation.environment import API, NAMESPACE, first_store
 from tests.support.core.repository.repositories import RepoBuilder
 
@@ -101,14 +101,14 @@ async def repository(tmp_path: Path) -> AsyncIterator[Repository]:
 
 
 def waiting(**cni: Any) -> tuple[PlanHarness, Cluster, ClusterOperation]:
-    bench = make_bench("replaced")
+    harness = make_harness("replaced")
     values = {"sourceRef": {"name": "network"}, "path": "net/cni.yaml", "shape": "A"}
-    bench.cluster["spec"]["cni"] |= {"handover": "git", "values": values, **cni}
-    bench.run()
-    operation = parse_operation(bench.operation)
+    harness.cluster["spec"]["cni"] |= {"handover": "git", "values": values, **cni}
+    harness.run()
+    operation = parse_operation(harness.operation)
     assert operation is not None
     assert operation.state.phase == "AwaitingCNIChange"
-    return bench, parse_cluster(bench.cluster), operation
+    return harness, parse_cluster(harness.cluster), operation
 
 
 def observed(operation: ClusterOperation) -> Any:
@@ -119,11 +119,11 @@ def observed(operation: ClusterOperation) -> Any:
 async def test_values_that_are_found_become_a_proposal_with_exactly_their_edits(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": VALUES})
-    bench, cluster, operation = waiting()
+    harness, cluster, operation = waiting()
     place = await repository.desk.locate_values(cluster, operation, observed(operation))
     assert "git.example.net/network, net/cni.yaml" in place.location
     assert place.problem == ""
-    obj: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    obj: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     changes = {
         change["pointer"]: (change["op"], change.get("from"), change.get("to")) for change in obj["spec"]["changes"]
     }
@@ -142,24 +142,24 @@ def with_cilium(operation: ClusterOperation, **seen: Any) -> ClusterOperation:
 async def test_the_proposal_does_not_move_agents_from_their_live_host_to_kube_prism(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": VALUES})
-    bench, cluster, operation = waiting()
+    harness, cluster, operation = waiting()
     operation = with_cilium(operation, service_host="192.0.2.10")
-    obj: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    obj: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     assert [change["pointer"] for change in obj["spec"]["changes"]] == ["/kubeProxyReplacement"]
     unread = replace(operation, observed=structs.replace(observed(operation), cilium=None))
-    assert await repository.desk.desired_proposal(cluster, unread, bench.authority) is None
+    assert await repository.desk.desired_proposal(cluster, unread, harness.authority) is None
 
 
 async def test_the_proposal_protects_what_only_the_cluster_has_and_says_why(repository: Repository) -> None:
     await repository.source()
     health = "kubeProxyReplacementHealthzBindAddr"
     repository.push({"net/cni.yaml": f"{VALUES}{health}: 0.0.0.0:10256\n", "talconfig.yaml": "clusterName: north\n"})
-    bench, cluster, _ = waiting()
-    bench.live.survey = {"controlPlanesKnown": True, "signs": [{"name": "istio", "evidence": "mesh/istiod"}]}
-    bench.run()
-    [operation] = bench.inputs().operations
+    harness, cluster, _ = waiting()
+    harness.live.survey = {"controlPlanesKnown": True, "signs": [{"name": "istio", "evidence": "mesh/istiod"}]}
+    harness.run()
+    [operation] = harness.inputs().operations
 
-    desired: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    desired: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     stored: Any = await repository.client.create(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/proposals", desired)
     changes = {change["pointer"]: change["to"] for change in stored["spec"]["changes"]}
     assert changes["/socketLB"] == {"hostNamespaceOnly": True}
@@ -172,17 +172,17 @@ async def test_the_proposal_protects_what_only_the_cluster_has_and_says_why(repo
 async def test_values_that_are_right_already_ask_for_nothing(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": "kubeProxyReplacement: true\nk8sServiceHost: localhost\nk8sServicePort: 7445\n"})
-    bench, cluster, operation = waiting()
-    assert await repository.desk.desired_proposal(cluster, operation, bench.authority) is None
+    harness, cluster, operation = waiting()
+    assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
 
 
 async def test_a_newer_revision_is_observed_again(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": VALUES})
-    bench, cluster, operation = waiting()
-    first: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    harness, cluster, operation = waiting()
+    first: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     repository.push({"net/cni.yaml": VALUES.replace("false", '"false"')})
-    second: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    second: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     assert (first["spec"]["changes"][0]["from"], second["spec"]["changes"][0]["from"]) == (False, "false")
     assert first["metadata"]["name"] == second["metadata"]["name"]
 
@@ -190,12 +190,12 @@ async def test_a_newer_revision_is_observed_again(repository: Repository) -> Non
 async def test_values_that_cannot_be_edited_say_why_and_what_to_set(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/readme.md": "nothing here"})
-    bench, cluster, operation = waiting(values={"sourceRef": {"name": "network"}})
+    harness, cluster, operation = waiting(values={"sourceRef": {"name": "network"}})
     place = await repository.desk.locate_values(cluster, operation, observed(operation))
     assert place.location == "the Application's or release's Helm values in Git"
     assert "NoCandidate" in place.problem
     assert "kubeProxyReplacement: true" in place.problem
-    assert await repository.desk.desired_proposal(cluster, operation, bench.authority) is None
+    assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
 
 
 @pytest.mark.slow
@@ -244,17 +244,17 @@ async def test_a_source_whose_revision_is_not_accepted_gives_no_values(repositor
 async def test_a_source_without_trust_feeds_the_proposal_from_the_tip_that_was_observed(repository: Repository) -> None:
     await repository.source()
     commit = repository.repo.commit({"net/cni.yaml": VALUES})
-    bench, cluster, operation = waiting()
+    harness, cluster, operation = waiting()
     asked = (cluster, operation, observed(operation))
     assert "network cannot be read" in (await repository.desk.locate_values(*asked)).problem, (
         "nobody has looked at it yet"
     )
     await repository.seen(commit)
     assert "network cannot be read" in (await repository.desk.locate_values(*asked)).problem, "the copy is not there"
-    assert await repository.desk.desired_proposal(cluster, operation, bench.authority) is None
+    assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
     repository.copied()
     assert (await repository.desk.locate_values(*asked)).problem == ""
-    obj: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    obj: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     assert {change["pointer"] for change in obj["spec"]["changes"]} >= {"/kubeProxyReplacement", "/k8sServiceHost"}
     await repository.seen("f" * 40)
     assert "network cannot be read" in (await repository.desk.locate_values(*asked)).problem, "the copy is behind"
@@ -269,24 +269,24 @@ async def test_before_the_hand_over_the_patch_that_holds_the_cni_is_named(reposi
             "spec": {"patch": text, "targets": {"clusterRef": {"name": "north"}}},
         }
         await repository.client.create(f"{API}/talosconfigpatches", body)
-    bench, cluster, operation = waiting(handover="disabled")
+    harness, cluster, operation = waiting(handover="disabled")
     place = await repository.desk.locate_values(cluster, operation, observed(operation))
     assert place.location == "the inline-manifest entry of TalosConfigPatch cni"
-    assert await repository.desk.desired_proposal(cluster, operation, bench.authority) is None
+    assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
 
 
 async def test_the_clean_up_finds_the_document_in_its_file(repository: Repository) -> None:
     repository.push({"clusters/north.yaml": CLUSTER_FILE})
-    bench = make_bench("replaced")
-    bench.live.change_cni("true")
-    bench.run()
-    cluster, operation = parse_cluster(bench.cluster), parse_operation(bench.operation)
+    harness = make_harness("replaced")
+    harness.live.change_cni("true")
+    harness.run()
+    cluster, operation = parse_cluster(harness.cluster), parse_operation(harness.operation)
     assert operation is not None
-    obj: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
+    obj: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     [change] = obj["spec"]["changes"]
     assert (change["file"], change["document"], change["op"]) == ("clusters/north.yaml", 1, "remove")
     gone = CLUSTER_FILE.replace("  annotations:\n    ichor.maesh.dev/confirm-kube-proxy-switch: replaced\n", "")
     repository.push({"clusters/north.yaml": gone})
-    assert await repository.desk.desired_proposal(cluster, operation, bench.authority) is None
-    elsewhere = replace(bench.authority, source="unknown")
+    assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
+    elsewhere = replace(harness.authority, source="unknown")
     assert await repository.desk.desired_proposal(cluster, operation, elsewhere) is None

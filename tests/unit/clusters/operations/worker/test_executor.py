@@ -368,7 +368,7 @@ class TestRemoval:
         assert (await performed(harness))["result"] == "Done"
         assert "removed" not in harness.stored()
 
-    async def test_a_claim_of_a_killed_worker_is_settled_by_looking(self, harness: WorkerHarness) -> None:
+    async def test_a_claim_of_a_killed_worker_is_settled_by_observation(self, harness: WorkerHarness) -> None:
         await self.ready(harness)
         harness.status(OPERATION_PATH, {"claims": [{"id": REMOVE["id"], "worker": "b", "at": "2026-01-01T00:00:00Z"}]})
         receipt = await performed(harness)

@@ -36,7 +36,7 @@ DRAINING = {
 
 def live(**members):
     standing = nodes("a", "b")
-    told = {
+    reported = {
         "nodes": standing,
         "sources": (source(REGION, ZONE),),
         "features": (feature("a", **HALL), feature("b", **HALL)),
@@ -45,7 +45,7 @@ def live(**members):
         "queues": (queue(standing),),
         "local_queues": (local_queue(),),
     }
-    return LiveCluster(**{**told, **members})
+    return LiveCluster(**{**reported, **members})
 
 
 def about_node(name, cluster=None):

@@ -16,7 +16,7 @@ def source(name="hall", *, ready=("True", "Observed"), selector=None):
     return TopologySource(name, f"uid-{name}", "NodeLabels", (ZONE, RACK), selector or {}, ready=ready)
 
 
-def told(lines):
+def reported(lines):
     return {line.label: line.text for line in lines}
 
 
@@ -29,7 +29,7 @@ def test_a_node_is_explained_from_its_sources_to_its_flavors():
         "topology.gpustack.ai/profile": "fnv64-87bf574bea2a4f23",
     }
     other = source("other", selector={"matchLabels": {"x": "y"}})
-    result = told(
+    result = reported(
         explain_node(labels, (source(), other, source("late", ready=("False", "Expired"))), options=SchedulingOptions())
     )
     assert result["source hall"] == "counts: Ready"
@@ -45,7 +45,7 @@ def test_a_node_is_explained_from_its_sources_to_its_flavors():
 
 
 def test_an_ambiguous_node_is_explained():
-    result = told(explain_node({ZONE: "a"}, (source("a"), source("b")), options=SchedulingOptions()))
+    result = reported(explain_node({ZONE: "a"}, (source("a"), source("b")), options=SchedulingOptions()))
     assert result["levels"].startswith("2 sources apply")
     assert result["label"] == "the Node does not have it yet"
     assert result["hash input"] == HOSTNAME
@@ -66,12 +66,12 @@ def test_options_that_act_on_a_node_are_named():
         f"{device}.count": "2",
     }
     fabric = replace(source(), levels=tiers)
-    acting = told(
+    acting = reported(
         explain_node(labels, (fabric,), options=SchedulingOptions(sort_fabric_tiers=True, mixed_on_node=False))
     )
     assert "(sort-fabric-tiers)" in acting["order"]
     assert "(mixed-on-node)" in acting["mixed"]
-    assert told(explain_node(labels, (fabric,), options=SchedulingOptions())).keys().isdisjoint({"order", "mixed"})
+    assert reported(explain_node(labels, (fabric,), options=SchedulingOptions())).keys().isdisjoint({"order", "mixed"})
 
 
 EMPTY = QueueInputs((), frozenset(), {})
@@ -80,7 +80,7 @@ EMPTY = QueueInputs((), frozenset(), {})
 def test_a_queue_that_waits_for_an_approval_says_what_is_removed():
     live = queue(marks={TAS: "true"}, reserved={"a": 1}, workloads=1, a=4, b=4)
     options = SchedulingOptions(require_drain_approval=True)
-    result = told(explain_queue(live, EMPTY, DesiredQueue(plan(c=4)), now=NOW, options=options))
+    result = reported(explain_queue(live, EMPTY, DesiredQueue(plan(c=4)), now=NOW, options=options))
     assert result["pool"] == "no managed Node"
     assert result["dropped flavor a"] == "in use"
     assert result["dropped flavor b"] == "usage unknown"
@@ -92,19 +92,19 @@ def test_a_queue_in_a_drain_says_how_old_it_is():
     marks = {TAS: "true", PHASE: "draining", SAVED: "None", STARTED: "2031-04-02T05:00:00Z"}
     live = queue("HoldAndDrain", marks, active=STOPPED, workloads=2, a=4)
     desired = DesiredQueue(plan(b=4), unsettled=UnsettledNodes("n1", "its profile", 31.0))
-    result = told(explain_queue(live, EMPTY, desired, now=NOW, options=SchedulingOptions()))
+    result = reported(explain_queue(live, EMPTY, desired, now=NOW, options=SchedulingOptions()))
     assert result["drain"] == "draining, age 1h"
     assert result["unsettled"] == "node n1 lacks its profile"
     assert "2 Workloads reserve" in result["DrainStuck"]
     lost = queue("HoldAndDrain", {**marks, STARTED: ""}, active=STOPPED, workloads=2, a=4)
     assert (
-        told(explain_queue(lost, EMPTY, desired, now=NOW, options=SchedulingOptions()))["drain"]
+        reported(explain_queue(lost, EMPTY, desired, now=NOW, options=SchedulingOptions()))["drain"]
         == "draining, age unknown"
     )
 
 
 def test_a_policy_that_is_not_from_git_is_named():
-    result = told(
+    result = reported(
         explain_queue(
             queue("Hold", {TAS: "true"}, a=4), EMPTY, DesiredQueue(plan(a=4)), now=NOW, options=SchedulingOptions()
         )

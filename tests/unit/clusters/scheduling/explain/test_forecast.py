@@ -41,7 +41,7 @@ KEY = (NAMESPACE, "hall")
 def live(names=("a", "b"), *, reserved=2, **members):
     """A cluster with region and zone on these Nodes, and a queue that serves them."""
     standing = nodes(*names)
-    told = {
+    reported = {
         "sources": (source(REGION, ZONE),),
         "features": tuple(feature(name, **HALL) for name in names),
         "flavors": flavors(standing),
@@ -49,7 +49,7 @@ def live(names=("a", "b"), *, reserved=2, **members):
         "local_queues": (local_queue(),),
         "config_maps": {KEY: snapshot("hall-7/1", dict.fromkeys(names, HALL))},
     }
-    return LiveCluster(nodes=members.pop("nodes", standing), **{**told, **members})
+    return LiveCluster(nodes=members.pop("nodes", standing), **{**reported, **members})
 
 
 def with_racks(*names):
@@ -64,14 +64,14 @@ def declared(*sources_and_snapshot):
     return ProposedDocuments(sources=(hall,), config_maps={KEY: text}, queues=(queue_document(),))
 
 
-def told(cluster, commit, *, options=None):
+def reported(cluster, commit, *, options=None):
     return forecast(cluster, commit, now=NOW, options=options or SchedulingOptions())
 
 
 def test_a_rack_level_drains_the_busy_queue_and_evicts_whoever_holds_quota_in_it():
     holders = (workload("train-1", queue="pool", flavor=ZONED_FLAVOR), workload("train-2", queue="pool"))
     others = (workload("elsewhere", queue="other"), workload("done", queue="pool", finished=True), workload("waits"))
-    result = told(live(workloads=(*holders, *others)), with_racks("a", "b"))
+    result = reported(live(workloads=(*holders, *others)), with_racks("a", "b"))
     assert result.preview.profiles == (("a", ZONED, RACKED), ("b", ZONED, RACKED))
     assert (result.preview.new_flavors, result.preview.removed_flavors) == ((RACKED_FLAVOR,), (ZONED_FLAVOR,))
     (change,) = result.preview.queues
@@ -91,18 +91,18 @@ def test_a_rack_level_drains_the_busy_queue_and_evicts_whoever_holds_quota_in_it
 def test_a_workload_that_kueue_has_not_counted_yet_makes_its_queue_busy():
     """Kueue's counters lag behind an admission, so relying on them could forecast that nothing drains."""
     holders = (workload("train-1", queue="pool", flavor=ZONED_FLAVOR),)
-    result = told(live(reserved=0, workloads=holders), with_racks("a", "b"))
+    result = reported(live(reserved=0, workloads=holders), with_racks("a", "b"))
     (change,) = result.preview.queues
     assert (change.outcome, change.busy, change.workloads) == (QueueOutcome.DRAIN, (ZONED_FLAVOR,), 1)
     assert [item.workload.name for item in result.evicted] == ["default/train-1"]
     idle = (workload("done", queue="pool", flavor=ZONED_FLAVOR, finished=True), workload("other", queue="elsewhere"))
-    (change,) = told(live(reserved=0, workloads=idle), with_racks("a", "b")).preview.queues
+    (change,) = reported(live(reserved=0, workloads=idle), with_racks("a", "b")).preview.queues
     assert (change.outcome, change.workloads) == (QueueOutcome.IN_PLACE, 0)
 
 
 def test_the_same_documents_change_nothing():
     same = declared(source(REGION, ZONE, live=False), live().config_maps[KEY])
-    result = told(live(workloads=(workload("train-1", queue="pool"),)), same)
+    result = reported(live(workloads=(workload("train-1", queue="pool"),)), same)
     assert result.preview.profiles == ()
     assert result.evicted == ()
     assert [item.change for item in result.sources] == [DocumentChange.SAME]
@@ -110,14 +110,14 @@ def test_the_same_documents_change_nothing():
 
 
 def test_an_idle_queue_changes_in_place():
-    result = told(live(reserved=0), with_racks("a", "b"))
+    result = reported(live(reserved=0), with_racks("a", "b"))
     assert [change.outcome for change in result.preview.queues] == [QueueOutcome.IN_PLACE]
     assert result.evicted == ()
     assert result.has_changes
 
 
 def test_a_snapshot_with_an_unknown_node_is_reported_and_leaves_everything_as_it_is():
-    result = told(live(), with_racks("a", "b", "ghost"))
+    result = reported(live(), with_racks("a", "b", "ghost"))
     (hall,) = result.sources
     assert "does not exist" in hall.message
     assert "ghost" in hall.message
@@ -128,14 +128,14 @@ def test_a_snapshot_with_an_unknown_node_is_reported_and_leaves_everything_as_it
 
 
 def test_with_reference_defaults_a_stale_source_loses_its_profiles_immediately():
-    lost = told(live(), with_racks("ghost"), options=SchedulingOptions.upstream_defaults())
+    lost = reported(live(), with_racks("ghost"), options=SchedulingOptions.upstream_defaults())
     assert [item.reason for item in lost.sources] == ["Stale"]
     assert [after for _, _, after in lost.preview.profiles] == ["fnv64-87bf574bea2a4f23"] * 2
 
 
 def test_a_source_that_expired_takes_its_labels_away():
     standing = (source(REGION, ZONE, lastSuccessfulRefreshTime="2031-04-02T04:00:00Z"),)
-    result = told(live(sources=standing), with_racks("ghost"))
+    result = reported(live(sources=standing), with_racks("ghost"))
     assert [item.reason for item in result.sources] == ["Expired"]
     assert [after for _, _, after in result.preview.profiles] == ["fnv64-87bf574bea2a4f23"] * 2
 
@@ -143,7 +143,7 @@ def test_a_source_that_expired_takes_its_labels_away():
 def test_the_drop_guard_is_asked():
     """The drop guard counts the existing NodeFeatures."""
     names = tuple("abcdefgh")
-    result = told(live(names), with_racks("a"))
+    result = reported(live(names), with_racks("a"))
     assert "snapshot-drop-percent" in result.sources[0].message
     assert result.preview.profiles == ()
 
@@ -153,7 +153,7 @@ def test_a_second_writing_source_on_the_same_nodes_is_reported_on_both():
     commit = ProposedDocuments(
         sources=(other,), config_maps={(NAMESPACE, "annex"): snapshot("annex/1", {"a": HALL}, name="annex")}
     )
-    result = told(live(), commit)
+    result = reported(live(), commit)
     assert {item.name: item.reason for item in result.sources} == {
         "annex": "OwnershipConflict",
         "hall": "OwnershipConflict",
@@ -163,7 +163,7 @@ def test_a_second_writing_source_on_the_same_nodes_is_reported_on_both():
 
 def test_a_source_that_the_checkout_drops_is_removed_when_its_sync_owns_another_document():
     commit = ProposedDocuments(queues=(queue_document(),))
-    result = told(live(workloads=(workload("train-1", queue="pool"),)), commit)
+    result = reported(live(workloads=(workload("train-1", queue="pool"),)), commit)
     assert [(item.name, item.change) for item in result.sources] == [("hall", DocumentChange.REMOVED)]
     assert [after for _, _, after in result.preview.profiles] == ["fnv64-87bf574bea2a4f23"] * 2
     assert [item.workload.name for item in result.evicted] == ["default/train-1"]
@@ -172,7 +172,7 @@ def test_a_source_that_the_checkout_drops_is_removed_when_its_sync_owns_another_
 def test_a_source_of_another_client_stays():
     foreign = source(REGION, ZONE)
     foreign["metadata"]["annotations"] = owned("worker.gpustack.ai/TopologySource", "another-name")
-    result = told(live(sources=(foreign,)), ProposedDocuments(queues=(queue_document(),)))
+    result = reported(live(sources=(foreign,)), ProposedDocuments(queues=(queue_document(),)))
     assert [(item.name, item.change) for item in result.sources] == [("hall", DocumentChange.ELSEWHERE)]
     assert result.preview.profiles == ()
 
@@ -189,19 +189,19 @@ def test_a_webhook_is_not_asked_and_its_labels_stay():
             "maxStaleness": "5m",
         },
     }
-    result = told(live(sources=(hook,)), ProposedDocuments())
+    result = reported(live(sources=(hook,)), ProposedDocuments())
     assert result.sources[0].message == "its webhook is not queried: the labels of its Nodes are assumed to stay"
     assert result.preview.profiles == ()
     fresh = {**hook, "metadata": {"name": "fresh"}}
     del fresh["status"]
-    new = told(live(), ProposedDocuments(sources=(fresh,), queues=(queue_document(),)))
+    new = reported(live(), ProposedDocuments(sources=(fresh,), queues=(queue_document(),)))
     assert {item.name: item.message for item in new.sources}[
         "fresh"
     ] == "its webhook is not queried: its labels cannot be predicted"
 
 
 def test_a_configmap_that_nobody_declares_leaves_the_labels_as_they_are():
-    result = told(live(config_maps=None), ProposedDocuments())
+    result = reported(live(config_maps=None), ProposedDocuments())
     assert "its ConfigMap is unknown" in result.sources[0].message
     assert result.preview.profiles == ()
 
@@ -217,16 +217,16 @@ def test_a_source_that_reads_labels_is_validated_by_those_that_there_will_be():
     standing["b"]["metadata"]["labels"][ZONE] = "hall8"
     for obj in standing.values():
         del obj["metadata"]["annotations"]
-    result = told(LiveCluster(nodes=standing), ProposedDocuments(sources=(reading,)))
+    result = reported(LiveCluster(nodes=standing), ProposedDocuments(sources=(reading,)))
     assert [(item.reason, item.fails) for item in result.sources] == [("InvalidHierarchy", True)]
     standing["b"]["metadata"]["labels"][ZONE] = "hall7"
-    result = told(LiveCluster(nodes=standing), ProposedDocuments(sources=(reading,)))
+    result = reported(LiveCluster(nodes=standing), ProposedDocuments(sources=(reading,)))
     (levels,) = result.preview.levels.values()
     assert levels == (ZONE, RACK, "kubernetes.io/hostname")
 
 
 def test_a_queue_that_is_removed_or_is_to_be_drained_by_git_evicts_too():
-    going = told(
+    going = reported(
         live(workloads=(workload("train-1", queue="pool"),)),
         ProposedDocuments(sources=(source(REGION, ZONE, live=False),)),
     )
@@ -235,13 +235,13 @@ def test_a_queue_that_is_removed_or_is_to_be_drained_by_git_evicts_too():
     commit = ProposedDocuments(
         queues=(queue_document(stopPolicy="HoldAndDrain"),), sources=(source(REGION, ZONE, live=False),)
     )
-    stopped = told(live(workloads=(workload("train-1", queue="pool"),)), commit)
+    stopped = reported(live(workloads=(workload("train-1", queue="pool"),)), commit)
     assert [item.reason for item in stopped.evicted] == ["Git requests HoldAndDrain for queue pool"]
     assert stopped.has_changes
 
 
 def test_a_new_queue_gets_its_first_plan():
-    result = told(live(queues=()), ProposedDocuments(queues=(queue_document("fresh"),)))
+    result = reported(live(queues=()), ProposedDocuments(queues=(queue_document("fresh"),)))
     assert result.queues == (("fresh", DocumentChange.NEW),)
     (change,) = result.preview.queues
     assert (change.outcome, change.before, {name: int(quota) for name, quota in change.after.items()}) == (
@@ -259,7 +259,7 @@ def test_workloads_that_require_a_level_which_goes_are_stranded():
         workloads=(workload("waits", required=RACK), workload("fine", required=ZONE)),
     )
     commit = declared(source(REGION, ZONE, live=False), snapshot("hall-7/2", {"a": HALL, "b": HALL}))
-    result = told(racked, commit)
+    result = reported(racked, commit)
     assert [(item.name, level) for item, level in result.stranded] == [("default/waits", RACK)]
 
 
@@ -272,7 +272,7 @@ def reading(*levels, **selector):
 def test_labels_that_nfd_sets_for_no_source_stay():
     """Such as those of a NodeFeatureRule."""
     cluster = live(sources=(reading(REGION, ZONE),), features=())
-    result = told(cluster, ProposedDocuments(sources=cluster.sources, queues=(queue_document(),)))
+    result = reported(cluster, ProposedDocuments(sources=cluster.sources, queues=(queue_document(),)))
     assert result.preview.profiles == ()
     assert not result.has_changes
 
@@ -285,7 +285,7 @@ def test_a_writing_source_takes_no_labels_from_nodes_that_it_does_not_choose():
         features=(feature("a", **HALL),),
         config_maps={KEY: snapshot("hall-7/1", {"a": HALL})},
     )
-    assert told(cluster, ProposedDocuments()).preview.profiles == ()
+    assert reported(cluster, ProposedDocuments()).preview.profiles == ()
 
 
 def with_queue(document):
@@ -301,14 +301,14 @@ def test_a_queue_that_is_pointed_at_another_pool_loses_the_label_of_the_old_one(
     document = queue_document()
     document["metadata"]["labels"] = {other if key == GENERAL else key: value for key, value in POOL.items()}
     cluster = live(nodes=standing, flavors=flavors(standing), queues=(queue(standing, reserved=1),))
-    (change,) = told(cluster, with_queue(document)).preview.queues
+    (change,) = reported(cluster, with_queue(document)).preview.queues
     assert (change.outcome, list(change.after)) == (QueueOutcome.DRAIN, [ZONED_FLAVOR.replace("amd-25", "amd-26")])
 
 
 def test_a_label_that_the_document_drops_changes_its_queue():
     document = queue_document()
     document["metadata"]["labels"] = {key: value for key, value in POOL.items() if key != "kubernetes.io/os"}
-    assert told(live(), with_queue(document)).queues == (("pool", DocumentChange.CHANGED),)
+    assert reported(live(), with_queue(document)).queues == (("pool", DocumentChange.CHANGED),)
 
 
 @pytest.mark.parametrize(
@@ -322,20 +322,20 @@ def test_a_label_that_the_document_drops_changes_its_queue():
 )
 def test_annotations_of_git_go_with_the_document_and_others_stay(marks, change):
     cluster = live(queues=(queue(nodes("a", "b"), marks=marks),), workloads=(workload("train-1", queue="pool"),))
-    result = told(cluster, with_queue(queue_document()))
+    result = reported(cluster, with_queue(queue_document()))
     assert (result.queues, result.evicted) == ((("pool", change),), ())
 
 
 def test_a_selector_that_the_document_drops_changes_its_source():
     narrow = source(REGION, ZONE)
     narrow["spec"]["nodeSelector"] = {"matchLabels": {"kubernetes.io/os": "linux"}}
-    result = told(live(sources=(narrow,)), with_queue(queue_document()))
+    result = reported(live(sources=(narrow,)), with_queue(queue_document()))
     assert [item.change for item in result.sources] == [DocumentChange.CHANGED]
 
 
 def test_a_node_that_moves_to_another_zone_is_a_change():
     moved = snapshot("hall-7/2", {"a": HALL, "b": {**HALL, "zone": "hall8"}})
-    result = told(live(), declared(source(REGION, ZONE, live=False), moved))
+    result = reported(live(), declared(source(REGION, ZONE, live=False), moved))
     assert result.has_changes
     assert [(item.node, item.key, item.before, item.after) for item in result.relabelled] == [
         ("b", ZONE, "hall7", "hall8")
@@ -345,18 +345,18 @@ def test_a_node_that_moves_to_another_zone_is_a_change():
 
 def test_a_source_that_becomes_stale_is_a_change_and_one_that_stays_so_is_none():
     commit = declared(source(REGION, ZONE, live=False), snapshot("hall-7/2", {"ghost": HALL}))
-    assert told(live(), commit).has_changes
+    assert reported(live(), commit).has_changes
     stale = source(REGION, ZONE, conditions=[{"type": "Ready", "status": "False", "reason": "Stale"}])
-    assert not told(live(sources=(stale,)), commit).has_changes
+    assert not reported(live(sources=(stale,)), commit).has_changes
 
 
 def test_a_stale_source_keeps_the_labels_of_a_level_that_its_document_drops():
-    result = told(live(), declared(source(REGION, live=False), live().config_maps[KEY]))
+    result = reported(live(), declared(source(REGION, live=False), live().config_maps[KEY]))
     assert ([item.reason for item in result.sources], result.relabelled) == (["Stale"], ())
 
 
 def test_a_source_that_reads_labels_reports_why_it_would_not_be_ready():
-    (labels,) = told(LiveCluster(nodes=nodes("a")), ProposedDocuments(sources=(reading(RACK, ZONE),))).sources
+    (labels,) = reported(LiveCluster(nodes=nodes("a")), ProposedDocuments(sources=(reading(RACK, ZONE),))).sources
     assert labels.reason == "InvalidHierarchy"
     assert labels.fails
     assert "node a has" in labels.message
@@ -368,13 +368,17 @@ def test_two_new_sources_on_the_same_nodes_are_in_conflict():
         sources=tuple(source(REGION, ZONE, name=name, live=False) for name in names),
         config_maps={(NAMESPACE, name): snapshot("1", {"a": HALL}, name=name) for name in names},
     )
-    assert [item.reason for item in told(LiveCluster(nodes=nodes("a")), commit).sources] == ["OwnershipConflict"] * 2
+    assert [item.reason for item in reported(LiveCluster(nodes=nodes("a")), commit).sources] == [
+        "OwnershipConflict"
+    ] * 2
 
 
 @pytest.mark.parametrize(("owner", "reason"), [(OWNER, "Stale"), ("cluster/team/lab/inventory", "Observed")])
 def test_a_snapshot_that_its_sync_no_longer_declares_fails_the_source(owner, reason):
     cluster = live(config_maps={KEY: applied(live().config_maps[KEY], owner=owner)})
-    result = told(cluster, ProposedDocuments(sources=(source(REGION, ZONE, live=False),), queues=(queue_document(),)))
+    result = reported(
+        cluster, ProposedDocuments(sources=(source(REGION, ZONE, live=False),), queues=(queue_document(),))
+    )
     assert ([item.reason for item in result.sources], result.has_changes) == ([reason], reason == "Stale")
 
 
@@ -383,7 +387,9 @@ def test_a_snapshot_that_is_removed_long_after_its_last_reading_drains_immediate
         sources=(source(REGION, ZONE, sourceKind="ConfigMap", lastSuccessfulRefreshTime="2031-03-01T00:00:00Z"),),
         config_maps={KEY: applied(live().config_maps[KEY])},
     )
-    result = told(cluster, ProposedDocuments(sources=(source(REGION, ZONE, live=False),), queues=(queue_document(),)))
+    result = reported(
+        cluster, ProposedDocuments(sources=(source(REGION, ZONE, live=False),), queues=(queue_document(),))
+    )
     (hall,) = result.sources
     assert (hall.reason, hall.message) == ("Expired", "ConfigMap gpustack-system/hall would not exist")
     assert [change.outcome for change in result.preview.queues] == [QueueOutcome.DRAIN]
@@ -392,7 +398,7 @@ def test_a_snapshot_that_is_removed_long_after_its_last_reading_drains_immediate
 def test_a_key_that_a_config_map_of_another_client_lacks_fails_the_source():
     wrong = source(REGION, ZONE, live=False)
     wrong["spec"]["configMap"]["key"] = "racks.yaml"
-    (hall,) = told(live(), ProposedDocuments(sources=(wrong,), queues=(queue_document(),))).sources
+    (hall,) = reported(live(), ProposedDocuments(sources=(wrong,), queues=(queue_document(),))).sources
     assert (hall.reason, hall.message) == ("Stale", "ConfigMap gpustack-system/hall has no key racks.yaml")
 
 
@@ -405,15 +411,15 @@ def test_a_webhook_whose_ca_goes_fails():
     del hook["spec"]["configMap"]
     hook["spec"]["webhook"] = {"url": "https://inventory.example.net/", **durations, **references}
     cluster = live(sources=(hook,), config_maps={KEY: applied(live().config_maps[KEY])})
-    assert [item.reason for item in told(cluster, ProposedDocuments(sources=(hook,))).sources] == ["Stale"]
-    assert [item.reason for item in told(cluster, ProposedDocuments((hook,), cluster.config_maps)).sources] == [
+    assert [item.reason for item in reported(cluster, ProposedDocuments(sources=(hook,))).sources] == ["Stale"]
+    assert [item.reason for item in reported(cluster, ProposedDocuments((hook,), cluster.config_maps)).sources] == [
         "Observed"
     ]
 
 
 def test_a_source_is_removed_when_the_checkout_has_only_its_snapshot_left():
     cluster = live(config_maps={KEY: applied(live().config_maps[KEY])})
-    assert [item.change for item in told(cluster, ProposedDocuments(config_maps=cluster.config_maps)).sources] == [
+    assert [item.change for item in reported(cluster, ProposedDocuments(config_maps=cluster.config_maps)).sources] == [
         DocumentChange.REMOVED
     ]
 
@@ -421,4 +427,4 @@ def test_a_source_is_removed_when_the_checkout_has_only_its_snapshot_left():
 def test_workloads_of_a_queue_that_is_not_managed_are_not_evicted():
     plain = {"metadata": {"name": "plain", "annotations": owned("kueue.x-k8s.io/ClusterQueue", "plain")}}
     cluster = live(queues=(*live().queues, plain), workloads=(workload("train-1", queue="plain"),))
-    assert told(cluster, with_queue(queue_document())).evicted == ()
+    assert reported(cluster, with_queue(queue_document())).evicted == ()

@@ -62,10 +62,10 @@ def live_queue(harness, *, reserved):
 
 def live(labels, profile):
     """Return the current Nodes with their profile."""
-    return world_of(labels, profile).nodes
+    return build_cluster(labels, profile).nodes
 
 
-def world_of(labels, profile):
+def build_cluster(labels, profile):
     nodes = {name: {**HARDWARE, **own, "topology.gpustack.ai/profile": profile} for name, own in labels.items()}
     flavors = tuple(build_flavor(item) for item in compute_flavors(nodes, options=SchedulingOptions()).values())
     return QueueInputs(flavors, frozenset({f"gpustack-{profile}"}), nodes)
@@ -74,14 +74,14 @@ def world_of(labels, profile):
 def test_a_finer_level_changes_profiles_and_flavors_and_drains_what_is_busy():
     before = live({"a": HALL, "b": HALL}, ZONED)
     after = inventory({"a": {**HALL, RACK: "r1"}, "b": {**HALL, RACK: "r2"}}, REGION, ZONE, RACK)
-    busy = live_queue(world_of({"a": HALL, "b": HALL}, ZONED), reserved=2)
+    busy = live_queue(build_cluster({"a": HALL, "b": HALL}, ZONED), reserved=2)
     result = build_preview(before, after, [busy], options=SchedulingOptions())
     assert result.profiles == (("a", ZONED, RACKED), ("b", ZONED, RACKED))
     assert result.new_flavors == (f"gpustack--amd-25-linux-amd64-4c-{RACKED}",)
     assert result.removed_flavors == (f"gpustack--amd-25-linux-amd64-4c-{ZONED}",)
     assert [(item.queue, item.busy, item.workloads) for item in result.drained] == [("pool", result.removed_flavors, 2)]
     assert [change.refusal for change in result.queues] == [None]
-    idle = live_queue(world_of({"a": HALL, "b": HALL}, ZONED), reserved=0)
+    idle = live_queue(build_cluster({"a": HALL, "b": HALL}, ZONED), reserved=0)
     (change,) = build_preview(before, after, [idle], options=SchedulingOptions()).queues
     assert (change.outcome, change.removed, change.busy) == (QueueOutcome.IN_PLACE, result.removed_flavors, ())
 
@@ -89,7 +89,7 @@ def test_a_finer_level_changes_profiles_and_flavors_and_drains_what_is_busy():
 def test_a_node_that_moves_between_flavors_drains_the_one_it_leaves():
     before = live({"a": HALL, "b": HALL}, ZONED)
     after = inventory({"a": HALL, "b": {**HALL, RACK: "r1"}}, REGION, ZONE, RACK)
-    busy = live_queue(world_of({"a": HALL, "b": HALL}, ZONED), reserved=1)
+    busy = live_queue(build_cluster({"a": HALL, "b": HALL}, ZONED), reserved=1)
     result = build_preview(before, after, [busy], options=SchedulingOptions())
     assert result.profiles == (("b", ZONED, RACKED),)
     assert result.removed_flavors == ()
@@ -99,13 +99,13 @@ def test_a_node_that_moves_between_flavors_drains_the_one_it_leaves():
 def test_other_values_of_the_same_levels_change_nothing():
     before = live({"a": HALL}, ZONED)
     after = inventory({"a": {REGION: "south", ZONE: "hall8"}}, REGION, ZONE)
-    busy = live_queue(world_of({"a": HALL}, ZONED), reserved=1)
+    busy = live_queue(build_cluster({"a": HALL}, ZONED), reserved=1)
     result = build_preview(before, after, [busy], options=SchedulingOptions())
     assert (result.profiles, result.new_flavors, result.removed_flavors, result.drained) == ((), (), (), ())
 
 
 def test_a_queue_whose_pool_loses_every_flavor_is_drained_also_when_it_is_idle():
-    idle = live_queue(world_of({"a": HALL}, ZONED), reserved=0)
+    idle = live_queue(build_cluster({"a": HALL}, ZONED), reserved=0)
     unmanaged = ProposedInventory({"a": dict(HALL)}, (source(REGION, ZONE),))
     (change,) = build_preview(live({"a": HALL}, ZONED), unmanaged, [idle], options=SchedulingOptions()).queues
     assert (change.outcome, change.after, change.busy) == (QueueOutcome.DRAIN, {}, ())
@@ -114,7 +114,7 @@ def test_a_queue_whose_pool_loses_every_flavor_is_drained_also_when_it_is_idle()
 def test_without_drain_when_no_flavors_a_lost_pool_keeps_its_last_plan_while_anything_is_reserved():
     """The preview matches the controller, and a drain that has started continues."""
     harness, options = (
-        world_of({"a": HALL}, ZONED),
+        build_cluster({"a": HALL}, ZONED),
         SchedulingOptions(drain_when_no_flavors=False, require_drain_approval=False),
     )
     unmanaged = ProposedInventory({"a": dict(HALL)}, (source(REGION, ZONE),))
@@ -148,7 +148,7 @@ def test_a_node_that_contributes_to_two_queues_moves_in_both():
     devices = {key: "true", f"{key}.count": "2", "feature.gpustack.ai/acceleratable": "true"}
     before = live({"a": {**HALL, **devices}, "b": HALL}, ZONED)
     after = inventory({"a": {**HALL, **devices, RACK: "r1"}, "b": HALL}, REGION, ZONE, RACK)
-    busy = live_queue(world_of({"a": {**HALL, **devices}, "b": HALL}, ZONED), reserved=1)
+    busy = live_queue(build_cluster({"a": {**HALL, **devices}, "b": HALL}, ZONED), reserved=1)
     (change,) = build_preview(before, after, [busy], options=SchedulingOptions()).queues
     assert change.removed == (f"gpustack--amd-25-linux-amd64-4c-{ZONED}",)
     assert change.outcome is QueueOutcome.DRAIN
@@ -190,7 +190,7 @@ def test_labels_are_projected_as_nfd_does():
 
 
 def test_a_queue_is_explained_with_its_flavors_and_with_its_refusal():
-    harness = world_of({"a": HALL, "b": HALL}, ZONED)
+    harness = build_cluster({"a": HALL, "b": HALL}, ZONED)
     queue = live_queue(harness, reserved=0)
     plan = plan_queue(queue, harness, options=SchedulingOptions())
     assert isinstance(plan, QueuePlan)

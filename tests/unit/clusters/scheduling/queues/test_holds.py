@@ -57,7 +57,7 @@ def test_the_first_plan_takes_the_mark_and_keeps_the_hold_until_it_is_observed()
     assert (second.write.policy, second.write.annotations) == ("None", {**OURS, APPLIED: "None"})
 
 
-def test_the_release_sets_the_newest_wanted_policy():
+def test_the_release_sets_the_newest_desired_policy():
     live = queue("Hold", {**OURS, RELEASE: "pending", WANTED: "HoldAndDrain"}, a=4)
     result = step(live, plan(a=4))
     assert (result.write.policy, result.write.annotations[APPLIED]) == ("HoldAndDrain", "HoldAndDrain")
@@ -94,12 +94,12 @@ def test_a_queue_that_an_older_version_drained_opens_with_its_first_plan():
     assert desired.write.policy == "Hold"
 
 
-@pytest.mark.parametrize("wanted", ["Hold", "HoldAndDrain"])
-def test_a_wanted_hold_takes_the_mark_of_an_empty_queue(wanted):
-    result = step(queue("Hold", {**MARKED, WANTED: wanted}), plan(a=4))
-    assert (result.write.policy, result.write.annotations, result.write.groups) == (wanted, {APPLIED: wanted}, ())
-    after = step(queue(wanted, {APPLIED: wanted, WANTED: wanted}), plan(a=4))
-    assert (after.write.policy, RELEASE in after.write.annotations, after.events) == (wanted, False, ())
+@pytest.mark.parametrize("desired", ["Hold", "HoldAndDrain"])
+def test_a_desired_hold_takes_the_mark_of_an_empty_queue(desired):
+    result = step(queue("Hold", {**MARKED, WANTED: desired}), plan(a=4))
+    assert (result.write.policy, result.write.annotations, result.write.groups) == (desired, {APPLIED: desired}, ())
+    after = step(queue(desired, {APPLIED: desired, WANTED: desired}), plan(a=4))
+    assert (after.write.policy, RELEASE in after.write.annotations, after.events) == (desired, False, ())
 
 
 def test_an_empty_queue_that_git_opens_again_is_held_with_the_mark():
@@ -131,7 +131,7 @@ def test_an_administrators_hold_of_an_empty_queue_is_not_taken_for_ours():
     assert result.write is None
 
 
-def test_a_wanted_policy_during_a_migration_goes_to_the_saved_one():
+def test_a_desired_policy_during_a_migration_goes_to_the_saved_one():
     marks = {**OURS, PHASE: "draining", SAVED: "unset", WANTED: "Hold"}
     result = step(queue("HoldAndDrain", marks, active=STOPPED, workloads=1, a=4), plan(b=4))
     assert (result.write.annotations[SAVED], result.write.annotations[APPLIED], result.write.policy) == (

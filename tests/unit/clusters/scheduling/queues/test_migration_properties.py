@@ -49,7 +49,7 @@ OPTIONS = st.builds(SchedulingOptions, drain_when_no_flavors=st.booleans(), hold
 
 
 @dataclass
-class World:
+class QueueModel:
     """One queue, its desired plan, and a Kueue that has observed some earlier version of it."""
 
     options: SchedulingOptions
@@ -154,12 +154,12 @@ class World:
 def serving(options, **given):
     """An open queue with two flavors, which Kueue has observed."""
     managed = ManagedFields("None", plan(a=2, b=2).groups, (), {TAS: "true"})
-    return World(options, managed=managed, plan=plan(a=2, b=2), seen=(1, managed), **given)
+    return QueueModel(options, managed=managed, plan=plan(a=2, b=2), seen=(1, managed), **given)
 
 
 def fresh(options):
     """A newly created queue: held and without groups."""
-    return World(options)
+    return QueueModel(options)
 
 
 STARTS = st.sampled_from([fresh, serving])
@@ -194,7 +194,7 @@ def test_from_every_state_the_queue_reaches_its_plan_and_then_writes_nothing(sta
 @settings(max_examples=examples(150), deadline=None)
 @given(OPTIONS, st.lists(OWN_EVENTS, max_size=40), st.booleans())
 def test_a_hold_of_an_administrator_survives_every_path(options, events, empty):
-    harness = World(
+    harness = QueueModel(
         options, managed=ManagedFields("Hold", () if empty else plan(a=2).groups, (), {} if empty else {TAS: "true"})
     )
     for name, value in events:

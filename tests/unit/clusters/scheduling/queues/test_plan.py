@@ -417,7 +417,7 @@ def test_quotas_add_up_to_the_nodes_and_no_node_is_given_out_twice(nodes, pool):
 @pytest.mark.slow
 @pytest.mark.property
 @given(NODES, st.randoms())
-def test_the_order_of_the_world_changes_no_plan(nodes, random):
+def test_the_order_of_the_inputs_changes_no_plan(nodes, random):
     def shuffle(flavors):
         random.shuffle(flavors)
 

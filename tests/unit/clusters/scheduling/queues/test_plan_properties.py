@@ -157,10 +157,10 @@ def observed(managed, *, desired, reserved=frozenset()):
 
 @settings(max_examples=examples(300), deadline=None)
 @given(STATES, PLANS, OPTIONS, st.sampled_from(["None", "Hold", "HoldAndDrain", "nonsense"]))
-def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_for(managed, due, options, wanted):
+def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_for(managed, due, options, desired):
     for _ in range(12):
-        result = plan_queue_write(observed(managed, desired=wanted), DesiredQueue(due), now=NOW, options=options)
-        again = plan_queue_write(observed(managed, desired=wanted), DesiredQueue(due), now=NOW, options=options)
+        result = plan_queue_write(observed(managed, desired=desired), DesiredQueue(due), now=NOW, options=options)
+        again = plan_queue_write(observed(managed, desired=desired), DesiredQueue(due), now=NOW, options=options)
         assert result == again, "the same input gives the same step"
         if result.write is None:
             break

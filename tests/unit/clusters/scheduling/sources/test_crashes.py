@@ -21,50 +21,50 @@ class KilledError(BaseException):
     """The process was killed."""
 
 
-async def begin(bench: SourceHarness) -> None:
-    await bench.namespace()
+async def begin(harness: SourceHarness) -> None:
+    await harness.namespace()
     for name in ("node-a", "node-b", "node-c"):
-        await bench.node(name)
-    await bench.config_map(snapshot({"node-a": HALL, "node-b": HALL}))
-    await bench.source()
+        await harness.node(name)
+    await harness.config_map(snapshot({"node-a": HALL, "node-b": HALL}))
+    await harness.source()
 
 
-async def first(bench: SourceHarness) -> None:
+async def first(harness: SourceHarness) -> None:
     """A new source."""
 
 
-async def changed(bench: SourceHarness) -> None:
+async def changed(harness: SourceHarness) -> None:
     """A revision that creates, updates and deletes."""
-    await bench.look()
-    await bench.config_map(snapshot({"node-b": {REGION: "south"}, "node-c": HALL}, "r2"))
+    await harness.look()
+    await harness.config_map(snapshot({"node-b": {REGION: "south"}, "node-c": HALL}, "r2"))
 
 
-async def expired(bench: SourceHarness) -> None:
+async def expired(harness: SourceHarness) -> None:
     """A snapshot that is missing for longer than maxStaleness."""
-    await bench.look()
-    await bench.config_map(None)
-    bench.clock.now_s += 120
+    await harness.look()
+    await harness.config_map(None)
+    harness.clock.now_s += 120
 
 
-async def read_only(bench: SourceHarness) -> None:
+async def read_only(harness: SourceHarness) -> None:
     """A source that becomes read-only."""
-    await bench.look()
-    await bench.source(nodeLabels={})
+    await harness.look()
+    await harness.source(nodeLabels={})
 
 
-async def deleted(bench: SourceHarness) -> None:
+async def deleted(harness: SourceHarness) -> None:
     """A source that is deleted."""
-    await bench.look()
-    await bench.client.delete(TOPOLOGY_SOURCE.path(name="first"))
+    await harness.look()
+    await harness.client.delete(TOPOLOGY_SOURCE.path(name="first"))
 
 
-def end(bench: SourceHarness) -> Any:
+def end(harness: SourceHarness) -> Any:
     """Return the state that must be the same on every path."""
-    if bench.tree() is None:
-        return bench.features
-    status = {key: value for key, value in bench.status().items() if key != "mutatedNodes"}
+    if harness.tree() is None:
+        return harness.features
+    status = {key: value for key, value in harness.status().items() if key != "mutatedNodes"}
     conditions = [(item["type"], item["status"], item["reason"]) for item in status.pop("conditions")]
-    return bench.labels, status, conditions, bench.tree()["metadata"].get("finalizers")
+    return harness.labels, status, conditions, harness.tree()["metadata"].get("finalizers")
 
 
 async def run(scenario: Story, at: int, side: str, error: Exception | KilledError | None) -> tuple[Any, int]:
@@ -79,23 +79,23 @@ async def run(scenario: Story, at: int, side: str, error: Exception | KilledErro
             raise error
 
     async with direct_client(api, component="tests", clock=clock) as steady:
-        bench = SourceHarness(steady, api, clock, SchedulingOptions())
-        await begin(bench)
-        await scenario(bench)
+        harness = SourceHarness(steady, api, clock, SchedulingOptions())
+        await begin(harness)
+        await scenario(harness)
         async with direct_client(api, component="tests", clock=clock, point=point) as shaky:
-            bench.restart(client=shaky)
+            harness.restart(client=shaky)
             try:
-                await bench.look()
+                await harness.look()
             except (KilledError, GitopsError):
                 assert error is not None
-        bench.restart(client=steady)
+        harness.restart(client=steady)
         for _ in range(3):
             try:
-                await bench.look()
+                await harness.look()
             except Conflict:
                 continue
-        assert bench.writes("nodes")[3:] == []
-        return end(bench), seen
+        assert harness.writes("nodes")[3:] == []
+        return end(harness), seen
 
 
 @pytest.mark.slow

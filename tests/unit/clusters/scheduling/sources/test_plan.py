@@ -42,7 +42,7 @@ def text(nodes, revision="r1"):
     return f"apiVersion: topology.gpustack.ai/v1alpha1\nrevision: {revision}\nnodes:\n{body}"
 
 
-class Bench:
+class SourcePlanHarness:
     """One source in a small cluster, with its NodeFeatures and its status."""
 
     def __init__(self, options, *, levels=(REGION, ZONE), nodes=None, name="first", **arm):
@@ -91,25 +91,25 @@ HALL = {REGION: "north", ZONE: "hall7"}
 
 
 def test_a_read_only_source_counts_its_nodes_and_writes_nothing(options):
-    bench = Bench(options, nodes={"a": {"pool": "x"}, "b": {}}, nodeLabels={})
-    bench.tree["spec"]["nodeSelector"] = {"matchLabels": {"pool": "x"}}
-    result = bench.look()
-    assert (bench.reason(), bench.reason("Valid"), bench.reason("OwnershipConflict")) == (
+    harness = SourcePlanHarness(options, nodes={"a": {"pool": "x"}, "b": {}}, nodeLabels={})
+    harness.tree["spec"]["nodeSelector"] = {"matchLabels": {"pool": "x"}}
+    result = harness.look()
+    assert (harness.reason(), harness.reason("Valid"), harness.reason("OwnershipConflict")) == (
         "Observed",
         "Observed",
         "ReadOnly",
     )
-    assert bench.tree["status"]["selectedNodes"] == 1
-    assert "mutatedNodes" not in bench.tree["status"]
-    assert bench.tree["status"]["sourceKind"] == "NodeLabels"
+    assert harness.tree["status"]["selectedNodes"] == 1
+    assert "mutatedNodes" not in harness.tree["status"]
+    assert harness.tree["status"]["sourceKind"] == "NodeLabels"
     assert result.features.mutations == 0
 
 
 def test_a_read_only_source_over_a_shared_rack_is_no_hierarchy(options):
     nodes = {"a": {ZONE: "zone-a", RACK: "rack-shared"}, "b": {ZONE: "zone-b", RACK: "rack-shared"}}
-    bench = Bench(options, levels=(ZONE, RACK), nodes=nodes, nodeLabels={})
-    bench.look()
-    assert bench.reason() == "InvalidHierarchy"
+    harness = SourcePlanHarness(options, levels=(ZONE, RACK), nodes=nodes, nodeLabels={})
+    harness.look()
+    assert harness.reason() == "InvalidHierarchy"
 
 
 TIERS = tuple(f"fabric.topograph.run/tier-{number}" for number in (1, 3, 2))
@@ -120,12 +120,12 @@ def test_sorted_fabric_tiers_are_named_in_the_status_where_the_option_acts(arm):
     """The option has no effect on a run that is already in order."""
 
     def output(levels, **options):
-        bench = Bench(
+        harness = SourcePlanHarness(
             SchedulingOptions(**options), levels=levels, nodes={"a": dict.fromkeys((REGION, *TIERS), "x")}, **arm
         )
-        bench.look(text({}))
-        assert bench.reason() == "Observed"
-        return bench.message()
+        harness.look(text({}))
+        assert harness.reason() == "Observed"
+        return harness.message()
 
     assert output(TIERS, sort_fabric_tiers=True) == "fabric tiers are sorted by number (sort-fabric-tiers)"
     assert output(TIERS) == output((REGION, *TIERS[:2]), sort_fabric_tiers=True) == ""
@@ -133,30 +133,30 @@ def test_sorted_fabric_tiers_are_named_in_the_status_where_the_option_acts(arm):
 
 def test_sorted_fabric_tiers_are_named_beside_the_problem_of_a_hierarchy():
     options = SchedulingOptions(sort_fabric_tiers=True)
-    bench = Bench(options, levels=TIERS, nodes={"a": {TIERS[0]: "x"}}, nodeLabels={})
-    bench.look()
-    assert bench.reason() == "InvalidHierarchy"
-    assert bench.message().endswith(
+    harness = SourcePlanHarness(options, levels=TIERS, nodes={"a": {TIERS[0]: "x"}}, nodeLabels={})
+    harness.look()
+    assert harness.reason() == "InvalidHierarchy"
+    assert harness.message().endswith(
         "coarser fabric.topograph.run/tier-3; fabric tiers are sorted by number (sort-fabric-tiers)"
     )
 
 
 def test_a_snapshot_becomes_a_node_feature_with_exactly_its_labels(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    assert bench.labels == {"node-a": HALL}
-    assert bench.features[0]["metadata"]["name"] == feature_name("uid-first", "node-a")
-    status = bench.tree["status"]
-    assert (status["lastSuccessfulRevision"], status["mutatedNodes"], bench.reason()) == ("r1", 1, "Observed")
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    assert harness.labels == {"node-a": HALL}
+    assert harness.features[0]["metadata"]["name"] == feature_name("uid-first", "node-a")
+    status = harness.tree["status"]
+    assert (status["lastSuccessfulRevision"], status["mutatedNodes"], harness.reason()) == ("r1", 1, "Observed")
 
 
 def test_a_config_map_that_is_gone_expires(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    bench.look(SnapshotFailure("ConfigMapReadFailed", "not found"), after=30)
-    assert (bench.labels, bench.reason()) == ({"node-a": HALL}, "Stale")
-    bench.look(SnapshotFailure("ConfigMapReadFailed", "not found"), after=90)
-    assert (bench.labels, bench.reason(), bench.tree["status"]["mutatedNodes"]) == ({}, "Expired", 1)
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    harness.look(SnapshotFailure("ConfigMapReadFailed", "not found"), after=30)
+    assert (harness.labels, harness.reason()) == ({"node-a": HALL}, "Stale")
+    harness.look(SnapshotFailure("ConfigMapReadFailed", "not found"), after=90)
+    assert (harness.labels, harness.reason(), harness.tree["status"]["mutatedNodes"]) == ({}, "Expired", 1)
 
 
 @pytest.mark.parametrize(
@@ -169,119 +169,127 @@ def test_a_config_map_that_is_gone_expires(options):
     ids=["case 35: equal", "case 36: missing", "case 37: different"],
 )
 def test_standard_levels_are_compared_and_never_published(live, published, options):
-    bench = Bench(options, levels=(STANDARD_REGION, STANDARD_ZONE, RACK), nodes={"node-a": live})
-    bench.look(text({"node-a": {STANDARD_REGION: "north", STANDARD_ZONE: "z1", RACK: "r1"}}))
-    assert bench.labels == published
-    assert bench.reason() == ("Observed" if published else "SnapshotInvalid")
-    assert bench.nodes == {"node-a": live}
+    harness = SourcePlanHarness(options, levels=(STANDARD_REGION, STANDARD_ZONE, RACK), nodes={"node-a": live})
+    harness.look(text({"node-a": {STANDARD_REGION: "north", STANDARD_ZONE: "z1", RACK: "r1"}}))
+    assert harness.labels == published
+    assert harness.reason() == ("Observed" if published else "SnapshotInvalid")
+    assert harness.nodes == {"node-a": live}
 
 
 def test_an_edited_node_feature_is_repaired_by_the_next_reconcile(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    desired = copy.deepcopy(bench.features)
-    edited = bench.features[0]
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    desired = copy.deepcopy(harness.features)
+    edited = harness.features[0]
     edited["spec"]["labels"][ZONE] = "other"
     edited["spec"]["features"]["flags"] = {"x": {}}
     edited["metadata"]["ownerReferences"] = []
-    bench.look(text({"node-a": HALL}))
-    assert bench.features == desired
-    bench.look(text({"node-a": HALL}))
-    assert "mutatedNodes" not in bench.tree["status"]
+    harness.look(text({"node-a": HALL}))
+    assert harness.features == desired
+    harness.look(text({"node-a": HALL}))
+    assert "mutatedNodes" not in harness.tree["status"]
 
 
 def test_a_second_source_takes_the_features_away_until_it_is_removed(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    bench.others = (TopologySource.from_json(Bench(options, name="second").tree),)
-    result = bench.look(text({"node-a": HALL}))
-    assert (bench.labels, result.observation.mutated, result.decision.requeue_s) == ({}, 1, 60.0)
-    assert (bench.reason(), bench.reason("OwnershipConflict")) == ("OwnershipConflict", "OverlappingSources")
-    assert "second" in bench.message("OwnershipConflict")
-    assert bench.tree["status"]["conflictedNodes"] == 2
-    bench.others = ()
-    bench.look(text({"node-a": HALL}))
-    assert (bench.labels, bench.reason()) == ({"node-a": HALL}, "Observed")
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    harness.others = (TopologySource.from_json(SourcePlanHarness(options, name="second").tree),)
+    result = harness.look(text({"node-a": HALL}))
+    assert (harness.labels, result.observation.mutated, result.decision.requeue_s) == ({}, 1, 60.0)
+    assert (harness.reason(), harness.reason("OwnershipConflict")) == ("OwnershipConflict", "OverlappingSources")
+    assert "second" in harness.message("OwnershipConflict")
+    assert harness.tree["status"]["conflictedNodes"] == 2
+    harness.others = ()
+    harness.look(text({"node-a": HALL}))
+    assert (harness.labels, harness.reason()) == ({"node-a": HALL}, "Observed")
 
 
 def test_an_empty_revision_removes_also_what_lost_its_owner(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    bench.features[0]["metadata"]["ownerReferences"] = []
-    bench.look(text({}, "r2"))
-    assert (bench.labels, bench.reason(), bench.tree["status"]["lastSuccessfulRevision"]) == ({}, "Observed", "r2")
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    harness.features[0]["metadata"]["ownerReferences"] = []
+    harness.look(text({}, "r2"))
+    assert (harness.labels, harness.reason(), harness.tree["status"]["lastSuccessfulRevision"]) == (
+        {},
+        "Observed",
+        "r2",
+    )
 
 
 def test_a_source_that_becomes_read_only_or_goes_deletes_its_features(options):
     for change in ("arm", "deletion"):
-        bench = Bench(options)
-        bench.look(text({"node-a": HALL}))
+        harness = SourcePlanHarness(options)
+        harness.look(text({"node-a": HALL}))
         if change == "arm":
-            bench.tree["spec"] = {"nodeSelector": {}, "levels": [REGION], "nodeLabels": {}}
+            harness.tree["spec"] = {"nodeSelector": {}, "levels": [REGION], "nodeLabels": {}}
         else:
-            bench.tree["metadata"]["deletionTimestamp"] = "2031-04-02T06:00:00Z"
-        bench.look()
-        assert bench.labels == {}
+            harness.tree["metadata"]["deletionTimestamp"] = "2031-04-02T06:00:00Z"
+        harness.look()
+        assert harness.labels == {}
 
 
 def test_a_webhook_goes_stale_expires_and_recovers_automatically(options):
-    bench = Bench(options, **webhook())
-    assert bench.look(text({"node-a": HALL})).decision.requeue_s == 10.0
-    assert bench.look(UNAVAILABLE, after=30).decision.requeue_s == 10.0
-    assert (bench.labels, bench.reason(), bench.reason("Valid")) == ({"node-a": HALL}, "Stale", "WebhookReadFailed")
-    assert bench.look(UNAVAILABLE, after=120).decision.requeue_s == 10.0
-    assert (bench.labels, bench.reason()) == ({}, "Expired")
-    bench.look(text({"node-a": HALL}))
-    assert (bench.labels, bench.reason()) == ({"node-a": HALL}, "Observed")
+    harness = SourcePlanHarness(options, **webhook())
+    assert harness.look(text({"node-a": HALL})).decision.requeue_s == 10.0
+    assert harness.look(UNAVAILABLE, after=30).decision.requeue_s == 10.0
+    assert (harness.labels, harness.reason(), harness.reason("Valid")) == (
+        {"node-a": HALL},
+        "Stale",
+        "WebhookReadFailed",
+    )
+    assert harness.look(UNAVAILABLE, after=120).decision.requeue_s == 10.0
+    assert (harness.labels, harness.reason()) == ({}, "Expired")
+    harness.look(text({"node-a": HALL}))
+    assert (harness.labels, harness.reason()) == ({"node-a": HALL}, "Observed")
 
 
 def test_a_slow_webhook_in_conflict_is_observed_within_a_minute(options):
     """Its maxStaleness is below its pollInterval, which only causes a warning."""
-    bench = Bench(options, **webhook(poll="10m"))
-    bench.others = (TopologySource.from_json(Bench(options, name="second").tree),)
-    assert bench.look(text({"node-a": HALL})).decision.requeue_s == 60.0
-    assert "second" in bench.message("Ready")
+    harness = SourcePlanHarness(options, **webhook(poll="10m"))
+    harness.others = (TopologySource.from_json(SourcePlanHarness(options, name="second").tree),)
+    assert harness.look(text({"node-a": HALL})).decision.requeue_s == 60.0
+    assert "second" in harness.message("Ready")
 
 
 def test_invalid_content_keeps_the_last_revision_until_it_expires(options):
     bad = text({"unknown": HALL})
-    bench = Bench(options, **webhook())
-    bench.look(bad)
-    assert (bench.labels, bench.reason()) == ({}, "SnapshotInvalid")
-    bench.look(text({"node-a": HALL}))
-    assert bench.reason() == "Observed"
-    result = bench.look(bad, after=30)
-    assert (bench.labels, bench.reason(), bench.reason("Valid")) == ({"node-a": HALL}, "Stale", "SnapshotInvalid")
-    assert (bench.tree["status"]["lastSuccessfulRevision"], result.decision.requeue_s) == ("r1", 10.0)
-    bench.look(bad, after=120)
-    assert (bench.labels, bench.reason()) == ({}, "Expired")
+    harness = SourcePlanHarness(options, **webhook())
+    harness.look(bad)
+    assert (harness.labels, harness.reason()) == ({}, "SnapshotInvalid")
+    harness.look(text({"node-a": HALL}))
+    assert harness.reason() == "Observed"
+    result = harness.look(bad, after=30)
+    assert (harness.labels, harness.reason(), harness.reason("Valid")) == ({"node-a": HALL}, "Stale", "SnapshotInvalid")
+    assert (harness.tree["status"]["lastSuccessfulRevision"], result.decision.requeue_s) == ("r1", 10.0)
+    harness.look(bad, after=120)
+    assert (harness.labels, harness.reason()) == ({}, "Expired")
 
 
 def test_a_body_that_is_no_snapshot_is_a_failed_read_of_a_webhook_and_quotes_nothing(options):
     for arm, reason in ((webhook(), "WebhookReadFailed"), (config_map(), "SnapshotInvalid")):
-        bench = Bench(options, **arm)
-        bench.look("hidden-word: [")
-        assert bench.reason("Valid") == reason
-        assert "hidden-word" not in bench.message()
+        harness = SourcePlanHarness(options, **arm)
+        harness.look("hidden-word: [")
+        assert harness.reason("Valid") == reason
+        assert "hidden-word" not in harness.message()
 
 
 def test_a_node_that_leaves_the_cluster_makes_only_the_next_revision_stale(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL, "node-b": HALL}))
-    del bench.nodes["node-b"]
-    bench.look(text({"node-a": HALL, "node-b": HALL}))
-    assert bench.reason() == ("Observed" if options.require_drain_approval else "Stale")
-    assert "node-b" in bench.message()
-    bench.look(text({"node-a": HALL, "node-b": HALL}).replace("r1", "r2"))
-    assert (bench.reason(), bench.reason("Valid")) == ("Stale", "SnapshotInvalid")
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL, "node-b": HALL}))
+    del harness.nodes["node-b"]
+    harness.look(text({"node-a": HALL, "node-b": HALL}))
+    assert harness.reason() == ("Observed" if options.require_drain_approval else "Stale")
+    assert "node-b" in harness.message()
+    harness.look(text({"node-a": HALL, "node-b": HALL}).replace("r1", "r2"))
+    assert (harness.reason(), harness.reason("Valid")) == ("Stale", "SnapshotInvalid")
 
 
 def test_nodes_that_do_not_exist_are_named_when_they_are_passed_over():
-    bench = Bench(SchedulingOptions(tolerate_unknown_nodes=True))
-    bench.look(text({"node-a": HALL, "gone": HALL}))
-    assert (bench.labels, bench.reason()) == ({"node-a": HALL}, "Observed")
-    assert "gone" in bench.message()
-    assert "tolerate-unknown-nodes" in bench.message()
+    harness = SourcePlanHarness(SchedulingOptions(tolerate_unknown_nodes=True))
+    harness.look(text({"node-a": HALL, "gone": HALL}))
+    assert (harness.labels, harness.reason()) == ({"node-a": HALL}, "Observed")
+    assert "gone" in harness.message()
+    assert "tolerate-unknown-nodes" in harness.message()
 
 
 def many(count):
@@ -289,40 +297,40 @@ def many(count):
 
 
 def test_a_revision_that_drops_most_nodes_is_refused_until_a_user_agrees():
-    bench = Bench(SchedulingOptions(), nodes={node: {} for node in many(10)})
-    bench.look(text(many(10)))
-    bench.look(text(many(4), "r2"), after=10)
-    assert (len(bench.labels), bench.reason(), bench.reason("Valid")) == (10, "Stale", "SnapshotInvalid")
+    harness = SourcePlanHarness(SchedulingOptions(), nodes={node: {} for node in many(10)})
+    harness.look(text(many(10)))
+    harness.look(text(many(4), "r2"), after=10)
+    assert (len(harness.labels), harness.reason(), harness.reason("Valid")) == (10, "Stale", "SnapshotInvalid")
     for part in ("6 of 10", "2031-04-02T06:01:10Z", "sha256:"):
-        assert part in bench.message()
-    digest = f"sha256:{bench.message().partition('sha256:')[2][:64]}"
-    assert bench.tree["status"]["blockedDropDigest"] == digest
-    bench.tree["metadata"]["annotations"] = {"gitops-ctl.dev/allow-node-drop": digest}
-    bench.look(text(many(4), "r2"), after=10)
-    assert (len(bench.labels), bench.reason()) == (4, "Observed")
-    assert "blockedDropDigest" not in bench.tree["status"]
+        assert part in harness.message()
+    digest = f"sha256:{harness.message().partition('sha256:')[2][:64]}"
+    assert harness.tree["status"]["blockedDropDigest"] == digest
+    harness.tree["metadata"]["annotations"] = {"gitops-ctl.dev/allow-node-drop": digest}
+    harness.look(text(many(4), "r2"), after=10)
+    assert (len(harness.labels), harness.reason()) == (4, "Observed")
+    assert "blockedDropDigest" not in harness.tree["status"]
 
 
 def test_with_reference_defaults_a_truncated_inventory_wipes_all_labels():
-    bench = Bench(SchedulingOptions.upstream_defaults(), nodes={node: {} for node in many(10)})
-    bench.look(text(many(10)))
-    bench.look("apiVersion: topology.gpustack.ai/v1alpha1\nrevision: r2\n")
-    assert (bench.labels, bench.reason()) == ({}, "Observed")
+    harness = SourcePlanHarness(SchedulingOptions.upstream_defaults(), nodes={node: {} for node in many(10)})
+    harness.look(text(many(10)))
+    harness.look("apiVersion: topology.gpustack.ai/v1alpha1\nrevision: r2\n")
+    assert (harness.labels, harness.reason()) == ({}, "Observed")
 
 
 def test_a_spec_with_problems_reads_nothing_and_keeps_what_is_usable(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    bench.tree["spec"]["levels"] = ["kubernetes.io/hostname"]
-    bench.look(None, after=30)
-    assert (bench.labels, bench.reason()) == ({"node-a": HALL}, "InvalidSpec")
-    bench.look(None, after=60)
-    assert (bench.labels, bench.reason()) == ({}, "InvalidSpec")
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    harness.tree["spec"]["levels"] = ["kubernetes.io/hostname"]
+    harness.look(None, after=30)
+    assert (harness.labels, harness.reason()) == ({"node-a": HALL}, "InvalidSpec")
+    harness.look(None, after=60)
+    assert (harness.labels, harness.reason()) == ({}, "InvalidSpec")
 
 
 def test_a_failed_reconcile_keeps_the_number_of_selected_nodes(options):
-    bench = Bench(options)
-    bench.look(text({"node-a": HALL}))
-    bench.nodes["node-c"] = {}
-    bench.look(text({"unknown": HALL}))
-    assert bench.tree["status"]["selectedNodes"] == 2
+    harness = SourcePlanHarness(options)
+    harness.look(text({"node-a": HALL}))
+    harness.nodes["node-c"] = {}
+    harness.look(text({"unknown": HALL}))
+    assert harness.tree["status"]["selectedNodes"] == 2

@@ -31,7 +31,7 @@ def source(kind="ConfigMap", *, staleness=60.0, poll=None):
     return TopologySource("hall-7", "uid", kind, ("a",), {}, max_staleness_s=staleness, poll_interval_s=poll)
 
 
-def judged(outcome, of, *, age=None, options=None):
+def evaluate(outcome, of, *, age=None, options=None):
     at = None if age is None else NOW - timedelta(seconds=age)
     return decide_source(outcome, source=of, last_success_time=at, now=NOW, options=options or SchedulingOptions())
 
@@ -48,14 +48,14 @@ FAILED = SnapshotFailure("SnapshotInvalid", "detail")
 
 @BOTH
 def test_a_read_only_source_that_is_a_tree_is_observed(options):
-    result = judged(SnapshotApplied(), source("NodeLabels", staleness=None), options=options)
+    result = evaluate(SnapshotApplied(), source("NodeLabels", staleness=None), options=options)
     assert row(result) == ("True Observed", "True Observed", "False ReadOnly")
     assert (result.removes, result.requeue_s, result.succeeded) == (False, None, False)
 
 
 @BOTH
 def test_a_read_only_source_that_is_not_a_hierarchy_says_why(options):
-    result = judged(SnapshotApplied(problem="two zones"), source("NodeLabels", staleness=None), options=options)
+    result = evaluate(SnapshotApplied(problem="two zones"), source("NodeLabels", staleness=None), options=options)
     assert row(result) == ("False InvalidHierarchy", "False InvalidHierarchy", "False ReadOnly")
     assert result.conditions[1].message == "two zones"
 
@@ -63,7 +63,7 @@ def test_a_read_only_source_that_is_not_a_hierarchy_says_why(options):
 @BOTH
 @pytest.mark.parametrize(("kind", "poll"), [("ConfigMap", None), ("Webhook", 10.0)])
 def test_an_applied_snapshot_is_observed_and_only_a_webhook_polls(kind, poll, options):
-    result = judged(SnapshotApplied(note="gone: n9"), source(kind, poll=poll), options=options)
+    result = evaluate(SnapshotApplied(note="gone: n9"), source(kind, poll=poll), options=options)
     assert row(result) == ("True Observed", "True Observed", "False NoConflict")
     assert (result.requeue_s, result.succeeded) == (poll, True)
     assert result.conditions[1].message == "gone: n9"
@@ -75,7 +75,7 @@ def test_an_applied_snapshot_is_observed_and_only_a_webhook_polls(kind, poll, op
 )
 def test_a_conflict_removes_the_features_and_is_observed_within_a_minute(poll, requeue, options):
     outcome = OwnershipConflict(SourceOverlap(("first", "second"), ("node-a",)))
-    result = judged(outcome, source("Webhook" if poll else "ConfigMap", poll=poll), age=5, options=options)
+    result = evaluate(outcome, source("Webhook" if poll else "ConfigMap", poll=poll), age=5, options=options)
     assert row(result) == ("False OwnershipConflict", "True Observed", "True OverlappingSources")
     assert "first, second" in result.conditions[2].message
     assert (result.removes, result.requeue_s, result.succeeded) == (True, requeue, False)
@@ -84,7 +84,7 @@ def test_a_conflict_removes_the_features_and_is_observed_within_a_minute(poll, r
 @BOTH
 @pytest.mark.parametrize(("poll", "requeue"), [(None, None), (10.0, 10.0)])
 def test_a_failure_before_any_success_removes_nothing(poll, requeue, options):
-    result = judged(FAILED, source("Webhook" if poll else "ConfigMap", poll=poll), options=options)
+    result = evaluate(FAILED, source("Webhook" if poll else "ConfigMap", poll=poll), options=options)
     assert row(result) == ("False SnapshotInvalid", "False SnapshotInvalid", "False NoConflict")
     assert (result.removes, result.requeue_s) == (False, requeue)
 
@@ -105,15 +105,15 @@ def test_a_failure_before_any_success_removes_nothing(poll, requeue, options):
 )
 def test_a_failure_is_stale_until_the_age_reaches_the_limit(age, poll, ready, removes, requeue, options):
     """The comparison is strict, and a webhook keeps polling."""
-    result = judged(FAILED, source("Webhook" if poll else "ConfigMap", poll=poll), age=age, options=options)
+    result = evaluate(FAILED, source("Webhook" if poll else "ConfigMap", poll=poll), age=age, options=options)
     assert row(result) == (ready, "False SnapshotInvalid", "False NoConflict")
     assert (result.removes, result.requeue_s, result.succeeded) == (removes, requeue, False)
 
 
 def test_a_stale_source_says_that_profiles_are_kept():
     """With reference-defaults it does not."""
-    assert "keep-profile-while-stale" in judged(FAILED, source(), age=30).conditions[0].message
-    plain = judged(FAILED, source(), age=30, options=SchedulingOptions.upstream_defaults()).conditions[0].message
+    assert "keep-profile-while-stale" in evaluate(FAILED, source(), age=30).conditions[0].message
+    plain = evaluate(FAILED, source(), age=30, options=SchedulingOptions.upstream_defaults()).conditions[0].message
     assert "keep-profile" not in plain
     assert "2031-04-02T06:00:30Z" in plain
 
@@ -121,12 +121,12 @@ def test_a_stale_source_says_that_profiles_are_kept():
 def test_a_refused_drop_says_when_everything_is_removed():
     outcome = to_failure([SnapshotProblem(SnapshotRule.DROP_GUARD, "would remove 9 of 10")], source())
     assert outcome.reason == "SnapshotInvalid"
-    assert "2031-04-02T06:00:30Z" in judged(outcome, source(), age=30).conditions[1].message
+    assert "2031-04-02T06:00:30Z" in evaluate(outcome, source(), age=30).conditions[1].message
 
 
 @BOTH
 def test_a_source_without_a_source_type_waits_for_one(options):
-    result = judged(SnapshotApplied(), source(None), options=options)
+    result = evaluate(SnapshotApplied(), source(None), options=options)
     assert row(result) == ("False PendingInventoryAdapter", "Unknown PendingInventoryAdapter", "False NoConflict")
 
 
@@ -137,7 +137,7 @@ def test_a_source_without_a_source_type_waits_for_one(options):
 def test_a_spec_with_problems_keeps_features_while_they_are_usable(age, staleness, removes, requeue):
     """An invalid spec never causes a destructive step."""
     problems = (SpecProblem("spec.levels", "is empty"), SpecProblem("spec", "no arm"))
-    result = judged(InvalidSpec(problems), source(staleness=staleness), age=age)
+    result = evaluate(InvalidSpec(problems), source(staleness=staleness), age=age)
     assert row(result) == ("False InvalidSpec", "False InvalidSpec", "False NoConflict")
     assert result.conditions[1].message == "spec.levels: is empty; spec: no arm"
     assert (result.removes, result.requeue_s) == (removes, requeue)
@@ -147,11 +147,11 @@ def test_a_source_with_problems_elsewhere_in_its_spec_says_that_profiles_are_kep
     """The selector and the levels are both valid."""
     key, levels = SpecProblem("spec.configMap.key", "is blank"), SpecProblem("spec.levels[1]", "is listed twice")
     kept = "profiles are kept unless levels or nodeSelector were changed (keep-profile-while-stale); spec.configMap.key: is blank"
-    assert judged(InvalidSpec((key,)), source(), age=5).conditions[0].message == kept
-    plain = judged(InvalidSpec((key,)), source(), age=5, options=SchedulingOptions.upstream_defaults())
+    assert evaluate(InvalidSpec((key,)), source(), age=5).conditions[0].message == kept
+    plain = evaluate(InvalidSpec((key,)), source(), age=5, options=SchedulingOptions.upstream_defaults())
     assert plain.conditions[0].message == "spec.configMap.key: is blank"
-    expired, never = judged(InvalidSpec((key,)), source(), age=90), judged(InvalidSpec((key,)), source())
-    for result in (expired, never, judged(InvalidSpec((levels,)), source(), age=5)):
+    expired, never = evaluate(InvalidSpec((key,)), source(), age=90), evaluate(InvalidSpec((key,)), source())
+    for result in (expired, never, evaluate(InvalidSpec((levels,)), source(), age=5)):
         assert "kept" not in result.conditions[0].message
 
 

@@ -101,7 +101,7 @@ def test_a_finding_holds_the_object_of_its_document():
     assert {problem.code for problem in problems} == {ErrorCode.RULE}
 
 
-def test_a_source_whose_snapshot_is_sound_has_no_problems():
+def test_a_source_whose_snapshot_is_valid_has_no_problems():
     assert said(SOURCE, SNAPSHOT) == []
 
 
@@ -125,10 +125,12 @@ def test_the_worker_namespace_is_an_option():
     assert said(SOURCE) == [("0.yaml", 8, "error", "spec.configMap.configMapRef.namespace")]
 
 
-@pytest.mark.parametrize(("options", "told"), [(SchedulingOptions(), 1), (SchedulingOptions.upstream_defaults(), 0)])
-def test_missing_nodes_are_validated_by_the_options(options, told):
+@pytest.mark.parametrize(
+    ("options", "reported"), [(SchedulingOptions(), 1), (SchedulingOptions.upstream_defaults(), 0)]
+)
+def test_missing_nodes_are_validated_by_the_options(options, reported):
     rules.configure(options)
-    assert len(said(SOURCE, SNAPSHOT.partition("    nodes:")[0])) == told
+    assert len(said(SOURCE, SNAPSHOT.partition("    nodes:")[0])) == reported
 
 
 def test_reference_defaults_do_not_look_at_a_short_staleness():
@@ -137,7 +139,7 @@ def test_reference_defaults_do_not_look_at_a_short_staleness():
 
 
 @pytest.mark.parametrize(
-    ("nodes", "told"),
+    ("nodes", "reported"),
     [
         ({"gpu-n01": {"hall": "7", "topology.kubernetes.io/zone": "z1"}}, []),
         ({}, ["node gpu-n01 does not exist"]),
@@ -146,10 +148,10 @@ def test_reference_defaults_do_not_look_at_a_short_staleness():
         ({"gpu-n01": {"hall": "7", "topology.kubernetes.io/zone": "z2"}}, ["the Node has z2"]),
     ],
 )
-def test_with_nodes_the_rules_that_need_them_are_asked_too(nodes, told):
+def test_with_nodes_the_rules_that_need_them_are_asked_too(nodes, reported):
     rules.configure(SchedulingOptions(), nodes=nodes)
     result = validate_set(documents(SOURCE, SNAPSHOT))
-    assert [problem.message.rpartition(": ")[2] for problem in result] == told
+    assert [problem.message.rpartition(": ")[2] for problem in result] == reported
 
 
 def test_two_sources_that_write_to_one_node_are_reported_at_both():
@@ -255,7 +257,7 @@ def test_consents_are_known_on_the_kind_that_they_are_for():
 
 
 @pytest.mark.parametrize(
-    ("annotations", "told"),
+    ("annotations", "reported"),
     [
         ({"allow_drain": "yes"}, "must be the digest"),
         ({"drain_window": "2026-11-30T22:00:00Z"}, "must be <start>/<end>"),
@@ -263,8 +265,8 @@ def test_consents_are_known_on_the_kind_that_they_are_for():
         ({"drain_window": "2026-11-30T22:00:00Z/2026-11-30T22:00:00Z"}, "ends before it begins"),
     ],
 )
-def test_a_consent_that_can_mean_nothing_is_an_error(annotations, told):
-    assert told in noted("ClusterQueue", **annotations)[0]
+def test_a_consent_that_can_mean_nothing_is_an_error(annotations, reported):
+    assert reported in noted("ClusterQueue", **annotations)[0]
 
 
 @pytest.mark.parametrize(

@@ -118,7 +118,7 @@ def test_a_snapshot_inside_a_list_is_evaluated():
     assert places(text) == [(11, 9)]
 
 
-def test_a_config_map_that_no_sound_source_names_is_none():
+def test_a_config_map_that_no_valid_source_names_is_none():
     broken = HEAD + "  snapshot.yaml: |\n    x\n"
     assert places(broken) != []
     assert places(broken.replace("name: hall-7", "name: hall-8")) == []

@@ -80,8 +80,8 @@ def test_the_queue_of_a_workload_is_that_of_its_namespace():
 def test_check_refuses_it_where_a_person_meets_it(tmp_path, capsys):
     (tmp_path / "train.yaml").write_text(JOB.replace("LEVEL", "not a label"))
     assert run(["check", "--no-cache", str(tmp_path)]) == 1
-    told = capsys.readouterr().out
-    assert "error GC1017 rule" in told
-    assert "train.yaml:11:" in told
+    reported = capsys.readouterr().out
+    assert "error GC1017 rule" in reported
+    assert "train.yaml:11:" in reported
     (tmp_path / "train.yaml").write_text(JOB.replace("LEVEL", "kubernetes.io/hostname"))
     assert run(["check", "--no-cache", str(tmp_path)]) == 0

@@ -24,7 +24,7 @@ def content_of(name: str, size: int = 1000) -> bytes:
     return (name.encode() * size)[:size]
 
 
-def wanted(content: bytes, *, size: int | None = None) -> ImageSpec:
+def desired(content: bytes, *, size: int | None = None) -> ImageSpec:
     return ImageSpec(hashlib.sha256(content).hexdigest(), len(content) if size is None else size)
 
 
@@ -68,7 +68,7 @@ async def read(image: SpooledImage, size: int = 256) -> bytes:
 
 
 async def fetch(spool: ImageSpool, server: Server, which: ImageSpec | None = None) -> bytes:
-    async with spool.open_image(which or wanted(server.content), server, limiter=free_pace()) as image:
+    async with spool.open_image(which or desired(server.content), server, limiter=free_pace()) as image:
         return await read(image)
 
 
@@ -81,9 +81,9 @@ async def test_an_image_is_fetched_once_and_read_from_its_file(tmp_path: Path) -
     assert await fetch(spool, server) == server.content
     assert await fetch(spool, server) == server.content
     assert server.asked == 1
-    assert files(tmp_path / "spool") == [wanted(server.content).sha256]
+    assert files(tmp_path / "spool") == [desired(server.content).sha256]
     assert (tmp_path / "spool").stat().st_mode & 0o777 == 0o700
-    assert (tmp_path / "spool" / wanted(server.content).sha256).stat().st_mode & 0o777 == 0o600
+    assert (tmp_path / "spool" / desired(server.content).sha256).stat().st_mode & 0o777 == 0o600
 
 
 async def test_two_devices_share_one_download(tmp_path: Path) -> None:
@@ -108,7 +108,7 @@ async def test_when_the_first_device_goes_away_the_second_fetches_for_itself(tmp
     server.gate.set()
     assert await second == server.content
     assert server.asked == 2
-    assert files(tmp_path) == [wanted(server.content).sha256]
+    assert files(tmp_path) == [desired(server.content).sha256]
 
 
 async def test_a_new_process_finds_the_file_and_hashes_it_again(tmp_path: Path) -> None:
@@ -116,13 +116,13 @@ async def test_a_new_process_finds_the_file_and_hashes_it_again(tmp_path: Path) 
     await fetch(ImageSpool(tmp_path), server)
     await fetch(ImageSpool(tmp_path), server)
     assert server.asked == 1
-    (tmp_path / wanted(server.content).sha256).write_bytes(content_of("b"))
+    (tmp_path / desired(server.content).sha256).write_bytes(content_of("b"))
     assert await fetch(ImageSpool(tmp_path), server) == server.content
     assert server.asked == 2
 
 
 async def test_what_a_dead_process_left_half_done_goes(tmp_path: Path) -> None:
-    digest = wanted(content_of("a")).sha256
+    digest = desired(content_of("a")).sha256
     (tmp_path / f"{digest}.0123abcd.part").write_bytes(b"half")
     (tmp_path / "something").write_bytes(b"else")
     (tmp_path / digest).symlink_to("/etc/passwd")
@@ -133,7 +133,7 @@ async def test_what_a_dead_process_left_half_done_goes(tmp_path: Path) -> None:
 async def test_another_digest_is_refused_and_nothing_stays(tmp_path: Path) -> None:
     spool, server = ImageSpool(tmp_path), Server(content_of("a"))
     with pytest.raises(Refused) as caught:
-        await fetch(spool, server, wanted(content_of("b")))
+        await fetch(spool, server, desired(content_of("b")))
     assert caught.value.code is ErrorCode.IMAGE_DIGEST_MISMATCH
     assert files(tmp_path) == []
 
@@ -143,19 +143,19 @@ async def test_another_size_is_refused(says_size: bool, tmp_path: Path) -> None:
     spool, server = ImageSpool(tmp_path), Server(content_of("a"), says_size=says_size)
     for size in (900, 1100):
         with pytest.raises((Refused, Unavailable)) as caught:
-            await fetch(spool, server, wanted(server.content, size=size))
+            await fetch(spool, server, desired(server.content, size=size))
         if says_size or size == 900:
             assert caught.value.code is ErrorCode.IMAGE_DIGEST_MISMATCH
     await fetch(spool, server)
     with pytest.raises(Refused) as caught:
-        await fetch(spool, server, wanted(server.content, size=900))
+        await fetch(spool, server, desired(server.content, size=900))
     assert caught.value.code is ErrorCode.IMAGE_DIGEST_MISMATCH
 
 
 async def test_a_size_that_nobody_knows_is_learnt(tmp_path: Path) -> None:
     server = Server(content_of("a"), says_size=False)
     async with ImageSpool(tmp_path).open_image(
-        ImageSpec(wanted(server.content).sha256), server, limiter=free_pace()
+        ImageSpec(desired(server.content).sha256), server, limiter=free_pace()
     ) as image:
         assert image.size == 1000
 
@@ -173,13 +173,13 @@ async def test_a_download_that_breaks_leaves_nothing_and_may_be_tried_again(tmp_
 async def test_a_response_that_ends_early_is_no_image(tmp_path: Path) -> None:
     server = Server(content_of("a"), size=1200)
     with pytest.raises(Unavailable, match="ended early"):
-        await fetch(ImageSpool(tmp_path), server, ImageSpec(wanted(server.content).sha256, 1200))
+        await fetch(ImageSpool(tmp_path), server, ImageSpec(desired(server.content).sha256, 1200))
     assert files(tmp_path) == []
 
 
 async def test_without_a_source_the_image_must_be_there(tmp_path: Path) -> None:
     with pytest.raises(Unavailable, match="not in the spool"):
-        async with ImageSpool(tmp_path).open_image(wanted(content_of("a")), None, limiter=free_pace()):
+        async with ImageSpool(tmp_path).open_image(desired(content_of("a")), None, limiter=free_pace()):
             pass
 
 
@@ -187,11 +187,11 @@ async def test_the_limit_is_reported_with_both_numbers_and_nothing_is_fetched(tm
     spool, server = ImageSpool(tmp_path, limit_bytes=1500), Server(content_of("b"))
     first = Server(content_of("a"))
     await fetch(spool, first)
-    spool.keep([wanted(first.content).sha256])
+    spool.keep([desired(first.content).sha256])
     with pytest.raises(SpoolFull, match="needs 1000 bytes, but the spool has 500 free of its limit of 1500") as caught:
         await fetch(spool, server)
     assert caught.value.code is ErrorCode.SPOOL_FULL
-    assert files(tmp_path) == [wanted(first.content).sha256]
+    assert files(tmp_path) == [desired(first.content).sha256]
 
 
 async def test_images_that_nobody_needs_go_the_oldest_use_first(tmp_path: Path) -> None:
@@ -199,22 +199,22 @@ async def test_images_that_nobody_needs_go_the_oldest_use_first(tmp_path: Path) 
     servers = [Server(content_of(name)) for name in "abc"]
     for age, server in enumerate(servers):
         await fetch(spool, server)
-        os.utime(tmp_path / wanted(server.content).sha256, (age, age))
+        os.utime(tmp_path / desired(server.content).sha256, (age, age))
     await fetch(spool, servers[0])
-    spool.keep([wanted(servers[1].content).sha256])
+    spool.keep([desired(servers[1].content).sha256])
     fresh = Server(content_of("d"))
     await fetch(spool, fresh)
-    assert files(tmp_path) == sorted(wanted(each.content).sha256 for each in (servers[0], servers[1], fresh))
+    assert files(tmp_path) == sorted(desired(each.content).sha256 for each in (servers[0], servers[1], fresh))
 
 
 async def test_an_image_in_use_is_not_removed(tmp_path: Path) -> None:
     spool, first, second = ImageSpool(tmp_path, limit_bytes=1500), Server(content_of("a")), Server(content_of("b"))
-    async with spool.open_image(wanted(first.content), first, limiter=free_pace()) as image:
+    async with spool.open_image(desired(first.content), first, limiter=free_pace()) as image:
         with pytest.raises(SpoolFull):
             await fetch(spool, second)
         assert await read(image) == first.content
     await fetch(spool, second)
-    assert not spool.has_image(wanted(first.content).sha256)
+    assert not spool.has_image(desired(first.content).sha256)
 
 
 async def test_a_download_under_way_has_its_space(tmp_path: Path) -> None:
@@ -233,7 +233,7 @@ async def test_a_download_under_way_has_its_space(tmp_path: Path) -> None:
 async def test_a_size_that_grows_beyond_the_limit_is_stopped(tmp_path: Path) -> None:
     spool, server = ImageSpool(tmp_path, limit_bytes=500), Server(content_of("a"), says_size=False)
     with pytest.raises(SpoolFull):
-        await fetch(spool, server, ImageSpec(wanted(server.content).sha256))
+        await fetch(spool, server, ImageSpec(desired(server.content).sha256))
     assert files(tmp_path) == []
 
 
@@ -287,7 +287,7 @@ async def test_a_file_that_cannot_be_read_any_more_is_fetched_again(
 async def test_a_download_is_held_back_to_its_rate(tmp_path: Path) -> None:
     clock, server = JumpingClock(), Server(content_of("a"))
     async with ImageSpool(tmp_path).open_image(
-        wanted(server.content), server, limiter=ByteRateLimiter(100, clock=clock)
+        desired(server.content), server, limiter=ByteRateLimiter(100, clock=clock)
     ):
         assert sum(clock.slept) == pytest.approx(10.0)
         assert clock.slept[0] == pytest.approx(3.0)
@@ -301,7 +301,7 @@ def test_a_digest_that_is_none_never_becomes_a_name(digest: str) -> None:
 
 async def test_a_file_that_shrinks_while_it_is_read_is_an_error(tmp_path: Path) -> None:
     spool, server = ImageSpool(tmp_path), Server(content_of("a"))
-    async with spool.open_image(wanted(server.content), server, limiter=free_pace()) as image:
+    async with spool.open_image(desired(server.content), server, limiter=free_pace()) as image:
         os.truncate(tmp_path / image.sha256, 100)
         with pytest.raises(OSError, match="truncated"):
             await read(image, 300)
@@ -316,7 +316,7 @@ async def test_a_file_with_another_digest_is_not_downloaded_at_each_retry(
     server.version = version
     right = Server(content_of("b"))
     right.version = version and "etag-2"
-    spec = ImageSpec(wanted(right.content).sha256)
+    spec = ImageSpec(desired(right.content).sha256)
     for _ in range(60):
         with pytest.raises(Refused) as caught:
             await fetch(spool, server, spec)

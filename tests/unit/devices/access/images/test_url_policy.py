@@ -174,7 +174,7 @@ def test_a_network_that_is_none_is_refused() -> None:
 ENDPOINT = ImageEndpoint("https", "images.example.net", 443, "/a")
 
 
-async def test_each_attempt_asks_once_and_uses_what_was_judged() -> None:
+async def test_each_attempt_asks_once_and_uses_what_was_evaluated() -> None:
     asked: list[tuple[str, int]] = []
 
     async def resolve(host: str, port: int) -> Sequence[str]:

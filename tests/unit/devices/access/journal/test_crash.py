@@ -19,24 +19,24 @@ from tests.support.devices.access.journal import STAGES, Crash, FailingDisk, a_c
 ROOT = Path(__file__).parents[5]
 
 
-def a_life(journal: ClaimJournal, told: list) -> None:
+def a_life(journal: ClaimJournal, reported: list) -> None:
     """A worker's run; `told` gets every record that it may rely on."""
     for device in ("device-1", "device-2"):
         for stage in STAGES:
             claim = a_claim(stage, device=device)
             if journal.find_sent(claim.key) is None:
-                told.append(journal.record_intent(claim))
-                told.append(journal.record_claim(claim.key))
+                reported.append(journal.record_intent(claim))
+                reported.append(journal.record_claim(claim.key))
             if journal.find_sent(claim.key).step is JournalStep.CLAIMED and stage != "InstallCommit":
-                told.append(journal.record_settled(claim.key))
+                reported.append(journal.record_settled(claim.key))
         journal.compact()
 
 
-def a_crashed_life(directory: Path, told: list, disk: FailingDisk) -> None:
+def a_crashed_life(directory: Path, reported: list, disk: FailingDisk) -> None:
     journal = None
     with suppress(Crash):
         journal = open_journal(directory, disk=disk)
-        a_life(journal, told)
+        a_life(journal, reported)
     if journal is not None:
         journal.close()
 
@@ -49,34 +49,34 @@ def length_of_a_life(directory: Path) -> int:
     return len(disk.asked)
 
 
-def last_records(told: list) -> dict:
-    return {record.key: record for record in told}
+def last_records(reported: list) -> dict:
+    return {record.key: record for record in reported}
 
 
-def holds(journal: ClaimJournal, told: list) -> None:
+def holds(journal: ClaimJournal, reported: list) -> None:
     """Each claim is where it was told to be, or one step further: a record can reach the disk although its writer died."""
     order = list(JournalStep)
-    for key, record in last_records(told).items():
+    for key, record in last_records(reported).items():
         result = journal.claims[key]
         assert result == record or (
             order.index(result.step) == order.index(record.step) + 1 or result.step is JournalStep.INTENT is record.step
         )
     for key, result in journal.claims.items():
-        assert key in last_records(told) or result.step is JournalStep.INTENT
+        assert key in last_records(reported) or result.step is JournalStep.INTENT
 
 
 @pytest.mark.slow
-def test_a_crash_at_every_operation_loses_no_record_that_was_told(tmp_path):
+def test_a_crash_at_every_operation_loses_no_record_that_was_acknowledged(tmp_path):
     operations = length_of_a_life(tmp_path / "whole")
     assert operations > 40
     for at in range(operations):
         for partial in (0, 7, 10_000):
             directory = tmp_path / f"{at}-{partial}"
-            told: list = []
-            a_crashed_life(directory, told, FailingDisk(at=at, error=Crash(), partial=partial))
+            reported: list = []
+            a_crashed_life(directory, reported, FailingDisk(at=at, error=Crash(), partial=partial))
             result = open_journal(directory, disk=FailingDisk())
-            holds(result, told)
-            a_life(result, told)
+            holds(result, reported)
+            a_life(result, reported)
             assert {claim.key.stage for claim in result.list_open_claims("device-2")} == {"InstallCommit"}
             result.close()
 
@@ -84,10 +84,10 @@ def test_a_crash_at_every_operation_loses_no_record_that_was_told(tmp_path):
 @pytest.mark.slow
 def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
     journal = open_journal(tmp_path / "whole")
-    told: list = []
+    reported: list = []
     journal_id = journal.id
-    told.append(journal.record_intent(a_claim()))
-    told.append(journal.record_claim(a_claim().key))
+    reported.append(journal.record_intent(a_claim()))
+    reported.append(journal.record_claim(a_claim().key))
     journal.close()
     data = (tmp_path / "whole" / "claims.log").read_bytes()
     first = data.index(b"\n") + 1
@@ -98,7 +98,7 @@ def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
         result = open_journal(directory, new_id="another", disk=FailingDisk())
         count = data[:length].count(b"\n") - 1
         assert result.id == journal_id
-        assert result.claims == last_records(told[:count])
+        assert result.claims == last_records(reported[:count])
         result.close()
     for length in range(first):
         (directory / "claims.log").write_bytes(data[:length])
@@ -119,9 +119,11 @@ def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
     st.integers(0, 60),
     st.integers(0, 400),
 )
-def test_whatever_is_recorded_in_whatever_order_a_crash_keeps_what_was_told(tmp_path_factory, steps, at, partial):
+def test_whatever_is_recorded_in_whatever_order_a_crash_keeps_what_was_acknowledged(
+    tmp_path_factory, steps, at, partial
+):
     directory = tmp_path_factory.mktemp("journal")
-    told: list = []
+    reported: list = []
     journal = None
     try:
         journal = open_journal(directory, disk=FailingDisk(at=at, error=Crash(), partial=partial))
@@ -130,9 +132,9 @@ def test_whatever_is_recorded_in_whatever_order_a_crash_keeps_what_was_told(tmp_
                 if step == "compact":
                     journal.compact()
                 elif step == "record_intent":
-                    told.append(journal.record_intent(a_claim(stage)))
+                    reported.append(journal.record_intent(a_claim(stage)))
                 else:
-                    told.append(getattr(journal, step)(a_claim(stage).key))
+                    reported.append(getattr(journal, step)(a_claim(stage).key))
             except InternalError:
                 continue
     except Crash:
@@ -140,7 +142,7 @@ def test_whatever_is_recorded_in_whatever_order_a_crash_keeps_what_was_told(tmp_
     if journal is not None:
         journal.close()
     result = open_journal(directory)
-    holds(result, told)
+    holds(result, reported)
     result.close()
 
 
@@ -158,12 +160,12 @@ def test_a_worker_that_is_killed_has_every_record_that_it_was_told_of(tmp_path):
         [sys.executable, "-c", program, str(tmp_path)], cwd=ROOT, stdout=subprocess.PIPE, env={**os.environ}
     )
     assert worker.stdout is not None
-    told = [worker.stdout.readline() for _ in range(50)]
+    reported = [worker.stdout.readline() for _ in range(50)]
     worker.send_signal(signal.SIGKILL)
-    told += worker.stdout.readlines()
+    reported += worker.stdout.readlines()
     worker.stdout.close()
     assert worker.wait(30) == -signal.SIGKILL
-    count = len([line for line in told if line.endswith(b"\n")])
+    count = len([line for line in reported if line.endswith(b"\n")])
     assert count >= 50
     result = open_journal(tmp_path)
     claimed = result.list_open_claims("device-1")
@@ -171,7 +173,7 @@ def test_a_worker_that_is_killed_has_every_record_that_it_was_told_of(tmp_path):
     result.close()
 
 
-def test_a_disk_that_is_really_full_stops_claims_and_keeps_what_was_told(tmp_path):
+def test_a_disk_that_is_really_full_stops_claims_and_keeps_what_was_acknowledged(tmp_path):
     """The kernel cuts the write at the limit, in the middle of a record."""
     program = (
         "import resource, sys; from tests.support.devices.access.journal import *\n"
@@ -195,9 +197,9 @@ def test_a_disk_that_is_really_full_stops_claims_and_keeps_what_was_told(tmp_pat
         timeout=120,
         check=True,
     )
-    told, _, why = worker.stdout.strip().partition(" ")
+    reported, _, why = worker.stdout.strip().partition(" ")
     assert why == "File too large"
-    assert int(told) > 3
+    assert int(reported) > 3
     result = open_journal(tmp_path)
-    assert {key.stage for key in result.claims} == {*(f"stage-{number}" for number in range(int(told))), "later"}
+    assert {key.stage for key in result.claims} == {*(f"stage-{number}" for number in range(int(reported))), "later"}
     result.close()

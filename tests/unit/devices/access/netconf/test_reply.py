@@ -54,7 +54,7 @@ def test_the_response_of_the_command_parser_is_reported():
         parse_reply(reply(error("operation-failed", more=info)))
 
 
-def test_a_secret_in_a_refused_command_is_not_told():
+def test_a_secret_in_a_refused_command_is_not_reported():
     more = "<error-message>username admin password 0 Hunter2Hunter2</error-message>"
     with pytest.raises(NetconfRefused) as raised:
         parse_reply(reply(error("operation-failed", more=more)))

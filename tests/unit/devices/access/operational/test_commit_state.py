@@ -31,13 +31,13 @@ STATE = InstallState(running="17.18.03.0.5496.1776157760", committed=True, mode=
         (replace(STATE, running=""), CommitState.OTHER_VERSION),
     ],
 )
-def test_a_complete_look_says_what_to_do(state, need):
+def test_a_complete_observation_says_what_to_do(state, need):
     sight = observe_commit(DeviceReading(state), version=TARGET)
     assert sight.state is need
     assert sight.message
 
 
 @pytest.mark.parametrize("state", [STATE, replace(STATE, committed=False), InstallState()])
-def test_a_partial_look_concludes_nothing(state):
+def test_a_partial_observation_concludes_nothing(state):
     sight = observe_commit(DeviceReading(state, ("supervisor 1/0 has no sys-activity",)), version=TARGET)
     assert (sight.state, sight.message) == (CommitState.UNKNOWN, "supervisor 1/0 has no sys-activity")

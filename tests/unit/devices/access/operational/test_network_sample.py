@@ -24,7 +24,7 @@ def seen(
     return DeviceReading(Connectivity(interfaces, neighbors, "counters"), gaps)
 
 
-def test_a_complete_look_has_the_members_of_the_contract_in_their_order():
+def test_a_complete_observation_has_the_members_of_the_contract_in_their_order():
     sample = build_sample(seen(UPLINK, neighbors=(CORE,)), collector=BY, run=LOOK)
     assert sample == {
         "workerPodUID": "pod-1",
@@ -68,7 +68,7 @@ def test_a_sample_is_what_the_kind_allows():
         assert NetworkSample.model_validate_json(json.dumps(sample)).complete is sample["complete"]
 
 
-def test_a_partial_look_is_incomplete_and_keeps_what_was_seen():
+def test_a_partial_observation_is_incomplete_and_keeps_what_was_seen():
     sample = build_sample(seen(UPLINK, gaps=("Te1/1/2 has no oper-status",)), collector=BY, run=LOOK)
     assert (sample["complete"], sample["unknownReason"]) == (False, "Te1/1/2 has no oper-status")
     assert len(sample["interfaces"]) == 1
@@ -151,10 +151,10 @@ class TestGate:
         now = look.ended + timedelta(seconds=later_s)
         return check_sample(sample, rules=self.RULES, expected=self.EXPECTED, now=now, freshness_s=300)
 
-    def test_a_complete_look_passes(self):
+    def test_a_complete_observation_passes(self):
         assert self.judged(seen(UPLINK, neighbors=(CORE,))) == ""
 
-    def test_a_partial_look_does_not(self):
+    def test_a_partial_observation_does_not(self):
         assert self.judged(seen(UPLINK, neighbors=(CORE,), gaps=("a gap",))) == "EvidenceIncomplete"
 
     def test_an_observation_that_did_not_happen_does_not(self):
@@ -162,11 +162,11 @@ class TestGate:
         result = check_sample(sample, rules=self.RULES, expected=self.EXPECTED, now=LOOK.ended, freshness_s=300)
         assert result == "EvidenceIncomplete"
 
-    def test_a_slow_look_does_not(self):
+    def test_a_slow_observation_does_not(self):
         slow = replace(LOOK, ended=START + timedelta(seconds=61))
         assert self.judged(seen(UPLINK, neighbors=(CORE,)), look=slow) == "EvidenceCollectionSlow"
 
-    def test_an_old_look_does_not(self):
+    def test_an_old_observation_does_not(self):
         assert self.judged(seen(UPLINK, neighbors=(CORE,)), later_s=301) == "EvidenceStale"
 
     @pytest.mark.parametrize(

@@ -53,7 +53,7 @@ async def commit(switch):
 
 @pytest.mark.parametrize(("fault", "outcome", "sent", "then"), FAULTS, ids=[case[0]["kind"] for case in FAULTS])
 class TestEachFault:
-    async def test_D06_a_look_settles_it_and_nothing_is_sent_again(self, switch, fault, outcome, sent, then):
+    async def test_D06_an_observation_settles_it_and_nothing_is_sent_again(self, switch, fault, outcome, sent, then):
         switch.fault(on="install-commit", **fault)
         assert isinstance(await commit(switch), outcome)
         assert await look(switch) is then
@@ -86,7 +86,7 @@ async def test_a_busy_install_manager_refuses_and_says_so(switch):
     assert await look(switch) is CommitState.BUSY
 
 
-async def test_a_partial_look_concludes_nothing(switch):
+async def test_a_partial_observation_concludes_nothing(switch):
     switch.fault("omit", on="get", subtree="install-oper-data")
     assert await look(switch) is CommitState.UNKNOWN
 

@@ -48,8 +48,8 @@ def inventory(source: str = f"flash:{FILE}", image: str = "") -> str:
 
 
 def clock(timestamp: datetime | None = NOW + AHEAD) -> etree._Element:
-    told = "" if timestamp is None else f"<current-time>{timestamp.isoformat()}</current-time>"
-    inside = f"<device-hardware><device-system-data>{told}</device-system-data></device-hardware>"
+    reported = "" if timestamp is None else f"<current-time>{timestamp.isoformat()}</current-time>"
+    inside = f"<device-hardware><device-system-data>{reported}</device-system-data></device-hardware>"
     return tree("device-hardware-oper", "device-hardware-data", inside)
 
 

@@ -61,7 +61,7 @@ REPLIES = {
 
 
 @pytest.mark.parametrize(("replies", "expected"), REPLIES.values(), ids=REPLIES)
-async def test_the_next_boot_is_judged_over_netconf(replies, expected):
+async def test_the_next_boot_is_evaluated_over_netconf(replies, expected):
     checks = await check_next_boot(Session(*replies), None, InstallState(supervisors=1))
     assert [f"{check.status} {check.reason}" for check in checks] == expected
 
@@ -82,7 +82,7 @@ async def test_settings_that_only_ssh_has_do_not_pass_while_it_fails():
         (["BOOT variable = ftp://user:hidden@192.0.2.1/a.bin;"], ["BootVariableWrong"]),
     ],
 )
-def test_show_boot_is_judged_by_the_next_reload(lines, reasons):
+def test_show_boot_is_evaluated_by_the_next_reload(lines, reasons):
     (boot,) = parse_show_boot("\r\n".join(lines))
     checks = evaluate_boots([boot])
     assert [check.reason for check in checks] == reasons

@@ -162,7 +162,7 @@ class TestInstall:
             ("invalid", "Invalid"),
         ],
     )
-    def test_the_inventory_state_of_a_leaf_is_that_of_one_version(self, state, word):
+    def test_the_inventory_state_of_an_upgrade_is_that_of_one_version(self, state, word):
         seen = parse_install_state(
             (install(location(version(RUNNING, "provisioned-committed"), version("17.18.03", state))),)
         )
@@ -179,7 +179,7 @@ class TestInstall:
             (install(location(version(RUNNING, "provisioned-committed"), activity=activity)),)
         ).value.operation
 
-    def test_one_wanted_version_is_found_by_its_beginning_and_two_are_none(self):
+    def test_one_desired_version_is_found_by_its_beginning_and_two_are_none(self):
         rows = (version(RUNNING, "provisioned-committed"), version("17.18.03.0.5496", "installed"))
         state = parse_install_state((install(location(*rows)),)).value
         added = (VersionState.ADDED,)

@@ -6,7 +6,7 @@ import pytest
 from gitops_ctl.devices.drivers.iosxe.releases import PROFILES, list_unverified, read_profiles
 
 
-def test_only_what_is_unverified_or_missing_is_told_with_its_date() -> None:
+def test_only_what_is_unverified_or_missing_is_reported_with_its_date() -> None:
     profiles = read_profiles("""
         [IOS-XE.17]
         install = { source = "unverified", date = 2026-01-02 }

@@ -22,7 +22,7 @@ from tests.support.devices.upgrades.prepared import (
 BY = FieldOrigin("c0ffee", "window-owner", "activate", "gitops-ctl:window-owner", NOW, NOW)
 
 
-def judged(obj, upgrades, block=None, *, live=None, now=NOW, has_begun=False):
+def evaluated(obj, upgrades, block=None, *, live=None, now=NOW, has_begun=False):
     live = activation_approval(obj, upgrades) if live is None else live
     obj = copy.deepcopy(obj)
     obj["spec"]["activationApproval"] = live
@@ -33,7 +33,7 @@ def judged(obj, upgrades, block=None, *, live=None, now=NOW, has_begun=False):
 def test_an_exact_approval_authorises_each_target():
     obj = build_prepared_rollout()
     upgrades = build_prepared_upgrades(obj)
-    result = judged(obj, upgrades)
+    result = evaluated(obj, upgrades)
     assert result.state is ActivationState.AUTHORIZED
     assert set(result.activations) == set(upgrades)
     one = result.activations["edge-1-uid"]
@@ -57,14 +57,14 @@ def test_without_an_approval_nothing_is_evaluated():
 )
 def test_an_approval_without_a_commit_has_no_effect(block):
     obj = build_prepared_rollout()
-    result = judged(obj, build_prepared_upgrades(obj), block)
+    result = evaluated(obj, build_prepared_upgrades(obj), block)
     assert (result.state, result.reason) == (ActivationState.REFUSED, "NotFromGit")
 
 
-def test_after_a_start_nothing_is_concluded_before_a_revision_was_looked_at():
+def test_after_a_start_nothing_is_concluded_before_a_revision_was_checked():
     obj = build_prepared_rollout()
-    assert judged(obj, build_prepared_upgrades(obj), GitBlock(known=False)).state is ActivationState.UNKNOWN
-    begun = judged(obj, build_prepared_upgrades(obj), GitBlock(known=False), has_begun=True)
+    assert evaluated(obj, build_prepared_upgrades(obj), GitBlock(known=False)).state is ActivationState.UNKNOWN
+    begun = evaluated(obj, build_prepared_upgrades(obj), GitBlock(known=False), has_begun=True)
     assert begun.state is ActivationState.AUTHORIZED
 
 
@@ -82,7 +82,7 @@ def test_after_a_start_nothing_is_concluded_before_a_revision_was_looked_at():
 def test_an_approval_that_does_not_fit_is_refused_with_the_reason(changed, message):
     obj = build_prepared_rollout()
     upgrades = build_prepared_upgrades(obj)
-    result = judged(obj, upgrades, live=activation_approval(obj, upgrades, **changed))
+    result = evaluated(obj, upgrades, live=activation_approval(obj, upgrades, **changed))
     assert (result.state, result.reason) == (ActivationState.REFUSED, "ActivationAuthorizationInvalid")
     assert message in result.message
 
@@ -91,8 +91,8 @@ def test_what_has_begun_is_not_undone_by_the_clock():
     obj = build_prepared_rollout()
     upgrades = build_prepared_upgrades(obj)
     late = NOW + timedelta(days=1)
-    assert judged(obj, upgrades, now=late).state is ActivationState.REFUSED
-    assert judged(obj, upgrades, now=late, has_begun=True).state is ActivationState.AUTHORIZED
+    assert evaluated(obj, upgrades, now=late).state is ActivationState.REFUSED
+    assert evaluated(obj, upgrades, now=late, has_begun=True).state is ActivationState.AUTHORIZED
 
 
 @pytest.mark.parametrize(
@@ -120,13 +120,13 @@ def test_what_has_begun_is_not_undone_by_the_clock():
 )
 def test_a_receipt_that_does_not_prove_this_preparation_is_refused(changed, message):
     obj = build_prepared_rollout()
-    result = judged(obj, build_prepared_upgrades(obj, **changed))
+    result = evaluated(obj, build_prepared_upgrades(obj, **changed))
     assert (result.state, result.reason) == (ActivationState.REFUSED, "ActivationAuthorizationInvalid")
     assert result.message.startswith("edge-1: ")
     assert message in result.message
 
 
-def test_a_receipt_that_was_edited_is_told_by_its_hash():
+def test_a_receipt_that_was_edited_is_recognized_by_its_hash():
     obj = build_prepared_rollout()
     upgrades = build_prepared_upgrades(obj)
     upgrade = upgrades["edge-1-uid"]
@@ -136,7 +136,7 @@ def test_a_receipt_that_was_edited_is_told_by_its_hash():
             "status": {"phase": "Prepared", "preparedReceipt": {**upgrade.receipt, "sourceSize": 1}},
         }
     )
-    assert "its hash does not match" in judged(obj, {**upgrades, "edge-1-uid": edited}).message
+    assert "its hash does not match" in evaluated(obj, {**upgrades, "edge-1-uid": edited}).message
 
 
 def test_a_reference_to_another_receipt_and_an_upgrade_that_is_not_prepared_are_refused():
@@ -144,14 +144,14 @@ def test_a_reference_to_another_receipt_and_an_upgrade_that_is_not_prepared_are_
     upgrades = build_prepared_upgrades(obj)
     wrong = activation_approval(obj, upgrades)
     wrong["receipts"][1]["receiptHash"] = "sha256:0"
-    assert "edge-2: its receipt differs in receiptHash" in judged(obj, upgrades, live=wrong).message
+    assert "edge-2: its receipt differs in receiptHash" in evaluated(obj, upgrades, live=wrong).message
     gone = {uid: upgrade for uid, upgrade in upgrades.items() if uid != "edge-2-uid"}
-    assert "edge-2: it is not prepared" in judged(obj, gone, live=activation_approval(obj, upgrades)).message
+    assert "edge-2: it is not prepared" in evaluated(obj, gone, live=activation_approval(obj, upgrades)).message
 
 
 def test_a_plan_that_prepares_nothing_is_never_activated():
     obj = build_prepared_rollout("Reload")
-    assert "nothing is prepared" in judged(obj, build_prepared_upgrades(obj)).message
+    assert "nothing is prepared" in evaluated(obj, build_prepared_upgrades(obj)).message
 
 
 def test_the_hash_of_an_authorisation_binds_everything_and_no_order():

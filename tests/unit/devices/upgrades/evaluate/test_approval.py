@@ -79,7 +79,7 @@ def test_without_an_approval_one_is_waited_for():
     assert result.to_json(now=NOW) is None
 
 
-def test_after_a_start_nothing_is_concluded_before_a_revision_was_looked_at():
+def test_after_a_start_nothing_is_concluded_before_a_revision_was_checked():
     assert evaluate_approval(rollout(), GitBlock(known=False)).state is ApprovalState.UNKNOWN
 
 

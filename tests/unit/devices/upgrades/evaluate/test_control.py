@@ -93,7 +93,7 @@ def test_left_out_flags_in_git_are_those_that_are_false():
     assert evaluate_control(rollout(RESUMED, PAUSED), block).control == RESUMED
 
 
-def test_before_a_revision_was_looked_at_a_stop_counts_and_a_resume_waits():
+def test_before_a_revision_was_checked_a_stop_counts_and_a_resume_waits():
     unknown = GitBlock(known=False)
     assert evaluate_control(rollout(PAUSED), unknown).control == PAUSED
     waiting = evaluate_control(rollout(RESUMED, PAUSED), unknown)
@@ -115,7 +115,7 @@ def test_without_git_nothing_is_ever_loosened(live, before):
     assert get_effective_control(rollout(live, before)) == before
 
 
-def leaf(state="Granted", *, seen=None, effective="Ready", claims=(), pushed=None):
+def build_upgrade(state="Granted", *, seen=None, effective="Ready", claims=(), pushed=None):
     """An upgrade whose worker has seen that revision."""
     status = {
         "managerAdmission": {"state": state},
@@ -131,20 +131,20 @@ def leaf(state="Granted", *, seen=None, effective="Ready", claims=(), pushed=Non
 @pytest.mark.parametrize(
     ("found", "control", "done"),
     [
-        pytest.param(leaf(seen=0), PAUSED, False, id="not seen"),
-        pytest.param(leaf(seen=1), PAUSED, False, id="seen and still ready"),
-        pytest.param(leaf(seen=1, effective="Paused"), PAUSED, True, id="paused"),
-        pytest.param(leaf(seen=1, effective="Claimed"), PAUSED, True, id="claimed work goes on"),
-        pytest.param(leaf(seen=2, effective="Claimed"), CANCELLED, False, id="claimed work is not cancelled"),
-        pytest.param(leaf(seen=2, effective="Cancelled"), CANCELLED, True, id="cancelled"),
-        pytest.param(leaf("Settled"), PAUSED, True, id="settled needs no answer to a pause"),
-        pytest.param(leaf("Revoked", seen=1, effective="Denied"), PAUSED, True, id="nor does a tombstone"),
-        pytest.param(leaf("Settled"), CANCELLED, True, id="settled needs no answer to a cancel"),
-        pytest.param(leaf("Revoked"), CANCELLED, True, id="revoked without a claim neither"),
-        pytest.param(leaf("Revoked", claims=("Staging",)), CANCELLED, False, id="revoked with a claim does"),
-        pytest.param(leaf(seen=1, effective="Paused"), RESUMED, False, id="a resume not seen"),
-        pytest.param(leaf(seen=2), RESUMED, True, id="a resume seen"),
-        pytest.param(leaf(), RolloutControl(), True, id="nothing was asked"),
+        pytest.param(build_upgrade(seen=0), PAUSED, False, id="not seen"),
+        pytest.param(build_upgrade(seen=1), PAUSED, False, id="seen and still ready"),
+        pytest.param(build_upgrade(seen=1, effective="Paused"), PAUSED, True, id="paused"),
+        pytest.param(build_upgrade(seen=1, effective="Claimed"), PAUSED, True, id="claimed work goes on"),
+        pytest.param(build_upgrade(seen=2, effective="Claimed"), CANCELLED, False, id="claimed work is not cancelled"),
+        pytest.param(build_upgrade(seen=2, effective="Cancelled"), CANCELLED, True, id="cancelled"),
+        pytest.param(build_upgrade("Settled"), PAUSED, True, id="settled needs no answer to a pause"),
+        pytest.param(build_upgrade("Revoked", seen=1, effective="Denied"), PAUSED, True, id="nor does a tombstone"),
+        pytest.param(build_upgrade("Settled"), CANCELLED, True, id="settled needs no answer to a cancel"),
+        pytest.param(build_upgrade("Revoked"), CANCELLED, True, id="revoked without a claim neither"),
+        pytest.param(build_upgrade("Revoked", claims=("Staging",)), CANCELLED, False, id="revoked with a claim does"),
+        pytest.param(build_upgrade(seen=1, effective="Paused"), RESUMED, False, id="a resume not seen"),
+        pytest.param(build_upgrade(seen=2), RESUMED, True, id="a resume seen"),
+        pytest.param(build_upgrade(), RolloutControl(), True, id="nothing was asked"),
     ],
 )
 def test_when_an_upgrade_has_acknowledged(found, control, done):
@@ -152,7 +152,7 @@ def test_when_an_upgrade_has_acknowledged(found, control, done):
 
 
 def test_a_revision_is_effective_once_every_upgrade_has_acknowledged_it():
-    waiting, done = leaf(seen=0), leaf(seen=1, effective="Paused")
+    waiting, done = build_upgrade(seen=0), build_upgrade(seen=1, effective="Paused")
     assert control_status(PAUSED, [done, waiting]) == {
         "requestedRevision": 1,
         "effectiveRevision": 0,
@@ -164,9 +164,9 @@ def test_a_revision_is_effective_once_every_upgrade_has_acknowledged_it():
 
 
 def test_a_deletion_is_a_cancel_above_every_revision_and_repeats_itself():
-    first = deletion_control(PAUSED, [leaf(pushed=1), leaf(pushed=4), leaf()])
+    first = deletion_control(PAUSED, [build_upgrade(pushed=1), build_upgrade(pushed=4), build_upgrade()])
     assert first == RolloutControl(4, cancel=True)
-    assert deletion_control(PAUSED, [leaf(pushed=4)]) == first
+    assert deletion_control(PAUSED, [build_upgrade(pushed=4)]) == first
     assert deletion_control(PAUSED, []) == RolloutControl(2, cancel=True)
 
 

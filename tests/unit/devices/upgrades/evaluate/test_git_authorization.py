@@ -136,7 +136,7 @@ async def test_an_approval_below_a_new_root_ends_when_its_person_is_revoked(is_w
     assert evaluate_approval(RUNNING, block).state is expected
 
 
-async def test_an_approval_whose_commit_is_evaluated_needs_no_second_look() -> None:
+async def test_an_approval_whose_commit_is_evaluated_needs_no_second_check() -> None:
     def withdrawn(_revision: Any, _taken: Any) -> bool:
         raise AssertionError("nobody asks")
 

@@ -12,7 +12,14 @@ from gitops_ctl.devices.upgrades.ledger.bootstrap import BoundPolicy, bind_polic
 from gitops_ctl.devices.upgrades.ledger.store import LedgerIdentity
 from gitops_ctl.kube.client import KubeClient
 from tests.support.devices.model.ledger import a_record
-from tests.support.devices.model.ledger_harness import LEDGER, NAMESPACE, PATH, POLICY, LedgerHarness, ledger_bench
+from tests.support.devices.model.ledger_harness import (
+    LEDGER,
+    NAMESPACE,
+    PATH,
+    POLICY,
+    LedgerHarness,
+    open_ledger_harness,
+)
 from tests.support.kube.crash import Crash
 
 RULES: dict[str, Any] = {
@@ -44,8 +51,8 @@ BOUND = "topology.cisco.vk/ledger-uid"
 
 
 @pytest.fixture
-async def bench() -> AsyncIterator[LedgerHarness]:
-    async with ledger_bench() as result:
+async def harness() -> AsyncIterator[LedgerHarness]:
+    async with open_ledger_harness() as result:
         async with result.client(faulty=False) as client:
             meta = {
                 "name": POLICY,
@@ -66,57 +73,59 @@ async def _bind(client: KubeClient) -> BoundPolicy:
     return await bind_policy(client, namespace=NAMESPACE, name=POLICY)
 
 
-def bound_uid(bench: LedgerHarness) -> str:
-    result: str = bench.tree(POLICY)["metadata"]["annotations"].get(BOUND, "")
+def bound_uid(harness: LedgerHarness) -> str:
+    result: str = harness.tree(POLICY)["metadata"]["annotations"].get(BOUND, "")
     return result
 
 
-async def test_the_first_reconcile_writes_an_empty_ledger_and_then_binds_it(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_the_first_reconcile_writes_an_empty_ledger_and_then_binds_it(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         bound = await _bind(client)
 
-    assert bench.ledger == Ledger(uid=bench.uid)
-    assert bound_uid(bench) == bench.uid == bound.ledger.uid == bound.record.ledger_uid
-    assert bench.faults.writes == [f"patch {PATH}/{LEDGER}", f"patch {PATH}/{POLICY}"]
-    assert bound.record.resource_version == bench.tree(POLICY)["metadata"]["resourceVersion"]
+    assert harness.ledger == Ledger(uid=harness.uid)
+    assert bound_uid(harness) == harness.uid == bound.ledger.uid == bound.record.ledger_uid
+    assert harness.faults.writes == [f"patch {PATH}/{LEDGER}", f"patch {PATH}/{POLICY}"]
+    assert bound.record.resource_version == harness.tree(POLICY)["metadata"]["resourceVersion"]
 
 
-async def test_a_second_pass_writes_nothing(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_a_second_reconcile_writes_nothing(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         await _bind(client)
         await _bind(client)
 
-    assert len(bench.faults.writes) == 2
+    assert len(harness.faults.writes) == 2
 
 
 @pytest.mark.parametrize("write", [1, 2], ids=["ledger", "annotation"])
 @pytest.mark.parametrize("fault", ["crash before", "crash after", "lost before", "lost after", "conflict"])
-async def test_nothing_that_happens_at_a_write_leaves_another_end(bench: LedgerHarness, write: int, fault: str) -> None:
-    bench.faults.at = {write: fault}
-    async with bench.client() as client:
+async def test_nothing_that_happens_at_a_write_leaves_another_end(
+    harness: LedgerHarness, write: int, fault: str
+) -> None:
+    harness.faults.at = {write: fault}
+    async with harness.client() as client:
         if fault.startswith("crash"):
             with pytest.raises(Crash):
                 await _bind(client)
         else:
             await _bind(client)
-    async with bench.reborn() as client:
+    async with harness.reborn() as client:
         bound = await _bind(client)
 
-    assert bound.ledger.uid == bound_uid(bench) == bench.uid
-    assert bench.ledger == Ledger(uid=bench.uid)
+    assert bound.ledger.uid == bound_uid(harness) == harness.uid
+    assert harness.ledger == Ledger(uid=harness.uid)
 
 
-async def test_an_unbound_policy_takes_up_a_ledger_that_has_records(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
-        text = encode_ledger(Ledger(uid=bench.uid, reservations=(a_record(),)))
+async def test_an_unbound_policy_takes_up_a_ledger_that_has_records(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
+        text = encode_ledger(Ledger(uid=harness.uid, reservations=(a_record(),)))
         await client.patch_merge(f"{PATH}/{LEDGER}", {"data": {"ledger.json": text}})
         await _bind(client)
 
-    assert bench.text == text
+    assert harness.text == text
 
 
-async def test_a_bound_policy_refuses_another_ledger(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_a_bound_policy_refuses_another_ledger(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         await _bind(client)
         await client.delete(f"{PATH}/{LEDGER}")
         meta = {"name": LEDGER, "annotations": {"topology.cisco.vk/managed-ledger": "true"}}
@@ -124,32 +133,32 @@ async def test_a_bound_policy_refuses_another_ledger(bench: LedgerHarness) -> No
         with pytest.raises(LedgerIdentity, match="the policy is bound to"):
             await _bind(client)
 
-    assert bench.text == ""
+    assert harness.text == ""
 
 
-async def test_a_bound_ledger_that_is_empty_is_never_begun_again(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_a_bound_ledger_that_is_empty_is_never_begun_again(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         await _bind(client)
         await client.patch_merge(f"{PATH}/{LEDGER}", {"data": {"ledger.json": ""}})
         with pytest.raises(LedgerIdentity, match="empty") as refused:
             await _bind(client)
 
     assert refused.value.code.reason == "LedgerIdentityInvalid"
-    assert bench.text == ""
+    assert harness.text == ""
 
 
-async def test_a_ledger_of_another_uid_is_refused_before_the_annotation(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_a_ledger_of_another_uid_is_refused_before_the_annotation(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         text = encode_ledger(Ledger(uid="another"))
         await client.patch_merge(f"{PATH}/{LEDGER}", {"data": {"ledger.json": text}})
         with pytest.raises(Refused):
             await _bind(client)
 
-    assert bound_uid(bench) == ""
+    assert bound_uid(harness) == ""
 
 
-async def test_a_config_map_that_is_not_marked_is_no_ledger(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_a_config_map_that_is_not_marked_is_no_ledger(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         change = {"metadata": {"annotations": {"topology.cisco.vk/managed-ledger": None}}}
         await client.patch_merge(f"{PATH}/{LEDGER}", change)
         with pytest.raises(LedgerIdentity, match="managed-ledger"):
@@ -165,17 +174,19 @@ async def test_a_config_map_that_is_not_marked_is_no_ledger(bench: LedgerHarness
         ("topology.cisco.vk/app-hosting-service-account", "other"),
     ],
 )
-async def test_annotations_of_the_policy_agree_with_its_text(bench: LedgerHarness, annotation: str, value: Any) -> None:
-    async with bench.client() as client:
+async def test_annotations_of_the_policy_agree_with_its_text(
+    harness: LedgerHarness, annotation: str, value: Any
+) -> None:
+    async with harness.client() as client:
         await client.patch_merge(f"{PATH}/{POLICY}", {"metadata": {"annotations": {annotation: value}}})
         with pytest.raises(Refused, match=annotation.rpartition("/")[2]):
             await _bind(client)
 
-    assert bench.text == ""
+    assert harness.text == ""
 
 
-async def test_a_missing_ledger_waits_for_someone_to_bring_it(bench: LedgerHarness) -> None:
-    async with bench.client() as client:
+async def test_a_missing_ledger_waits_for_someone_to_bring_it(harness: LedgerHarness) -> None:
+    async with harness.client() as client:
         await client.delete(f"{PATH}/{LEDGER}")
         with pytest.raises(NotFound):
             await _bind(client)

@@ -238,7 +238,7 @@ def test_rule_13_transfers_in_a_domain_count_reservations_only() -> None:
     assert refusal.scope == "region north"
 
 
-def test_rule_13_keys_are_looked_at_in_their_order() -> None:
+def test_rule_13_keys_are_checked_in_their_order() -> None:
     policy = a_policy(domains={ZONE: BudgetLimits(1, 1), REGION: BudgetLimits(1, 1)})
 
     refusal = refused(_ask(ledger=reserved(a_record("edge-3")), policy=policy), RolloutBlockReason.UNAVAILABLE_BUDGET)

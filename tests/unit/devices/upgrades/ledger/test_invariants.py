@@ -42,7 +42,7 @@ from tests.support.devices.model.ledger import (
 pytestmark = pytest.mark.property
 
 DEVICES = 6
-CAMPAIGNS = ("spring", "summer", "winter")
+ROLLOUT_NAMES = ("spring", "summer", "winter")
 Change = Callable[[Ledger], Ledger | Blocker]
 
 
@@ -50,7 +50,7 @@ Change = Callable[[Ledger], Ledger | Blocker]
 class Target:
     """The lock and upgrade state of one rollout's device."""
 
-    campaign: str
+    rollout_name: str
     device: str
     lock: Acquisition | None = None
     leaf: str = ""
@@ -61,7 +61,7 @@ class Target:
 
 
 @dataclass
-class World:
+class LedgerModel:
     """Several rollouts on one ledger. `version` is its resourceVersion."""
 
     chance: random.Random
@@ -101,7 +101,7 @@ class World:
     def record(self, target: Target, which: Acquisition) -> Reservation:
         return a_record(
             target.device,
-            rollout=target.campaign,
+            rollout=target.rollout_name,
             zone=zone(target.device),
             policy_epoch=which.policy_epoch,
             topology_lock_id=which.lock_id,
@@ -139,16 +139,16 @@ def groups(device: str) -> tuple[str, ...]:
     return ("core",) if int(device[-1]) % 3 == 0 else ()
 
 
-def acquire(harness: World, target: Target) -> Iterator[None]:
+def acquire(harness: LedgerModel, target: Target) -> Iterator[None]:
     """Lock, reserve, bind, grant: each step may be the last for a long time."""
     if target.device not in harness.locks:
         harness.takings += 1
         which = Acquisition(
-            a_record(target.device, rollout=target.campaign).id, harness.epoch, hex_of(f"lock {harness.takings}")
+            a_record(target.device, rollout=target.rollout_name).id, harness.epoch, hex_of(f"lock {harness.takings}")
         )
-        harness.locks[target.device] = (target.campaign, which, True)
+        harness.locks[target.device] = (target.rollout_name, which, True)
     rollout, which, _ = harness.locks[target.device]
-    if rollout != target.campaign:
+    if rollout != target.rollout_name:
         return
     target.lock = which
     yield
@@ -178,14 +178,14 @@ def acquire(harness: World, target: Target) -> Iterator[None]:
         target.granted = True
 
 
-def release(harness: World, target: Target) -> Iterator[None]:
+def release(harness: LedgerModel, target: Target) -> Iterator[None]:
     """Give back what is not claimed: lock Releasing, ledger, lock."""
     which, upgrade = target.lock, target.leaf
     if which is None or target.claimed:
         return
     target.granted = False
     if target.device in harness.locks and harness.locks[target.device][1] == which:
-        harness.locks[target.device] = (target.campaign, which, False)
+        harness.locks[target.device] = (target.rollout_name, which, False)
     yield
     record = harness.ledger.get(which.reservation_id)
     if record is not None and record.child_uid:
@@ -199,19 +199,19 @@ def release(harness: World, target: Target) -> Iterator[None]:
     _unlock(harness, target, which)
 
 
-def finish(harness: World, target: Target) -> Iterator[None]:
+def finish(harness: LedgerModel, target: Target) -> Iterator[None]:
     """Outcome proven: lock Releasing, settle, lock."""
     which, upgrade = target.lock, target.leaf
     if which is None or not target.claimed:
         return
-    harness.locks[target.device] = (target.campaign, which, False)
+    harness.locks[target.device] = (target.rollout_name, which, False)
     yield
     target.settled = True
     yield from harness.swap(lambda ledger: settle(ledger, which, proof=SettledProof(upgrade)))
     _unlock(harness, target, which)
 
 
-def cancel(harness: World, target: Target) -> Iterator[None]:
+def cancel(harness: LedgerModel, target: Target) -> Iterator[None]:
     """A control of a larger revision revokes claimed work, which keeps its record."""
     which, upgrade = target.lock, target.leaf
     if which is None or not upgrade:
@@ -220,26 +220,26 @@ def cancel(harness: World, target: Target) -> Iterator[None]:
     yield from harness.swap(lambda ledger: revoke(ledger, which, child_uid=upgrade, revision=target.revision))
 
 
-def _unlock(harness: World, target: Target, which: Acquisition) -> None:
+def _unlock(harness: LedgerModel, target: Target, which: Acquisition) -> None:
     gone = all(record.device_uid != f"device-{target.device}" for record in harness.ledger.reservations)
-    if gone and harness.locks.get(target.device) == (target.campaign, which, False):
+    if gone and harness.locks.get(target.device) == (target.rollout_name, which, False):
         del harness.locks[target.device]
         target.lock, target.leaf, target.claimed, target.granted = None, "", False, False
 
 
-def _is(harness: World, which: Acquisition, state: ReservationState) -> bool:
+def _is(harness: LedgerModel, which: Acquisition, state: ReservationState) -> bool:
     record = harness.ledger.get(which.reservation_id)
     return record is not None and get_record_acquisition(record) == which and record.state is state
 
 
-def claim(harness: World) -> None:
+def claim(harness: LedgerModel) -> None:
     """A worker claims a granted upgrade."""
     ready = [target for target in harness.targets if target.granted and not target.claimed]
     if ready:
         harness.chance.choice(ready).claimed = True
 
 
-def tighten(harness: World) -> None:
+def tighten(harness: LedgerModel) -> None:
     """A new epoch: every number is the lower of what was and what the administrator wrote."""
     wish = BudgetLimits(harness.chance.randint(1, 4), harness.chance.randint(1, 4))
     harness.limits = BudgetLimits(
@@ -252,7 +252,7 @@ def tighten(harness: World) -> None:
 MOVES = (acquire, acquire, acquire, release, finish, finish, cancel)
 
 
-def move(harness: World) -> None:
+def move(harness: LedgerModel) -> None:
     """Take one random step: start or continue a write, claim, change health, or start an epoch."""
     dice = harness.chance.random()
     if dice < 0.25 or not harness.flights:
@@ -273,7 +273,7 @@ def move(harness: World) -> None:
             harness.flights.remove(flight)
 
 
-def assert_laws(harness: World, before: Ledger) -> None:
+def assert_invariants(harness: LedgerModel, before: Ledger) -> None:
     ledger = harness.ledger
     chassis = [record.physical_id for record in ledger.reservations]
     assert len(chassis) == len(set(chassis))
@@ -289,7 +289,7 @@ def assert_laws(harness: World, before: Ledger) -> None:
         new = next(record for record in ledger.reservations if before.get(record.id) is None)
         limits, taken = harness.limits_at[new.policy_epoch], len(ledger.reservations)
         assert taken <= min(limits.transfers, limits.unavailable, harness.policy().max_reservations)
-        for rollout in CAMPAIGNS:
+        for rollout in ROLLOUT_NAMES:
             assert sum(record.campaign_uid == f"uid-{rollout}" for record in ledger.reservations) <= 2
         for place in "ab":
             assert sum(dict(record.domains)[ZONE] == place for record in ledger.reservations) <= 2
@@ -309,13 +309,13 @@ def assert_laws(harness: World, before: Ledger) -> None:
 
 @pytest.mark.parametrize("seed", range(10))
 def test_no_interleaving_breaks_a_law_of_the_ledger(seed: int) -> None:
-    harness = World(random.Random(seed), encode_ledger(Ledger(uid=LEDGER_UID)))
-    harness.targets = [Target(rollout, device) for rollout in CAMPAIGNS for device in names()]
+    harness = LedgerModel(random.Random(seed), encode_ledger(Ledger(uid=LEDGER_UID)))
+    harness.targets = [Target(rollout, device) for rollout in ROLLOUT_NAMES for device in names()]
     seen: set[ReservationState] = set()
     for _ in range(1200):
         before = harness.ledger
         move(harness)
-        assert_laws(harness, before)
+        assert_invariants(harness, before)
         seen |= {record.state for record in harness.ledger.reservations}
     assert seen >= {
         ReservationState.RESERVED,
@@ -327,7 +327,7 @@ def test_no_interleaving_breaks_a_law_of_the_ledger(seed: int) -> None:
 
 
 def test_a_fence_wins_over_a_reserve_that_is_in_flight() -> None:
-    harness = World(random.Random(0), encode_ledger(Ledger(uid=LEDGER_UID)))
+    harness = LedgerModel(random.Random(0), encode_ledger(Ledger(uid=LEDGER_UID)))
     target = Target("spring", "edge-1")
     flight = acquire(harness, target)
     next(flight)  # locked
@@ -344,12 +344,12 @@ def test_a_fence_wins_over_a_reserve_that_is_in_flight() -> None:
 
 def test_two_rollouts_that_reserve_one_chassis_at_once_get_one_reservation() -> None:
     text = encode_ledger(Ledger(uid=LEDGER_UID))
-    harness = World(random.Random(0), text)
+    harness = LedgerModel(random.Random(0), text)
 
     def asking(rollout: str) -> Change:
         return lambda ledger: reserve(ledger, harness.policy(), harness.fleet(), a_request(_asked(rollout)))
 
-    flights = [harness.swap(asking(rollout)) for rollout in CAMPAIGNS]
+    flights = [harness.swap(asking(rollout)) for rollout in ROLLOUT_NAMES]
     for flight in flights:
         next(flight)
     for flight in flights:

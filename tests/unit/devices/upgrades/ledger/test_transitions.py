@@ -24,7 +24,7 @@ from gitops_ctl.devices.upgrades.ledger.transitions import (
 )
 from tests.support.devices.model.ledger import LEDGER_UID, a_record, again, done, empty, fence_of, refused, with_records
 
-LEAF = "leaf-1"
+UPGRADE_UID = "leaf-1"
 TOKEN = "0f8fad5b-d9cb-469f-a165-70867728950e"
 START, END = "2026-03-01T02:00:00Z", "2026-03-01T02:00:00.5Z"
 WHICH = get_record_acquisition(a_record())
@@ -34,7 +34,7 @@ def record_in(state: ReservationState, **changes: object) -> Reservation:
     """The record as each state demands it."""
     members: dict[str, object] = {"state": state}
     if state is not ReservationState.RESERVED:
-        members["child_uid"] = LEAF
+        members["child_uid"] = UPGRADE_UID
     if state is ReservationState.DRAINING:
         members |= {"drain_session_token": TOKEN, "drain_started_at": START}
     return a_record(**(members | changes))
@@ -45,16 +45,16 @@ def drained(state: ReservationState) -> Reservation:
 
 
 CALLS: dict[str, Callable[[Ledger, Acquisition], Ledger | Blocker]] = {
-    "bind": lambda ledger, which: bind_child(ledger, which, child_uid=LEAF),
-    "grant": lambda ledger, which: grant(ledger, which, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=0),
-    "revoke": lambda ledger, which: revoke(ledger, which, child_uid=LEAF, revision=1),
+    "bind": lambda ledger, which: bind_child(ledger, which, child_uid=UPGRADE_UID),
+    "grant": lambda ledger, which: grant(ledger, which, ledger_uid=LEDGER_UID, child_uid=UPGRADE_UID, revision=0),
+    "revoke": lambda ledger, which: revoke(ledger, which, child_uid=UPGRADE_UID, revision=1),
     "revoke-unclaimed": lambda ledger, which: revoke_unclaimed_at_epoch(
-        ledger, which, proof=UnclaimedProof(LEAF), revision=0
+        ledger, which, proof=UnclaimedProof(UPGRADE_UID), revision=0
     ),
-    "release": lambda ledger, which: release_unclaimed_at_epoch(ledger, which, proof=UnclaimedProof(LEAF)),
+    "release": lambda ledger, which: release_unclaimed_at_epoch(ledger, which, proof=UnclaimedProof(UPGRADE_UID)),
     "fence": fence_unbound_acquisition,
-    "settle": lambda ledger, which: settle(ledger, which, proof=SettledProof(LEAF)),
-    "attest": lambda ledger, which: settle_by_attestation(ledger, which, proof=AttestedProof(LEAF)),
+    "settle": lambda ledger, which: settle(ledger, which, proof=SettledProof(UPGRADE_UID)),
+    "attest": lambda ledger, which: settle_by_attestation(ledger, which, proof=AttestedProof(UPGRADE_UID)),
 }
 GONE = "removed"
 R, B, D, G, V = (
@@ -143,20 +143,24 @@ def test_a_record_with_drain_data_goes_no_other_way(call: str, state: Reservatio
 
 
 def test_an_upgrade_of_another_reservation_is_never_bound() -> None:
-    other = a_record("edge-2", state=B, child_uid=LEAF)
+    other = a_record("edge-2", state=B, child_uid=UPGRADE_UID)
 
-    refused(bind_child(with_records(a_record(), other), WHICH, child_uid=LEAF), RolloutBlockReason.TRANSITION)
-    refused(revoke(with_records(a_record(), other), WHICH, child_uid=LEAF, revision=1), RolloutBlockReason.TRANSITION)
+    refused(bind_child(with_records(a_record(), other), WHICH, child_uid=UPGRADE_UID), RolloutBlockReason.TRANSITION)
+    refused(
+        revoke(with_records(a_record(), other), WHICH, child_uid=UPGRADE_UID, revision=1), RolloutBlockReason.TRANSITION
+    )
     refused(bind_child(with_records(a_record()), WHICH, child_uid=""), RolloutBlockReason.TRANSITION)
 
 
 def test_a_grant_is_of_this_ledger_and_of_no_older_control() -> None:
     ledger = with_records(record_in(B, control_revision=3))
 
-    refused(grant(ledger, WHICH, ledger_uid="other", child_uid=LEAF, revision=3), RolloutBlockReason.IDENTITY)
-    refused(grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=2), RolloutBlockReason.TRANSITION)
-    granted = done(grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=3))
-    raised = done(grant(granted, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=5))
+    refused(grant(ledger, WHICH, ledger_uid="other", child_uid=UPGRADE_UID, revision=3), RolloutBlockReason.IDENTITY)
+    refused(
+        grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=UPGRADE_UID, revision=2), RolloutBlockReason.TRANSITION
+    )
+    granted = done(grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=UPGRADE_UID, revision=3))
+    raised = done(grant(granted, WHICH, ledger_uid=LEDGER_UID, child_uid=UPGRADE_UID, revision=5))
     assert raised.reservations[0].control_revision == 5
 
 
@@ -164,19 +168,20 @@ def test_a_revocation_needs_a_larger_revision() -> None:
     ledger = with_records(record_in(G, control_revision=3))
 
     for revision in (2, 3):
-        refused(revoke(ledger, WHICH, child_uid=LEAF, revision=revision), RolloutBlockReason.TRANSITION)
-    gone = done(revoke(ledger, WHICH, child_uid=LEAF, revision=4))
-    assert revoke(gone, WHICH, child_uid=LEAF, revision=4) is gone
-    refused(revoke(gone, WHICH, child_uid=LEAF, revision=3), RolloutBlockReason.TRANSITION)
+        refused(revoke(ledger, WHICH, child_uid=UPGRADE_UID, revision=revision), RolloutBlockReason.TRANSITION)
+    gone = done(revoke(ledger, WHICH, child_uid=UPGRADE_UID, revision=4))
+    assert revoke(gone, WHICH, child_uid=UPGRADE_UID, revision=4) is gone
+    refused(revoke(gone, WHICH, child_uid=UPGRADE_UID, revision=3), RolloutBlockReason.TRANSITION)
 
 
 def test_an_unclaimed_revocation_takes_the_same_revision_and_no_lower_one() -> None:
     ledger = with_records(record_in(G, control_revision=3))
 
     refused(
-        revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(LEAF), revision=2), RolloutBlockReason.TRANSITION
+        revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(UPGRADE_UID), revision=2),
+        RolloutBlockReason.TRANSITION,
     )
-    gone = done(revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(LEAF), revision=3))
+    gone = done(revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(UPGRADE_UID), revision=3))
     assert gone.reservations[0].state is V
 
 
@@ -206,5 +211,5 @@ def test_a_later_acquisition_is_not_stopped_by_the_fence_of_the_former() -> None
     later = again(a_record())
     ledger = dataclasses.replace(with_records(later), last_release_fence=fence_of(WHICH))
 
-    assert done(bind_child(ledger, get_record_acquisition(later), child_uid=LEAF)).reservations[0].state is B
+    assert done(bind_child(ledger, get_record_acquisition(later), child_uid=UPGRADE_UID)).reservations[0].state is B
     refused(fence_unbound_acquisition(ledger, WHICH), RolloutBlockReason.STALE)

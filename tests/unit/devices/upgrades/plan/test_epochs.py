@@ -224,7 +224,7 @@ def test_epochs_only_tighten_whatever_is_written(writes):
         assert isinstance(decided(now, effective=effective), KeepEpoch | RecordVersion)
 
 
-def leaf(state="", *, reason="", epoch=1, claims=(), settled=False, **status):
+def build_upgrade(state="", *, reason="", epoch=1, claims=(), settled=False, **status):
     """An upgrade with the given admission."""
     admission = {"state": state, "revocationReason": reason, "policyEpoch": epoch} if state else {}
     conditions = [{"type": "DeviceMutationSettled", "status": "True"}] if settled else []
@@ -242,19 +242,19 @@ def leaf(state="", *, reason="", epoch=1, claims=(), settled=False, **status):
 
 
 def test_what_the_end_of_an_earlier_epoch_revoked_is_brought_back():
-    assert may_rearm(leaf("Revoked", reason="PolicyEpochTransition"), epoch=2)
+    assert may_rearm(build_upgrade("Revoked", reason="PolicyEpochTransition"), epoch=2)
 
 
 @pytest.mark.parametrize(
     "found",
     [
-        pytest.param(leaf("Revoked", reason="CampaignCancelled"), id="cancelled"),
-        pytest.param(leaf("Revoked", reason="SourceIdentityChanged"), id="another source"),
-        pytest.param(leaf("Revoked", reason="PolicyEpochTransition", epoch=2), id="of this epoch"),
-        pytest.param(leaf("Revoked", reason="PolicyEpochTransition", claims=("Staging",)), id="claimed"),
-        pytest.param(leaf("Revoked", reason="PolicyEpochTransition", phase="Failed"), id="ended"),
-        pytest.param(leaf("Settled"), id="settled"),
-        pytest.param(leaf(), id="no admission"),
+        pytest.param(build_upgrade("Revoked", reason="CampaignCancelled"), id="cancelled"),
+        pytest.param(build_upgrade("Revoked", reason="SourceIdentityChanged"), id="another source"),
+        pytest.param(build_upgrade("Revoked", reason="PolicyEpochTransition", epoch=2), id="of this epoch"),
+        pytest.param(build_upgrade("Revoked", reason="PolicyEpochTransition", claims=("Staging",)), id="claimed"),
+        pytest.param(build_upgrade("Revoked", reason="PolicyEpochTransition", phase="Failed"), id="ended"),
+        pytest.param(build_upgrade("Settled"), id="settled"),
+        pytest.param(build_upgrade(), id="no admission"),
     ],
 )
 def test_nothing_else_is_brought_back(found):

@@ -65,10 +65,10 @@ def test_the_first_badly_formed_device_is_named_with_its_check():
     assert len(look.members) == 2
 
 
-def test_age_is_looked_at_each_time_and_the_rest_is_not_evaluated_again(monkeypatch):
-    judged = []
+def test_age_is_checked_each_time_and_the_rest_is_not_evaluated_again(monkeypatch):
+    evaluated = []
     real = fleet_scan.evaluate_health
-    monkeypatch.setattr(fleet_scan, "evaluate_health", lambda *given: judged.append(given[0].name) or real(*given))
+    monkeypatch.setattr(fleet_scan, "evaluate_health", lambda *given: evaluated.append(given[0].name) or real(*given))
     memo, trees = FleetScanner(), fleet(3)
     trees[1] = changed(trees[1], "status", "healthObservation", to=observed(trees[1]["status"]["conditions"], age=200))
     assert [item.unavailable for item in seen(trees, memo=memo).members] == [False, False, False]
@@ -77,7 +77,7 @@ def test_age_is_looked_at_each_time_and_the_rest_is_not_evaluated_again(monkeypa
         True,
         False,
     ]
-    assert judged == ["edge-1", "edge-2", "edge-3"]
+    assert evaluated == ["edge-1", "edge-2", "edge-3"]
 
 
 def test_the_strict_plan_of_a_rollout_makes_no_other_member_unavailable():
@@ -94,12 +94,12 @@ def test_the_strict_plan_of_a_rollout_makes_no_other_member_unavailable():
 
 @pytest.mark.parametrize("what", ["device", "node", "policy"])
 def test_a_new_version_of_device_node_or_policy_is_evaluated_again(what, monkeypatch):
-    judged = []
+    evaluated = []
     real = fleet_scan.evaluate_health
     memo, trees = FleetScanner(), fleet(2)
     nodes = [node(obj) for obj in trees]
     seen(trees, memo=memo, nodes=nodes)
-    monkeypatch.setattr(fleet_scan, "evaluate_health", lambda *given: judged.append(given[0].name) or real(*given))
+    monkeypatch.setattr(fleet_scan, "evaluate_health", lambda *given: evaluated.append(given[0].name) or real(*given))
     later, beating, policy = list(trees), list(nodes), policy_record()
     if what == "device":
         later[0] = changed(trees[0], "metadata", "resourceVersion", to="42")
@@ -108,7 +108,7 @@ def test_a_new_version_of_device_node_or_policy_is_evaluated_again(what, monkeyp
     else:
         policy = policy_record(riskGroups=RISK)
     look = seen(later, memo=memo, nodes=beating, policy=policy)
-    assert judged == (["edge-1", "edge-2"] if what == "policy" else ["edge-1"])
+    assert evaluated == (["edge-1", "edge-2"] if what == "policy" else ["edge-1"])
     assert len(look.members) == 2
 
 
@@ -133,7 +133,7 @@ def test_the_digest_of_a_fleet_ignores_health_and_sees_bad_form():
     assert seen(broken, nodes=[node(obj) for obj in trees]).digest != before
 
 
-class Shelf:
+class CountingInventory:
     """An inventory whose reads are counted; `versions` are those of the devices."""
 
     def __init__(self, trees):
@@ -162,7 +162,7 @@ class Shelf:
 
 
 async def test_devices_of_a_plan_are_read_again_only_in_another_version():
-    shelf, policy = Shelf(fleet(3)), policy_record().policy
+    shelf, policy = CountingInventory(fleet(3)), policy_record().policy
     view = FleetView(shelf, clock=SystemClock(), on_ready=lambda: None)
     first = await view.for_planning(policy, rollout())
     assert sorted(shelf.reads) == ["edge-1", "edge-1", "edge-2", "edge-2", "edge-3", "edge-3"], "to judge and to plan"
@@ -182,7 +182,7 @@ async def test_devices_of_a_plan_are_read_again_only_in_another_version():
 async def test_a_large_fleet_is_evaluated_before_the_first_plan_and_new_evidence_only_for_an_admission(monkeypatch):
     monkeypatch.setattr(fleet_view, "MAX_INLINE", 2)
     monkeypatch.setattr(fleet_view, "BATCH_SIZE", 1)
-    shelf, learned = Shelf(fleet(3)), asyncio.Event()
+    shelf, learned = CountingInventory(fleet(3)), asyncio.Event()
     shelf.forms = dict.fromkeys(shelf.trees, 1)
     view = FleetView(shelf, clock=SystemClock(), on_ready=learned.set)
     for _ in shelf.trees:
@@ -195,7 +195,7 @@ async def test_a_large_fleet_is_evaluated_before_the_first_plan_and_new_evidence
 
 
 async def test_a_plan_sees_a_device_that_lost_its_form_and_none_that_is_gone():
-    shelf, key = Shelf(fleet(3)), NamespacedName("prod", "edge-2")
+    shelf, key = CountingInventory(fleet(3)), NamespacedName("prod", "edge-2")
     shelf.forms = dict.fromkeys(shelf.trees, 1)
     view = FleetView(shelf, clock=SystemClock(), on_ready=lambda: None)
 

@@ -60,7 +60,7 @@ def vector(name):
     return json.loads((VECTORS / f"{name}.json").read_text())
 
 
-def published_world():
+def build_published_inputs():
     """The objects behind the published plan, in a state in which it can be frozen."""
     stored, config_map = vector("plan-hash")["derived_from"], vector("policy-semantic-hash")["derived_from"]
     (target,) = stored["status"]["frozenPlan"]["targets"]
@@ -112,7 +112,7 @@ def published_world():
 
 
 def test_the_published_plan_is_frozen_byte_for_byte_from_its_objects():
-    harness = published_world()
+    harness = build_published_inputs()
     result = frozen(freeze(given(**harness)))
     published = harness["plan"]["status"]["frozenPlan"]
     assert (result.hash, result.size) == (published["hash"], published["encodedSizeBytes"])
@@ -342,7 +342,7 @@ def test_an_open_upgrade_without_its_claim_history_blocks_its_device():
     frozen(freeze(given(upgrades=(retired,))))
 
 
-def test_the_network_gate_of_a_plan_must_pass_and_its_reason_is_told():
+def test_the_network_gate_of_a_plan_must_pass_and_its_reason_is_reported():
     health = {"maxObservationAgeSeconds": 300, "network": {"enabled": True, "requireCompleteEvidence": True}}
     result = freeze(given(plan=rollout(health=health)))
     assert refused(result)[0] is PlanReason.NETWORK_GATE

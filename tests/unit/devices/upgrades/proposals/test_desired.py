@@ -32,7 +32,7 @@ SPEC: JsonObject = {"plan": {"targetVersion": "17.18.03"}}
 FILE = "rollouts/spring.yaml"
 
 
-def campaign(phase: str = "AwaitingApproval", *, spec: Any = None, **plan: Any) -> FrozenRollout:
+def build_rollout(phase: str = "AwaitingApproval", *, spec: Any = None, **plan: Any) -> FrozenRollout:
     obj: Any = rollout(**plan)  # type: ignore[no-untyped-call]
     frozen = freeze(given(plan=obj))  # type: ignore[no-untyped-call]
     assert isinstance(frozen, FrozenPlan), frozen
@@ -70,7 +70,7 @@ def place(spec: JsonObject = SPEC, *, base: str = "", document: int = 0) -> GitL
     return GitLocation("prod", "network", FILE, document, base, spec)
 
 
-def wanted(looked: RolloutProposalInputs, at: GitLocation | None = None) -> dict[str, Any]:
+def desired(looked: RolloutProposalInputs, at: GitLocation | None = None) -> dict[str, Any]:
     result = desired_proposals(looked, at or place())
     return {item.purpose.partition("/")[0]: item for item in result}
 
@@ -78,13 +78,13 @@ def wanted(looked: RolloutProposalInputs, at: GitLocation | None = None) -> dict
 def after(looked: RolloutProposalInputs, spec: Any, purpose: str) -> Any:
     """The spec as it stands in Git after the merge."""
     data = yaml.safe_dump({"kind": "X", "spec": spec}, sort_keys=False).encode()
-    result = apply_edits(lambda _path: (0o100644, data), wanted(looked, place(spec))[purpose].changes)
+    result = apply_edits(lambda _path: (0o100644, data), desired(looked, place(spec))[purpose].changes)
     return yaml.safe_load(result.files[FILE][1])["spec"]
 
 
 def test_an_approval_is_asked_for_with_the_hash_alone() -> None:
-    of = campaign()
-    one = wanted(seen(of, every(of)))["rollout-approval"]
+    of = build_rollout()
+    one = desired(seen(of, every(of)))["rollout-approval"]
     assert one.changes == (
         (FILE, YamlEdit(document=0, pointer="/spec/approval", op="add", after={"planHash": of.plan_hash})),
     )
@@ -94,25 +94,25 @@ def test_an_approval_is_asked_for_with_the_hash_alone() -> None:
 
 
 def test_nothing_is_proposed_where_no_proposal_can_be_delivered() -> None:
-    of = campaign()
-    assert wanted(seen(of, every(of)), replace(place(), takes_proposals=False)) == {}
+    of = build_rollout()
+    assert desired(seen(of, every(of)), replace(place(), takes_proposals=False)) == {}
 
 
 def test_the_approval_accepts_the_restarts_that_its_text_names() -> None:
-    of = campaign()
+    of = build_rollout()
     device = of.targets[0].device_name
     inputs = seen(of, every(of) | {device: msgspec.structs.replace(preflight(of), hosted_apps=("probe-agent",))})
     approval = after(inputs, SPEC, "rollout-approval")["approval"]
     assert approval["acceptedRestarts"] == [{"device": device, "application": "probe-agent"}]
-    assert "probe-agent" in wanted(inputs)["rollout-approval"].reason
+    assert "probe-agent" in desired(inputs)["rollout-approval"].reason
 
 
 def test_the_text_shows_each_target_with_its_preflight_and_the_way_by_hand() -> None:
-    of = campaign(canaries=[{"name": "c9300", "devices": ["edge-2"]}])
+    of = build_rollout(canaries=[{"name": "c9300", "devices": ["edge-2"]}])
     bad = preflight(
         of, result="Failed", checks=(PreflightCheck("Spool", "Fail", "full"), PreflightCheck("Gnoi", "Pass", ""))
     )
-    text = wanted(seen(of, {**every(of), "edge-3": bad}))["rollout-approval"].reason
+    text = desired(seen(of, {**every(of), "edge-3": bad}))["rollout-approval"].reason
     lines = text.splitlines()
     targets = [line for line in lines if " -> 17.18.03" in line]
     assert [line.partition(" ")[0] + line.partition("edge-")[2][0] for line in targets] == [
@@ -127,54 +127,54 @@ def test_the_text_shows_each_target_with_its_preflight_and_the_way_by_hand() -> 
 
 
 def text_of(of: FrozenRollout, **more: Any) -> str:
-    return str(wanted(replace(seen(of, every(of)), **more))["rollout-approval"].reason)
+    return str(desired(replace(seen(of, every(of)), **more))["rollout-approval"].reason)
 
 
-def test_a_budget_of_the_rollout_is_told_apart_from_that_of_the_fleet() -> None:
+def test_a_budget_of_the_rollout_is_distinguished_from_that_of_the_fleet() -> None:
     domains = [{"topologyKey": CACHE, "maxConcurrentTransfers": 1}]
-    text = text_of(campaign(budgets={"maxConcurrentTransfers": 1, "maxUnavailable": 1, "domains": domains}))
+    text = text_of(build_rollout(budgets={"maxConcurrentTransfers": 1, "maxUnavailable": 1, "domains": domains}))
     assert "Budgets of this rollout: at most 1 transfer and 1 device unavailable at a time" in text
     assert "Budgets of all rollouts in the fleet: at most 4 transfers and 4 devices unavailable" in text
     assert f"Budget of this rollout in each {CACHE}: 1 transfer\n" in text
     assert f"Budget of all rollouts in each {CACHE}: 2 transfers\n" in text
 
 
-def test_the_window_and_the_rollback_are_told_also_when_there_is_none() -> None:
-    text = text_of(campaign())
+def test_the_window_and_the_rollback_are_reported_also_when_there_is_none() -> None:
+    text = text_of(build_rollout())
     assert "Maintenance window: none; the first device is changed right after the approval" in text
     assert "Rollback: a device that comes up with an unexpected version is rolled back" in text
     window = {"notBefore": "2026-12-01T22:00:00Z", "notAfter": "2026-12-02T02:00:00Z"}
-    text = text_of(campaign(maintenanceWindow=window, rollbackOnFailure=False))
+    text = text_of(build_rollout(maintenanceWindow=window, rollbackOnFailure=False))
     assert "Maintenance window: from 2026-12-01T22:00:00Z until 2026-12-02T02:00:00Z; no upgrade" in text
     assert "started work may continue after it ends" in text
     assert "Rollback: off;" in text
 
 
-def test_what_the_plan_relies_on_and_no_real_switch_has_shown_is_told() -> None:
-    told = "Unverified on real switches: "
-    (line,) = (line for line in text_of(campaign()).splitlines() if line.startswith(told))
+def test_what_the_plan_relies_on_and_no_real_switch_has_shown_is_reported() -> None:
+    reported = "Unverified on real switches: "
+    (line,) = (line for line in text_of(build_rollout()).splitlines() if line.startswith(reported))
     assert "install on the standby supervisor" in line
     assert "install commit" in line
     assert "(IOS-XE 17, as of 20" in line
 
 
-def test_the_network_gate_is_told_with_what_it_asks_for() -> None:
-    assert "Network gate: off" in text_of(campaign())
+def test_the_network_gate_is_reported_with_what_it_asks_for() -> None:
+    assert "Network gate: off" in text_of(build_rollout())
     gate = {
         "enabled": True,
         "requiredInterfaces": ["Te1/1/1"],
         "requireInterfacesUp": True,
         "minimumHeadroomPercent": 20,
     }
-    of = replace(campaign(), plan=replace(campaign().plan, network=gate))
+    of = replace(build_rollout(), plan=replace(build_rollout().plan, network=gate))
     assert (
         "Network gate, before and after each device: complete evidence, interfaces Te1/1/1, these interfaces up, 20 % headroom"
         in text_of(of)
     )
 
 
-def test_risk_groups_are_told_with_their_devices() -> None:
-    of = campaign()
+def test_risk_groups_are_reported_with_their_devices() -> None:
+    of = build_rollout()
     first, *others = of.targets
     grouped = replace(
         of, targets=(replace(first, risk_groups=("core",)), *(replace(other, risk_groups=()) for other in others))
@@ -183,8 +183,8 @@ def test_risk_groups_are_told_with_their_devices() -> None:
     assert lines == ["Risk group core: edge-1"]
 
 
-def test_networks_that_are_accepted_although_they_are_not_public_are_told_with_the_devices() -> None:
-    of = campaign()
+def test_networks_that_are_accepted_although_they_are_not_public_are_reported_with_the_devices() -> None:
+    of = build_rollout()
     assert "non-public" not in text_of(of)
     text = text_of(of, allowed={"edge-1": ("10.0.0.0/8",), "edge-2": ("10.0.0.0/8",), "edge-3": ()})
     [line] = [item for item in text.splitlines() if "non-public" in item]
@@ -194,58 +194,58 @@ def test_networks_that_are_accepted_although_they_are_not_public_are_told_with_t
 
 def test_of_an_address_neither_a_query_nor_a_user_is_shown() -> None:
     sources = [{"name": "north", "priority": 10, "url": "https://images.example.net/cat9k.bin?sig=planted#planted"}]
-    of = campaign(image={"sha256": "a" * 64, "imageFamily": "cat9k", "sources": sources})
-    text = wanted(seen(of, every(of)))["rollout-approval"].reason
+    of = build_rollout(image={"sha256": "a" * 64, "imageFamily": "cat9k", "sources": sources})
+    text = desired(seen(of, every(of)))["rollout-approval"].reason
     assert "https://images.example.net/cat9k.bin" in text
     assert "planted" not in text
 
 
 def test_a_transfer_that_takes_longer_than_the_installation_may_is_warned_of_once_the_size_is_known() -> None:
-    of = campaign()
+    of = build_rollout()
     slow = replace(of, targets=tuple(replace(target, max_bytes_per_s=1000) for target in of.targets))
-    assert "TransferExceedsTimeout" not in wanted(seen(slow, every(slow)))["rollout-approval"].reason
-    text = wanted(seen(slow, every(slow, size=10_000_000)))["rollout-approval"].reason
+    assert "TransferExceedsTimeout" not in desired(seen(slow, every(slow)))["rollout-approval"].reason
+    text = desired(seen(slow, every(slow, size=10_000_000)))["rollout-approval"].reason
     assert "Warning: edge-1: 10000000 bytes at 1000 bytes/s take 10000 s" in text
 
 
 @pytest.mark.parametrize(("after_s", "is_asked"), [(0, False), (3599, False), (3600, True)])
 def test_a_missing_preflight_is_waited_for_one_interval(after_s: float, is_asked: bool) -> None:
-    of = campaign()
+    of = build_rollout()
     looked = seen(of, {"edge-1": preflight(of)}, after_s=after_s)
-    assert ("rollout-approval" in wanted(looked)) is is_asked
+    assert ("rollout-approval" in desired(looked)) is is_asked
     assert get_approval_deadline(looked) == NOW + timedelta(seconds=3600)
 
 
-def test_an_approval_that_stands_in_git_is_not_asked_for_and_one_of_another_plan_is_mended() -> None:
-    of = campaign()
+def test_an_approval_that_stands_in_git_is_not_asked_for_and_one_of_another_plan_is_fixed() -> None:
+    of = build_rollout()
     looked = seen(of, every(of))
-    assert wanted(looked, place({**SPEC, "approval": {"planHash": of.plan_hash}})) == {}
+    assert desired(looked, place({**SPEC, "approval": {"planHash": of.plan_hash}})) == {}
     spec = {**SPEC, "approval": {"planHash": f"sha256:{'0' * 64}", "approvedBy": "change-approver"}}
     assert after(looked, spec, "rollout-approval")["approval"] == {"planHash": of.plan_hash}
 
 
 @pytest.mark.parametrize("phase", ["Executing", "Failed", "Cancelled", "Paused"])
 def test_only_a_plan_that_waits_for_it_asks_for_an_approval(phase: str) -> None:
-    of = campaign(phase)
-    assert wanted(seen(of, every(of))) == {}
+    of = build_rollout(phase)
+    assert desired(seen(of, every(of))) == {}
 
 
 def test_a_control_of_the_cluster_is_brought_back_without_names() -> None:
     live: Any = {"revision": 3, "pause": True, "cancel": True, "reason": "smoke", "requestedBy": "operator"}
-    of = campaign("Cancelling", spec={"control": live})
+    of = build_rollout("Cancelling", spec={"control": live})
     expected: Any = {"revision": 3, "pause": True, "cancel": True, "reason": "smoke"}
     assert after(seen(of), dict(SPEC), "rollout-control")["control"] == expected
     spec = {**SPEC, "control": {"revision": 2, "pause": True, "requestedBy": "network-author"}}
     assert after(seen(of), spec, "rollout-control")["control"] == expected
-    assert wanted(seen(of), place({**SPEC, "control": expected})) == {}
+    assert desired(seen(of), place({**SPEC, "control": expected})) == {}
 
 
 def test_a_looser_control_of_git_asks_for_nothing() -> None:
-    of = campaign("Executing", spec={"control": {"revision": 2}})
-    assert wanted(seen(of), place({**SPEC, "control": {"revision": 1, "pause": True}})) == {}
+    of = build_rollout("Executing", spec={"control": {"revision": 2}})
+    assert desired(seen(of), place({**SPEC, "control": {"revision": 1, "pause": True}})) == {}
 
 
-def leaves(of: FrozenRollout, *, phase: str = "Prepared", **annotations: str) -> tuple[Upgrade, ...]:
+def build_upgrades(of: FrozenRollout, *, phase: str = "Prepared", **annotations: str) -> tuple[Upgrade, ...]:
     result = []
     for target in of.targets:
         obj: Any = {
@@ -266,8 +266,8 @@ def leaves(of: FrozenRollout, *, phase: str = "Prepared", **annotations: str) ->
 
 
 def test_an_activation_is_asked_for_with_every_receipt_and_without_a_window() -> None:
-    of = campaign("Succeeded", strategy="PrepareOnly")
-    one = wanted(seen(of, upgrades=leaves(of)))["rollout-activation"]
+    of = build_rollout("Succeeded", strategy="PrepareOnly")
+    one = desired(seen(of, upgrades=build_upgrades(of)))["rollout-activation"]
     [(_, edit)] = one.changes
     after: Any = edit.after
     assert after["planHash"] == of.plan_hash
@@ -278,22 +278,22 @@ def test_an_activation_is_asked_for_with_every_receipt_and_without_a_window() ->
 
 @pytest.mark.parametrize("lack", ["a leaf", "activation", "in Git"])
 def test_an_activation_is_not_asked_for_while_it_means_nothing(lack: str) -> None:
-    of = campaign("Succeeded", strategy="PrepareOnly")
-    result = leaves(of)
+    of = build_rollout("Succeeded", strategy="PrepareOnly")
+    result = build_upgrades(of)
     at = place()
     if lack == "a leaf":
         result = result[1:]
     elif lack == "activation":
         begun = {"topology.cisco.vk/prepared-upgrade-uid": "edge-1-leaf"}
-        result = (*result, *leaves(of, phase="Pending", **begun))
+        result = (*result, *build_upgrades(of, phase="Pending", **begun))
     else:
         at = place({**SPEC, "activationApproval": {"planHash": of.plan_hash}})
-    assert wanted(seen(of, upgrades=result), at) == {}
+    assert desired(seen(of, upgrades=result), at) == {}
 
 
 def test_what_a_cancelled_rollout_prepared_is_offered_to_be_given_up() -> None:
-    of = campaign("Cancelled", strategy="PrepareOnly")
-    one = wanted(seen(of, upgrades=leaves(of)[:2]))["rollout-invalidation"]
+    of = build_rollout("Cancelled", strategy="PrepareOnly")
+    one = desired(seen(of, upgrades=build_upgrades(of)[:2]))["rollout-invalidation"]
     [(_, edit)] = one.changes
     after: Any = edit.after
     assert len(after["receipts"]) == 2
@@ -306,13 +306,13 @@ def test_a_rollout_in_a_list_and_in_a_later_document_is_edited_where_it_stands()
     text += b"- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: b}\n"
     documents = load(text, file=FILE).documents
     assert [find_document_index(text, document) for document in documents] == [1, 2]
-    of = campaign()
-    [(_, edit)] = wanted(seen(of, every(of)), place(base="/items/0", document=2))["rollout-approval"].changes
+    of = build_rollout()
+    [(_, edit)] = desired(seen(of, every(of)), place(base="/items/0", document=2))["rollout-approval"].changes
     assert (edit.document, edit.pointer) == (2, "/items/0/spec/approval")
 
 
 def test_a_preflight_says_what_is_not_good_in_it() -> None:
-    of = campaign()
+    of = build_rollout()
     assert format_preflight(None) == "not run yet"
     assert format_preflight(preflight(of)) == "Passed"
     warned = preflight(of, result="Warned", checks=(PreflightCheck("SavedConfiguration", "Warn", "differs"),))
@@ -320,6 +320,6 @@ def test_a_preflight_says_what_is_not_good_in_it() -> None:
 
 
 def test_receipts_whose_window_was_missed_are_offered_to_be_given_up() -> None:
-    of = campaign("Cancelled", strategy="PrepareOnly")
-    tombstones = leaves(of, phase="", **{"topology.cisco.vk/prepared-upgrade-uid": "edge-1-leaf"})
-    assert "rollout-invalidation" in wanted(seen(of, upgrades=(*leaves(of), *tombstones)))
+    of = build_rollout("Cancelled", strategy="PrepareOnly")
+    tombstones = build_upgrades(of, phase="", **{"topology.cisco.vk/prepared-upgrade-uid": "edge-1-leaf"})
+    assert "rollout-invalidation" in desired(seen(of, upgrades=(*build_upgrades(of), *tombstones)))

@@ -46,7 +46,7 @@ def test_a_plan_is_put_before_its_approvers_and_the_proposal_goes_with_the_appro
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
         await harness.fleet("access-1", "access-2")
-        harness.leaf_workers.results["access-2"] = "Failed"
+        harness.upgrade_workers.results["access-2"] = "Failed"
         await harness.request()
         plan = (await harness.reaches("AwaitingApproval"))["frozenPlan"]
         obj = await proposed(harness, "rollout-approval")
@@ -60,7 +60,7 @@ def test_a_plan_is_put_before_its_approvers_and_the_proposal_goes_with_the_appro
         assert text.index("access-1") < text.index("access-2")
         assert plan["hash"] in text
         assert "epoch 1" in text
-        harness.leaf_workers.results.clear()
+        harness.upgrade_workers.results.clear()
 
         async def is_newer() -> bool:
             return "preflight Failed" not in why((await harness.proposals())["rollout-approval"])
@@ -77,7 +77,7 @@ def test_a_plan_is_put_before_its_approvers_and_the_proposal_goes_with_the_appro
 def test_a_missing_preflight_is_waited_for_one_interval_and_no_longer() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         harness.intervals = RolloutIntervals(resync_s=86400.0, preflight_s=300.0)
-        harness.leaf_workers.checks = False
+        harness.upgrade_workers.checks = False
         await harness.start()
         await harness.fleet("access-1")
         await harness.request()

@@ -29,7 +29,7 @@ from tests.support.kube.crash import Crash
 
 pytestmark = pytest.mark.property
 
-CAMPAIGNS = ("spring", "winter")
+ROLLOUT_NAMES = ("spring", "winter")
 DEVICES = ("edge-1", "edge-2")
 LIMIT = 2
 
@@ -124,7 +124,7 @@ class Walk:
 
     # ---- everybody else ----
 
-    def leaves(self) -> list[Any]:
+    def upgrades(self) -> list[Any]:
         return [obj for _, obj in self.harness.api.store.all(LEAVES)]
 
     def write(self, upgrade: Any, **members: Any) -> None:
@@ -132,7 +132,7 @@ class Walk:
 
     def workers(self) -> None:
         """Every worker looks once: it acknowledges, claims what is granted, and ends what it claimed, the first time only after a fence."""
-        for upgrade in self.leaves():
+        for upgrade in self.upgrades():
             status = upgrade.get("status", {})
             admission, control = status.get("managerAdmission"), status.get("managerControl")
             if admission is None or control is None or self.chance.random() < 0.4:
@@ -172,10 +172,10 @@ class Walk:
 
     def next_epoch(self) -> None:
         """Move a rollout to its next epoch, once none of its upgrades is Pending or Granted without a claim."""
-        name = self.chance.choice(CAMPAIGNS)
+        name = self.chance.choice(ROLLOUT_NAMES)
         obj = self.harness.get_object(ROLLOUTS, name)
         uid = obj["metadata"]["uid"]
-        for upgrade in self.leaves():
+        for upgrade in self.upgrades():
             admission = upgrade.get("status", {}).get("managerAdmission", {})
             unclaimed = not upgrade.get("status", {}).get("managedMutationClaims")
             if admission.get("campaignUID") == uid and admission["state"] in ("Pending", "Granted") and unclaimed:
@@ -202,7 +202,7 @@ class Walk:
 
     async def go(self, steps: int) -> None:
         for _ in range(steps):
-            for name in CAMPAIGNS:
+            for name in ROLLOUT_NAMES:
                 if name not in self.busy or self.busy[name].done():
                     if name in self.busy:
                         self.busy[name].result()
@@ -225,10 +225,10 @@ class Walk:
 
     async def wind_up(self) -> None:
         """Cancel everything, with managers that nothing happens to: what was claimed is settled, all else is given back."""
-        for upgrade in self.leaves():
+        for upgrade in self.upgrades():
             if upgrade.get("status", {}).get("managedMutationClaims"):
                 self._end(upgrade)
-        for frozen in map(self.campaign, CAMPAIGNS):
+        for frozen in map(self.campaign, ROLLOUT_NAMES):
             for target in frozen.targets:
                 async with self.harness.client() as client:
                     await self._wound_up(self.harness.ports(client), frozen, target)
@@ -248,7 +248,7 @@ class Walk:
         assert len({record.physical_id for record in records}) == len(records)
         assert len(records) <= LIMIT
         by_leaf = {record.child_uid: record for record in records if record.child_uid}
-        for upgrade in self.leaves():
+        for upgrade in self.upgrades():
             status = upgrade.get("status", {})
             granted = status.get("managerAdmission", {}).get("state") == "Granted"
             if (granted or status.get("managedMutationClaims")) and status.get("phase") != "Succeeded":

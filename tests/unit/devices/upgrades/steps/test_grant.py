@@ -117,7 +117,7 @@ def _pause(harness: AdmissionHarness) -> None:
     harness.change(ROLLOUTS, "spring", "spec", "control", to=control)
 
 
-def _leaf_paused(harness: AdmissionHarness) -> None:
+def _upgrade_paused(harness: AdmissionHarness) -> None:
     control = {"revision": 1, "pause": True, "updatedAt": ago(0)}
     harness.change(LEAVES, harness.target().child_name, "status", "managerControl", to=control)
 
@@ -148,7 +148,7 @@ def _sicken(harness: AdmissionHarness) -> None:
     harness.change(DEVICES, "edge-1", "status", "phase", to="Provisioning")
 
 
-CHANGES = (_pause, _leaf_paused, _revoke, _release, _tighten, _work, _maintain, _sicken)
+CHANGES = (_pause, _upgrade_paused, _revoke, _release, _tighten, _work, _maintain, _sicken)
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=lambda change: change.__name__.strip("_"))

@@ -169,7 +169,7 @@ async def test_a_retired_device_is_never_admitted_again(harness: AdmissionHarnes
     assert refusal.blocks_target
 
 
-async def test_a_device_that_was_looked_at_by_hand_waits_for_its_worker(harness: AdmissionHarness) -> None:
+async def test_a_device_that_was_checked_by_hand_waits_for_its_worker(harness: AdmissionHarness) -> None:
     assert isinstance(await taking_up(harness, said(harness, outcome="OutcomeVerifiedByHand")), Upgrade)
 
     refused(await retiring(harness), RolloutBlockReason.NOT_PROVEN)

@@ -221,7 +221,7 @@ async def test_its_own_maintenance_does_not_count(harness: AdmissionHarness) -> 
     assert isinstance(await settling(harness), SoakInProgress)
 
 
-async def test_an_unhealthy_look_starts_the_soak_again(harness: AdmissionHarness) -> None:
+async def test_an_unhealthy_observation_starts_the_soak_again(harness: AdmissionHarness) -> None:
     ended(harness)
     since = harness.clock.wall()
     _sick(harness)

@@ -11,8 +11,8 @@ from gitops_ctl.documents.rules.live_overrides import apply_live_override, regis
 from tests.support.api.devices import a_lock
 from tests.support.api.documents import with_status
 from tests.support.api.rollouts import (
-    LEAF_UID,
     OTHER_DIGEST,
+    UPGRADE_UID,
     a_control,
     a_device,
     a_frozen_plan,
@@ -167,12 +167,12 @@ def test_a_held_recovery_may_be_corrected_and_an_accepted_one_may_not():
     assert held(a_rollout(), recovering("Held", block=a_recovery())) == FREE
     for new in (corrected, a_rollout()):
         assert held(new, recovering("Accepted", block=a_recovery()))[2] == (
-            f"the recovery of upgrade {LEAF_UID} is Accepted and cannot be changed or removed"
+            f"the recovery of upgrade {UPGRADE_UID} is Accepted and cannot be changed or removed"
         )
         assert held(new, recovering("Settled", block=a_recovery()))[0] == "WrongRolloutState"
     assert (
         held(a_rollout(recovery=a_recovery()), recovering("Settled"))[2]
-        == f"the recovery of upgrade {LEAF_UID} is already Settled"
+        == f"the recovery of upgrade {UPGRADE_UID} is already Settled"
     )
 
 

@@ -52,7 +52,7 @@ def test_the_policy_of_the_manual_keeps_every_rule():
     assert [list(validate_policy(document(example))) for example in examples] == [[], []]
 
 
-def test_a_policy_that_breaks_a_bound_is_told_with_the_place_in_its_text():
+def test_a_policy_that_breaks_a_bound_is_reported_with_the_place_in_its_text():
     text = json.dumps(build_policy(globalMaxUnavailable=0))
     assert problems(data={"policy.json": text}) == [
         (
@@ -62,14 +62,14 @@ def test_a_policy_that_breaks_a_bound_is_told_with_the_place_in_its_text():
     ]
 
 
-def test_a_policy_without_its_text_is_told():
+def test_a_policy_without_its_text_is_reported():
     assert problems(data={}) == [(ErrorCode.FLEET_POLICY_INVALID, "policy.json#: the document is empty")]
 
 
 @pytest.mark.parametrize(
     "key", [names.APP_HOSTING_ACCOUNT, names.NETWORK_MANAGEMENT_ACCOUNT, names.CONFIG_LEASE_NAMESPACE]
 )
-def test_an_annotation_that_says_something_else_than_the_text_is_told(key):
+def test_an_annotation_that_says_something_else_than_the_text_is_reported(key):
     ((code, message),) = problems(annotations={**ANNOTATIONS, key: "other"})
     assert code is ErrorCode.FLEET_POLICY_INVALID
     assert key in message

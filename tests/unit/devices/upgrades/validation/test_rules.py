@@ -73,7 +73,7 @@ def test_an_approval_in_git_is_evaluated_by_its_form_alone():
     assert {item[:2] for item in result} == {("DocumentInvalid", "/spec/approval/planHash")}
 
 
-def test_a_rule_between_members_is_told_with_its_place():
+def test_a_rule_between_members_is_reported_with_its_place():
     (result,) = said(plan(targets={"selector": {}}))
     assert "spec.plan.targets: give a selector that is not empty, or an empty one together with allowAll" in result[2]
 
@@ -146,8 +146,8 @@ def test_an_url_without_a_host_or_with_an_impossible_port_is_refused(url: str):
 def test_numbers_without_effect_are_warnings():
     obj = plan(health={"canarySoakSeconds": 0, "maxObservationAgeSeconds": 86400})
     assert said(obj) == []
-    told = [item[2] for item in said(obj, severity="warning")]
-    assert [text.rpartition(" (")[2] for text in told] == ["SoakZeroUsesDefault)", "ObservationAgeWithoutEffect)"]
+    reported = [item[2] for item in said(obj, severity="warning")]
+    assert [text.rpartition(" (")[2] for text in reported] == ["SoakZeroUsesDefault)", "ObservationAgeWithoutEffect)"]
 
 
 @pytest.mark.parametrize("identity", [" FOC1", "FOC1.", "FOC 1", "fóc1"])
@@ -177,7 +177,7 @@ def test_a_managed_device_has_capacity_for_pods_that_a_scheduler_can_count():
 
 
 @pytest.mark.parametrize(
-    ("worker", "told"),
+    ("worker", "reported"),
     [
         ({"resources": {"limits": {"gpu": 1}}}, "gpu: only cpu, memory, ephemeral-storage are supported"),
         ({"resources": {"requests": {"cpu": "-1"}}}, "cpu: '-1' is not a non-negative quantity"),
@@ -189,9 +189,9 @@ def test_a_managed_device_has_capacity_for_pods_that_a_scheduler_can_count():
         ({"tmpSizeLimit": "0"}, "tmpSizeLimit: '0' is not a positive quantity"),
     ],
 )
-def test_resources_of_a_worker_make_sense(worker: Any, told: str):
+def test_resources_of_a_worker_make_sense(worker: Any, reported: str):
     (result,) = said(a_device(worker=worker))
-    assert result[2] == told
+    assert result[2] == reported
 
 
 @pytest.mark.parametrize(("cpu", "memory"), [("100m", "256Mi"), ("500u", "1e9"), ("+1", "129e6")])
@@ -208,7 +208,7 @@ def test_quantities_are_exact(text: object, amount: float | None):
     assert parse_quantity(text) == amount
 
 
-def test_two_devices_with_one_chassis_are_told_about_whatever_the_case_of_its_letters():
+def test_two_devices_with_one_chassis_are_reported_whatever_the_case_of_its_letters():
     first, second, other = (
         a_device(name=name, physicalIdentity=identity)
         for name, identity in (("switch-1", "FOC1"), ("switch-2", "foc1"), ("switch-3", "FOC2"))

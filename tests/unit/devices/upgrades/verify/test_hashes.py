@@ -105,7 +105,7 @@ def test_an_approval_of_another_hash_is_named():
     assert differing(verify_object(obj)) == {"spec.approval.planHash": "it is the hash of another plan"}
 
 
-def test_a_changed_label_of_a_node_is_told():
+def test_a_changed_label_of_a_node_is_reported():
     obj = published("projection-hash")
     key = "metadata.annotations[topology.cisco.vk/projection-hash]"
     assert differing(verify_object(changed(obj, "metadata", "labels", "platform", to="x")))[key] == (
@@ -115,14 +115,14 @@ def test_a_changed_label_of_a_node_is_told():
     assert differing(verify_object(gone))[key] == "the Node lacks label platform"
 
 
-def test_a_condition_that_changed_since_the_observation_is_told():
+def test_a_condition_that_changed_since_the_observation_is_reported():
     obj = changed(device("edge-1"), "status", "conditions", 1, "message", to="new")
     assert differing(verify_object(obj)) == {
         "status.healthObservation.deviceConditionsHash": "the phase or conditions changed after the observation"
     }
 
 
-def test_another_chassis_than_declared_is_told():
+def test_another_chassis_than_declared_is_reported():
     obj = changed(device("edge-1"), "spec", "physicalIdentity", to="OTHER")
     assert "status.nodeIdentity.physicalIdentity" in differing(verify_object(obj))
 

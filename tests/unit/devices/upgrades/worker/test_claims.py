@@ -389,7 +389,7 @@ async def test_an_upgrade_that_is_bound_to_another_worker_is_left_alone(harness)
     assert harness.calls == []
 
 
-async def test_another_pod_continues_looking_and_claims_nothing(harness):
+async def test_another_pod_continues_observing_and_claims_nothing(harness):
     await harness.grant()
 
     async def replace(method, when):

@@ -28,7 +28,7 @@ LEASE = mutation_lease_name(NAMESPACE, "edge-1")
 DIGEST = f"sha256:{'4' * 64}"
 
 
-class ExecutorWorld(UpgradeHarness):
+class ExecutorHarness(UpgradeHarness):
     """An upgrade whose worker reads the Secrets and takes the Lease itself."""
 
     def __init__(self, directory, plan=None):
@@ -119,7 +119,7 @@ class ExecutorWorld(UpgradeHarness):
 
 @pytest.fixture
 async def harness(tmp_path):
-    made = ExecutorWorld(tmp_path)
+    made = ExecutorHarness(tmp_path)
     await made.grant()
     made.prove()
     yield made
@@ -170,7 +170,7 @@ async def test_a_device_is_not_reached_at_an_address_that_is_older_than_the_upgr
 
 
 async def test_a_preparation_is_given_up_after_an_edit_of_its_device_if_the_same_chassis_answers(tmp_path):
-    harness = ExecutorWorld(tmp_path, PREPARE)
+    harness = ExecutorHarness(tmp_path, PREPARE)
     await harness.grant()
     harness.prove()
     async with harness.executing() as step:

@@ -109,9 +109,9 @@ async def test_a_package_that_was_there_before_is_activated_and_not_called_trans
     await harness.grant()
     await harness.run()
     assert harness.status["phase"] == "Succeeded"
-    told = harness.condition("Transferred")
-    assert (told["status"], told["reason"]) == ("False", "PresentBefore")
-    assert "not verified against the plan" in told["message"]
+    reported = harness.condition("Transferred")
+    assert (reported["status"], reported["reason"]) == ("False", "PresentBefore")
+    assert "not verified against the plan" in reported["message"]
     assert harness.status["transferProgress"]["bytesTransferred"] == 0
 
 

@@ -303,7 +303,7 @@ async def test_a_switch_that_goes_back_automatically_is_rolled_back_without_a_re
 
 @pytest.mark.slow
 @pytest.mark.parametrize("effect", ["drop-before", "drop-after"])
-async def test_D06_a_lost_reply_to_the_commit_is_settled_by_looking(build, effect):
+async def test_D06_a_lost_reply_to_the_commit_is_settled_by_observation(build, effect):
     harness = build()
     harness.switch.fault(effect, on="install-commit")
     status = await ended(harness)

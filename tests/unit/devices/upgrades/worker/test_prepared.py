@@ -159,7 +159,9 @@ async def test_an_invalidation_of_another_receipt_is_refused(build):
 # ---- the queue ----
 
 
-def a_leaf(name, *, phase="", started="", created=1, claims=(), prepared_uid="", device="edge-1", state="Granted"):
+def a_rollout_upgrade(
+    name, *, phase="", started="", created=1, claims=(), prepared_uid="", device="edge-1", state="Granted"
+):
     status = {"phase": phase, "startTime": started, "managedMutationClaims": [{"stage": stage} for stage in claims]}
     status["managerAdmission"] = state and {"state": state}
     ended = {"completionTime": ago(0)} if phase in ("Prepared", "Succeeded", "Failed") else {}
@@ -182,32 +184,38 @@ def a_leaf(name, *, phase="", started="", created=1, claims=(), prepared_uid="",
     ("others", "first"),
     [
         ([], "b"),
-        ([a_leaf("a", created=2)], "b"),
-        ([a_leaf("a", created=0)], "a"),
-        ([a_leaf("a", created=1)], "a"),
-        ([a_leaf("c", created=2, started=ago(5))], "c"),
-        ([a_leaf("c", created=2, phase="Transferring", claims=("PrimaryInstall",))], "c"),
-        ([a_leaf("a", created=0, phase="Succeeded")], "b"),
-        ([a_leaf("a", created=0, phase="Prepared")], "a"),
-        ([a_leaf("a", created=0, device="edge-2")], "b"),
-        ([a_leaf("a", created=0, phase="Prepared"), a_leaf("d", phase="Succeeded", prepared_uid="a")], "b"),
+        ([a_rollout_upgrade("a", created=2)], "b"),
+        ([a_rollout_upgrade("a", created=0)], "a"),
+        ([a_rollout_upgrade("a", created=1)], "a"),
+        ([a_rollout_upgrade("c", created=2, started=ago(5))], "c"),
+        ([a_rollout_upgrade("c", created=2, phase="Transferring", claims=("PrimaryInstall",))], "c"),
+        ([a_rollout_upgrade("a", created=0, phase="Succeeded")], "b"),
+        ([a_rollout_upgrade("a", created=0, phase="Prepared")], "a"),
+        ([a_rollout_upgrade("a", created=0, device="edge-2")], "b"),
+        (
+            [
+                a_rollout_upgrade("a", created=0, phase="Prepared"),
+                a_rollout_upgrade("d", phase="Succeeded", prepared_uid="a"),
+            ],
+            "b",
+        ),
     ],
     ids=["alone", "younger", "older", "name", "begun", "claimed", "ended", "prepared", "elsewhere", "consumed"],
 )
 def test_one_upgrade_of_a_device_works_at_a_time_and_which_one_is_decided_by_a_fixed_order(others, first):
-    asking = a_leaf("b")
+    asking = a_rollout_upgrade("b")
     assert find_queue_head((asking, *others), asking) == first
 
 
 @pytest.mark.parametrize(("claims", "first"), [((), "b"), (("PrimaryInstall",), "a")], ids=["bare", "restored claim"])
 def test_an_upgrade_that_never_got_its_admission_holds_the_queue_only_with_a_claim(claims, first):
-    asking = a_leaf("b")
-    assert find_queue_head((a_leaf("a", created=0, claims=claims, state=""), asking), asking) == first
+    asking = a_rollout_upgrade("b")
+    assert find_queue_head((a_rollout_upgrade("a", created=0, claims=claims, state=""), asking), asking) == first
 
 
 def test_the_activation_of_a_prepared_upgrade_passes_it():
-    asking = a_leaf("b", created=5, prepared_uid="a")
-    assert find_queue_head((a_leaf("a", created=0, phase="Prepared"), asking), asking) == "b"
+    asking = a_rollout_upgrade("b", created=5, prepared_uid="a")
+    assert find_queue_head((a_rollout_upgrade("a", created=0, phase="Prepared"), asking), asking) == "b"
 
 
 @pytest.mark.slow

@@ -140,7 +140,7 @@ async def test_a_reboot_that_was_to_wait_and_does_not_is_not_taken_for_staged(bu
     assert (harness.status["phase"], harness.status["runningVersion"]) == ("Succeeded", NEW)
 
 
-async def test_an_ended_upgrade_is_not_settled_by_the_first_look_at_a_switch_that_has_not_acted(build):
+async def test_an_ended_upgrade_is_not_settled_by_the_first_observation_of_a_switch_that_has_not_acted(build):
     harness = build(effectAfterS=3000.0, plan={"rebootTimeoutSeconds": 300})
     await harness.grant()
     on(harness, "Activate", lambda: harness.gnoi.away.add("edge-1:9339"), when="after")

@@ -23,7 +23,7 @@ async def into_another(harness, method):
 
 
 @dataclass(frozen=True)
-class Story:
+class UpgradeScenario:
     """How an upgrade goes without a death, and the stage from which on the worker dies: what comes before is that of any upgrade."""
 
     since: str
@@ -36,12 +36,12 @@ class Story:
 
 TWO = {"layout": "individual"}
 STORIES = {
-    "two supervisors": Story("StandbyInstall", ("Succeeded", NEW), TWO),
-    "two transfers": Story("StandbyInstall", ("Succeeded", NEW), {**TWO, "copies": False}),
-    "from flash": Story("PrimaryInstall", ("Succeeded", NEW), is_on_flash=True),
-    "way back": Story("RollbackActivation", ("RolledBack", OLD), hears=into_another),
-    "delayed reboot": Story("PrimaryActivation", ("StagedForNextBoot", OLD), strategy="NoReboot"),
-    "reboot all the same": Story(
+    "two supervisors": UpgradeScenario("StandbyInstall", ("Succeeded", NEW), TWO),
+    "two transfers": UpgradeScenario("StandbyInstall", ("Succeeded", NEW), {**TWO, "copies": False}),
+    "from flash": UpgradeScenario("PrimaryInstall", ("Succeeded", NEW), is_on_flash=True),
+    "way back": UpgradeScenario("RollbackActivation", ("RolledBack", OLD), hears=into_another),
+    "delayed reboot": UpgradeScenario("PrimaryActivation", ("StagedForNextBoot", OLD), strategy="NoReboot"),
+    "reboot all the same": UpgradeScenario(
         "PrimaryActivation", ("Succeeded", NEW), {"ignoreNoReboot": True}, strategy="NoReboot"
     ),
 }

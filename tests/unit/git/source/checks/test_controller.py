@@ -40,7 +40,7 @@ API = "/apis/gitops-ctl.dev/v1alpha1/namespaces/lab"
 CONTEXT = "gitops-ctl/verdict"
 
 
-class Hanging(ChecksForge):
+class HangingForge(ChecksForge):
     """A forge that accepts a connection and never responds."""
 
     async def set_status(self, sha: str, *, context: str, state: str, text: str, url: str = "") -> bool:
@@ -141,7 +141,7 @@ async def stack() -> AsyncIterator[AsyncExitStack]:
 
 @pytest.mark.slow
 async def test_a_forge_that_hangs_delays_no_source(tmp_path: Path, stack: AsyncExitStack) -> None:
-    forge = Hanging()
+    forge = HangingForge()
     lab = await running(tmp_path, forge, stack)
     await lab.accepted(lab.root)
     await until(lambda: forge.calls["set_status"] == 1, what="the forge is asked")

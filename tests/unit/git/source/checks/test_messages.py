@@ -196,7 +196,7 @@ def test_a_tip_waits_for_the_syncs_that_it_names() -> None:
     )
 
 
-def test_a_later_look_at_an_applied_revision_is_no_step_back() -> None:
+def test_a_later_reconcile_of_an_applied_revision_is_no_step_back() -> None:
     result = build_commit_status(source(), [sync("a", ready=("Unknown", "Progressing"))])
     assert result == CommitStatus(TIP, "success", "accepted and applied by Sync a")
     failed = build_commit_status(source(), [sync("a", ready=("False", "HealthCheckFailed"))])

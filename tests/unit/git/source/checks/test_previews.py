@@ -27,12 +27,12 @@ def _registered() -> None:
 
 
 @pytest.fixture
-def bench(tmp_path: Path) -> CheckHarness:
+def harness(tmp_path: Path) -> CheckHarness:
     """A fleet of three and its policy are accepted."""
-    bench = CheckHarness.make(tmp_path)
+    harness = CheckHarness.make(tmp_path)
     items = {"apiVersion": "v1", "kind": "List", "items": [document(tree) for tree in fleet(3)]}
-    bench.accept({FLEET: json.dumps(items), POLICY: json.dumps(policy())})
-    return bench
+    harness.accept({FLEET: json.dumps(items), POLICY: json.dumps(policy())})
+    return harness
 
 
 def intent(**plan: Any) -> str:
@@ -43,12 +43,12 @@ def devices_of(report: PullReport) -> list[str]:
     return [name.rpartition("/")[2] for name in report.devices]
 
 
-def touching(bench: CheckHarness, files: dict[str, str], **more: Any) -> PullReport:
-    return check_pull(bench.order(bench.head(files, signer=bench.team["ann"]), **more))
+def touching(harness: CheckHarness, files: dict[str, str], **more: Any) -> PullReport:
+    return check_pull(harness.order(harness.head(files, signer=harness.team["ann"]), **more))
 
 
-def test_a_rollout_that_is_added_names_its_devices_its_waves_and_what_the_plan_says(bench: CheckHarness) -> None:
-    report = touching(bench, {SPRING: intent()})
+def test_a_rollout_that_is_added_names_its_devices_its_waves_and_what_the_plan_says(harness: CheckHarness) -> None:
+    report = touching(harness, {SPRING: intent()})
     assert devices_of(report) == ["edge-1", "edge-2", "edge-3"]
     (plan,) = report.plans
     assert plan.object.endswith("spring")
@@ -62,62 +62,62 @@ def test_a_rollout_that_is_added_names_its_devices_its_waves_and_what_the_plan_s
     assert "- `Wave 1: edge-2, edge-3`" in text
 
 
-def test_a_rollout_that_is_cancelled_or_approved_names_its_devices_too(bench: CheckHarness) -> None:
-    bench.accept({SPRING: intent()})
+def test_a_rollout_that_is_cancelled_or_approved_names_its_devices_too(harness: CheckHarness) -> None:
+    harness.accept({SPRING: intent()})
     cancelled = json.loads(intent())
     cancelled["spec"]["cancel"] = True
-    report = touching(bench, {SPRING: json.dumps(cancelled)})
+    report = touching(harness, {SPRING: json.dumps(cancelled)})
     assert [each.action for each in report.touched] == ["changed"]
     assert devices_of(report) == ["edge-1", "edge-2", "edge-3"]
     assert report.plan_count == 1
 
 
-def test_a_rollout_that_is_removed_names_the_devices_that_it_had_and_no_plan(bench: CheckHarness) -> None:
-    bench.accept({SPRING: intent()})
-    report = check_pull(bench.order(bench.head(delete=(SPRING,), signer=bench.team["ann"])))
+def test_a_rollout_that_is_removed_names_the_devices_that_it_had_and_no_plan(harness: CheckHarness) -> None:
+    harness.accept({SPRING: intent()})
+    report = check_pull(harness.order(harness.head(delete=(SPRING,), signer=harness.team["ann"])))
     assert devices_of(report) == ["edge-1", "edge-2", "edge-3"]
     assert (report.plans, report.plan_count) == ((), 0)
 
 
-def test_the_devices_are_those_that_the_merge_would_have_and_the_selector_takes(bench: CheckHarness) -> None:
+def test_the_devices_are_those_that_the_merge_would_have_and_the_selector_takes(harness: CheckHarness) -> None:
     spare = document(fleet(4)[3])
     spare["metadata"]["labels"] |= {"topology.cisco.vk/managed": "no"}
     more = {SPRING: intent(), "clusters/more.json": json.dumps(spare)}
-    report = touching(bench, more)
+    report = touching(harness, more)
     assert "edge-4" in devices_of(report)  # it is added itself
     (plan,) = report.plans
     assert any(line.startswith("3 devices to") for line in plan.lines)
 
 
-def test_a_plan_that_cannot_be_foreseen_says_why(bench: CheckHarness) -> None:
+def test_a_plan_that_cannot_be_foreseen_says_why(harness: CheckHarness) -> None:
     second = json.dumps({**policy_map(), "metadata": {**policy_map()["metadata"], "name": "other"}})
-    report = touching(bench, {SPRING: intent(), "clusters/second.json": second})
+    report = touching(harness, {SPRING: intent(), "clusters/second.json": second})
     (plan,) = report.plans
     assert plan.lines[0].startswith("The plan cannot be previewed from the documents: there are several fleet policies")
 
 
 def test_a_fork_and_an_unsigned_head_are_not_planned_at_all(
-    bench: CheckHarness, monkeypatch: pytest.MonkeyPatch
+    harness: CheckHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def never(*_: object) -> PlanPreview:
         raise AssertionError("nothing of an untrusted head is planned")
 
     monkeypatch.setitem(source_plans._PREVIEWERS, pull_request.ROLLOUT, never)
-    forked = touching(bench, {SPRING: intent()}, is_fork=True)
-    unsigned = check_pull(bench.order(bench.head({SPRING: intent()})))
+    forked = touching(harness, {SPRING: intent()}, is_fork=True)
+    unsigned = check_pull(harness.order(harness.head({SPRING: intent()})))
     for report in (forked, unsigned):
         assert (report.plans, report.plan_count, report.devices) == ((), 0, ())
 
 
 @pytest.mark.slow
-async def test_the_child_of_the_manager_plans_too(bench: CheckHarness) -> None:
-    order = bench.order(bench.head({SPRING: intent()}, signer=bench.team["ann"]))
+async def test_the_child_of_the_manager_plans_too(harness: CheckHarness) -> None:
+    order = harness.order(harness.head({SPRING: intent()}, signer=harness.team["ann"]))
     report = await CheckSandbox(PULL_CHECK_MODULE).check(order)
     assert report.plans == check_pull(order).plans
     assert devices_of(report) == ["edge-1", "edge-2", "edge-3"]
 
 
-def test_many_plans_and_long_ones_are_cut_and_counted(bench: CheckHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_many_plans_and_long_ones_are_cut_and_counted(harness: CheckHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     def long(*_: object) -> PlanPreview:
         return PlanPreview(lines=tuple(f"line {number} {'x' * 900}" for number in range(MAX_LINES + 3)))
 
@@ -126,7 +126,7 @@ def test_many_plans_and_long_ones_are_cut_and_counted(bench: CheckHarness, monke
         f"clusters/r{number}.json": json.dumps({**INTENT, "metadata": {"name": f"r{number}", "namespace": "prod"}})
         for number in range(MAX_PLANS + 2)
     }
-    report = touching(bench, many)
+    report = touching(harness, many)
     assert (len(report.plans), report.plan_count) == (MAX_PLANS, MAX_PLANS + 2)
     assert {len(plan.lines) for plan in report.plans} == {MAX_LINES + 1}
     assert max(len(line) for plan in report.plans for line in plan.lines) <= 500
@@ -155,23 +155,23 @@ def snapshot(**zones: str) -> dict[str, str]:
     return {"clusters/snapshot.json": json.dumps({**tree, "data": {"snapshot": text}})}
 
 
-def test_a_change_of_topology_names_levels_and_nodes_and_what_needs_a_cluster(bench: CheckHarness) -> None:
-    bench.accept(hall(ZONE) | snapshot(n1="a", n2="a", n3="a"))
-    (plan,) = touching(bench, snapshot(n1="a", n2="b", n4="a")).plans
+def test_a_change_of_topology_names_levels_and_nodes_and_what_needs_a_cluster(harness: CheckHarness) -> None:
+    harness.accept(hall(ZONE) | snapshot(n1="a", n2="a", n3="a"))
+    (plan,) = touching(harness, snapshot(n1="a", n2="b", n4="a")).plans
     assert plan.object == "TopologySource.worker.gpustack.ai/hall"
     assert plan.lines[:-1] == ("Nodes added (1): n4", "Nodes relabelled (1): n2", "Nodes dropped (1): n3")
     assert "gitops-ctl plan topology" in plan.lines[-1]
-    (plan,) = touching(bench, hall(ZONE, RACK)).plans
+    (plan,) = touching(harness, hall(ZONE, RACK)).plans
     assert plan.lines[:-1] == (f"Levels: {ZONE} > {RACK}; before: {ZONE}",)
-    (plan,) = check_pull(bench.order(bench.head(delete=tuple(hall()), signer=bench.team["ann"]))).plans
+    (plan,) = check_pull(harness.order(harness.head(delete=tuple(hall()), signer=harness.team["ann"]))).plans
     assert "Nodes dropped (3): n1, n2, n3" in plan.lines
-    assert touching(bench, hall(ZONE, RACK), is_fork=True).plans == ()
-    assert touching(bench, {SPRING: intent()}).plan_count == 1
+    assert touching(harness, hall(ZONE, RACK), is_fork=True).plans == ()
+    assert touching(harness, {SPRING: intent()}).plan_count == 1
 
 
 def test_a_rollout_that_names_its_devices_is_described_without_a_fleet_policy(tmp_path: Path) -> None:
-    bench = CheckHarness.make(tmp_path)
-    report = touching(bench, {SPRING: intent(targets={"selector": {}, "devices": ["edge-1", "edge-3"]})})
+    harness = CheckHarness.make(tmp_path)
+    report = touching(harness, {SPRING: intent(targets={"selector": {}, "devices": ["edge-1", "edge-3"]})})
     (plan,) = report.plans
     assert devices_of(report) == ["edge-1", "edge-3"]
     assert {"Canaries: edge-1", "Then: edge-3"} <= set(plan.lines)

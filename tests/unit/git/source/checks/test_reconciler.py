@@ -321,7 +321,7 @@ async def test_a_head_that_moves_meanwhile_is_rechecked(harness: ChecksHarness) 
     assert head in harness.forge.comments[1]
 
 
-class Failing(LocalGit):
+class FailingGit(LocalGit):
     """Fetches of heads fail."""
 
     def __init__(self, error: GitopsError) -> None:
@@ -337,7 +337,7 @@ class Failing(LocalGit):
 
 
 async def test_a_head_beyond_the_limits_of_a_fetch_is_a_finding(harness: ChecksHarness) -> None:
-    harness.git = Failing(TransientError("more than 524288000 bytes", code=ErrorCode.FETCH_TOO_LARGE))
+    harness.git = FailingGit(TransientError("more than 524288000 bytes", code=ErrorCode.FETCH_TOO_LARGE))
     harness.restart()
     head = harness.pull(1, GOOD)
     await harness.tell()
@@ -348,7 +348,7 @@ async def test_a_head_beyond_the_limits_of_a_fetch_is_a_finding(harness: ChecksH
 async def test_a_head_that_cannot_be_fetched_is_tried_again_with_a_backoff_and_delays_no_other(
     harness: ChecksHarness,
 ) -> None:
-    git = Failing(TransientError("no answer", code=ErrorCode.FETCH_TIMEOUT))
+    git = FailingGit(TransientError("no answer", code=ErrorCode.FETCH_TIMEOUT))
     harness.git = git
     harness.restart()
     harness.pull(1, GOOD)

@@ -16,7 +16,7 @@ A, R = "clusters/a.yaml", "clusters/r.yaml"
 CHANGE = {A: config_map("a", v="2")}
 
 
-def make_bench(directory: Path, **merges: object) -> CheckHarness:
+def make_harness(directory: Path, **merges: object) -> CheckHarness:
     team = usual_team()
     return CheckHarness.make(
         directory,
@@ -28,9 +28,9 @@ def make_bench(directory: Path, **merges: object) -> CheckHarness:
 
 
 def test_unsigned_commits_need_only_a_reviewed_squash(tmp_path: Path) -> None:
-    bench = make_bench(tmp_path, allowSquash=True, requireReviews=0)
-    head = bench.head(CHANGE)
-    report = check_pull(bench.order(head, opened_by="bob#2"))
+    harness = make_harness(tmp_path, allowSquash=True, requireReviews=0)
+    head = harness.head(CHANGE)
+    report = check_pull(harness.order(head, opened_by="bob#2"))
     assert report.forecast == ReviewForecast(is_squash=True, reviews=1, roles=(), authors=("bob",))
     assert [(item.method, item.state) for item in report.merges] == [("merge", "failure"), ("squash", "pending")]
     assert "A squash needs 1 approval" in format_comment(report, head=head, base_branch="main")
@@ -47,10 +47,10 @@ def test_unsigned_commits_need_only_a_reviewed_squash(tmp_path: Path) -> None:
     ids=["only the opener has the verb", "no rule", "gated verb", "conflict"],
 )
 def test_a_squash_that_no_review_can_save_is_announced(tmp_path: Path, files: dict[str, str], blocker: str) -> None:
-    bench = make_bench(tmp_path, allowSquash=True)
-    head = bench.head(files, signer=bench.team["ann"])
-    bench.accept({"clusters/b.yaml": config_map("b", v="theirs")})
-    report = check_pull(bench.order(head, opened_by="ann#1"))
+    harness = make_harness(tmp_path, allowSquash=True)
+    head = harness.head(files, signer=harness.team["ann"])
+    harness.accept({"clusters/b.yaml": config_map("b", v="theirs")})
+    report = check_pull(harness.order(head, opened_by="ann#1"))
     assert report.forecast is not None
     assert build_check_status(report)[0] == "failure"
     assert blocker in format_comment(report, head=head, base_branch="main")
@@ -58,17 +58,17 @@ def test_a_squash_that_no_review_can_save_is_announced(tmp_path: Path, files: di
 
 @pytest.mark.parametrize("is_allowed", [True, False])
 def test_the_commit_of_a_bot_is_for_the_reviewers_or_names_the_opt_in(tmp_path: Path, is_allowed: bool) -> None:
-    bench = make_bench(tmp_path, allowForgeCommits=is_allowed)
-    report = check_pull(bench.order(bench.head(CHANGE, signer=bench.team["forge"])))
+    harness = make_harness(tmp_path, allowForgeCommits=is_allowed)
+    report = check_pull(harness.order(harness.head(CHANGE, signer=harness.team["forge"])))
     assert (report.adopted, report.forecast is not None) == (is_allowed, is_allowed)
     assert ["merges.allowForgeCommits" in commit.hint for commit in report.refused] == ([] if is_allowed else [True])
 
 
 def test_the_stored_evidence_tells_who_wrote_a_squashed_plan(tmp_path: Path) -> None:
-    bench = make_bench(tmp_path, allowSquash=True)
-    squash = bench.accept({R: rollout(plan={"a": 1})}, by="forge")
-    head = bench.head({R: rollout(plan={"a": 1}, approval={"hash": "x"})}, signer=bench.team["ann"])
+    harness = make_harness(tmp_path, allowSquash=True)
+    squash = harness.accept({R: rollout(plan={"a": 1})}, by="forge")
+    head = harness.head({R: rollout(plan={"a": 1}, approval={"hash": "x"})}, signer=harness.team["ann"])
     evidence = ReviewEvidence(squash, head, (Review("bob", 2, head, True, NOW),), 7, PullInspection("ann#1", ("ann",)))
-    assert check_pull(bench.order(head)).refused == ()
-    (refused,) = check_pull(decode_request(encode_request(bench.order(head, reviews=(evidence,))))).refused
+    assert check_pull(harness.order(head)).refused == ()
+    (refused,) = check_pull(decode_request(encode_request(harness.order(head, reviews=(evidence,))))).refused
     assert "ann, bob introduced what it authorizes" in refused.message

@@ -19,9 +19,9 @@ CHANGE = {"clusters/a.yaml": config_map("a", v="2")}
 OTHER = {"clusters/c.yaml": config_map("c")}
 
 
-def check(bench, head, *approvers, **members):
+def check(harness, head, *approvers, **members):
     reviews = tuple(Review(name, 0, head, True, NOW) for name in approvers)
-    return check_pull(bench.order(head, pull_reviews=reviews, **members))
+    return check_pull(harness.order(head, pull_reviews=reviews, **members))
 
 
 def get_state(report, *offered):
@@ -29,66 +29,66 @@ def get_state(report, *offered):
 
 
 def test_only_the_approval_of_another_person_with_the_role_counts(tmp_path):
-    bench = CheckHarness.make(tmp_path, **build_forge_settings(review=True))
-    head = bench.head(CHANGE, signer=bench.team["ann"])
+    harness = CheckHarness.make(tmp_path, **build_forge_settings(review=True))
+    head = harness.head(CHANGE, signer=harness.team["ann"])
 
-    states = {name: get_state(check(bench, head, name)) for name in ("stranger", "ann", "eve", "bob")}
+    states = {name: get_state(check(harness, head, name)) for name in ("stranger", "ann", "eve", "bob")}
 
     assert states == {"stranger": "pending", "ann": "pending", "eve": "pending", "bob": "success"}
-    assert check(bench, head).merges[0].reason == "ReviewRequired"
-    assert get_state(check(bench, head, "bob", opened_by="bob#2")) == "failure"
+    assert check(harness, head).merges[0].reason == "ReviewRequired"
+    assert get_state(check(harness, head, "bob", opened_by="bob#2")) == "failure"
 
 
 @pytest.mark.parametrize(
     ("by", "is_allowed", "state"), [("ann", False, "failure"), ("ann", True, "success"), ("forge", False, "success")]
 )
-def test_a_branch_update_is_judged_as_after_the_merge(tmp_path, by, is_allowed, state):
+def test_a_branch_update_is_evaluated_as_after_the_merge(tmp_path, by, is_allowed, state):
     rules = [{**rule, "roles": ["admin"]} if "merge" in rule["verbs"] else rule for rule in DEFAULT_RULES]
-    bench = CheckHarness.make(tmp_path, rules=rules, allowBranchUpdates=is_allowed, **build_forge_settings())
-    bench.head(CHANGE, signer=bench.team["ann"])
-    bench.accept(OTHER)
-    bench.scenario.repo.switch("topic")
+    harness = CheckHarness.make(tmp_path, rules=rules, allowBranchUpdates=is_allowed, **build_forge_settings())
+    harness.head(CHANGE, signer=harness.team["ann"])
+    harness.accept(OTHER)
+    harness.scenario.repo.switch("topic")
 
-    report = check(bench, bench.scenario.repo.merge("main", signer=bench.team[by]))
+    report = check(harness, harness.scenario.repo.merge("main", signer=harness.team[by]))
 
     assert (get_state(report), report.trusted) == (state, True)
 
 
 def test_each_method_that_the_forge_offers_must_pass(tmp_path):
-    bench = CheckHarness.make(tmp_path, **build_forge_settings(review=True, allowSquash=True))
-    report = check(bench, bench.head(CHANGE), "bob")
+    harness = CheckHarness.make(tmp_path, **build_forge_settings(review=True, allowSquash=True))
+    report = check(harness, harness.head(CHANGE), "bob")
 
     assert get_state(report, "squash") == "success"
     assert get_state(report, "squash", "merge") == get_state(report) == get_state(report, "rebase") == "failure"
 
 
 def test_without_the_key_of_the_forge_only_a_fast_forward_passes(tmp_path):
-    bench = CheckHarness.make(tmp_path)
-    report = check(bench, bench.head(CHANGE, signer=bench.team["ann"]))
+    harness = CheckHarness.make(tmp_path)
+    report = check(harness, harness.head(CHANGE, signer=harness.team["ann"]))
 
     assert (get_state(report), get_state(report, "fast-forward")) == ("pending", "success")
-    assert get_state(check(bench, bench.head(CHANGE))) == "failure"
+    assert get_state(check(harness, harness.head(CHANGE))) == "failure"
 
 
 @pytest.mark.parametrize(("owner", "state"), [("eve", "success"), ("adm", "failure"), ("forge", "failure")])
 def test_a_revocation_that_would_stop_the_source_fails(tmp_path, owner, state):
-    bench = CheckHarness.make(tmp_path, **build_forge_settings())
-    revoked = [{"fingerprint": bench.team[owner].fingerprint, "from": bench.base}]
-    policy = bench.team.policy(revoked=revoked, **build_forge_settings())
+    harness = CheckHarness.make(tmp_path, **build_forge_settings())
+    revoked = [{"fingerprint": harness.team[owner].fingerprint, "from": harness.base}]
+    policy = harness.team.policy(revoked=revoked, **build_forge_settings())
 
-    assert get_state(check(bench, bench.head({POLICY_PATH: policy}, signer=bench.team["adm"]))) == state
+    assert get_state(check(harness, harness.head({POLICY_PATH: policy}, signer=harness.team["adm"]))) == state
 
 
 def test_only_a_current_recovery_passes_on_a_rejected_base(tmp_path):
-    bench = CheckHarness.make(tmp_path, **build_forge_settings(review=True, allowSquash=True))
-    ordinary = bench.head(CHANGE, signer=bench.team["ann"])
-    rejected = bench.scenario.repo.commit(OTHER)
-    recovery = revert(bench.scenario.repo, bench.base, signer=bench.team["ann"])
+    harness = CheckHarness.make(tmp_path, **build_forge_settings(review=True, allowSquash=True))
+    ordinary = harness.head(CHANGE, signer=harness.team["ann"])
+    rejected = harness.scenario.repo.commit(OTHER)
+    recovery = revert(harness.scenario.repo, harness.base, signer=harness.team["ann"])
 
-    assert get_state(check(bench, ordinary, "bob", rejected_tip=rejected)) == "failure"
-    assert get_state(check(bench, recovery, rejected_tip=rejected)) == "pending"
-    assert get_state(check(bench, recovery, "bob", rejected_tip=rejected)) == "success"
-    assert get_state(check(bench, recovery, "bob", rejected_tip=ordinary)) == "failure"
+    assert get_state(check(harness, ordinary, "bob", rejected_tip=rejected)) == "failure"
+    assert get_state(check(harness, recovery, rejected_tip=rejected)) == "pending"
+    assert get_state(check(harness, recovery, "bob", rejected_tip=rejected)) == "success"
+    assert get_state(check(harness, recovery, "bob", rejected_tip=ordinary)) == "failure"
 
 
 @pytest.fixture
@@ -169,25 +169,25 @@ async def test_a_method_that_would_be_rejected_fails_until_it_is_turned_off(appr
 
 
 def test_without_review_a_success_names_its_base_and_the_methods_that_it_does_not_cover(tmp_path):
-    bench = CheckHarness.make(tmp_path, **build_forge_settings())
-    report = keep_offered_methods(check(bench, bench.head(CHANGE, signer=bench.team["ann"])), ("merge", "rebase"))
+    harness = CheckHarness.make(tmp_path, **build_forge_settings())
+    report = keep_offered_methods(check(harness, harness.head(CHANGE, signer=harness.team["ann"])), ("merge", "rebase"))
 
     state, text = build_check_status(report)
 
-    assert (state, bench.base[:10] in text, "rebase" in text) == ("success", True, True)
+    assert (state, harness.base[:10] in text, "rebase" in text) == ("success", True, True)
 
 
 def test_the_reviewer_sees_what_a_change_of_the_policy_allows_and_stops(tmp_path):
     settings = build_forge_settings(review=True)
-    bench = CheckHarness.make(tmp_path, **settings)
-    fingerprint = bench.team["eve"].fingerprint
+    harness = CheckHarness.make(tmp_path, **settings)
+    fingerprint = harness.team["eve"].fingerprint
     settings["roles"]["author"] = ["bob", "adm"]
     settings["merges"]["allowVerbs"] = ["consent"]
     settings["rules"] = [{"paths": ["lab/**"], "verbs": ["enforce"], "roles": ["author"]}, *DEFAULT_RULES]
-    policy = bench.team.policy(revoked=[{"fingerprint": fingerprint, "from": bench.base}], **settings)
-    head = bench.head({POLICY_PATH: policy}, signer=bench.team["adm"])
+    policy = harness.team.policy(revoked=[{"fingerprint": fingerprint, "from": harness.base}], **settings)
+    head = harness.head({POLICY_PATH: policy}, signer=harness.team["adm"])
 
-    comment = format_comment(check(bench, head), head=head, base_branch="main")
+    comment = format_comment(check(harness, head), head=head, base_branch="main")
 
     assert "ann is no longer author" in comment
     assert fingerprint in comment
@@ -195,4 +195,4 @@ def test_the_reviewer_sees_what_a_change_of_the_policy_allows_and_stops(tmp_path
     assert "authorize consent" in comment
     assert (comment.count("may use"), "enforce on lab/**: 1 of bob, adm" in comment) == (1, True)
     assert "More may stop" not in comment
-    assert check(bench, head, is_fork=True).policy_effects == ()
+    assert check(harness, head, is_fork=True).policy_effects == ()

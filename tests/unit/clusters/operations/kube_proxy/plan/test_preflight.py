@@ -5,43 +5,43 @@ from typing import Any
 
 import pytest
 
-from tests.support.clusters.operations.plan_harness import PlanHarness, make_bench
+from tests.support.clusters.operations.plan_harness import PlanHarness, make_harness
 
 Change = Callable[[PlanHarness], Any]
 
 
 def refused(change: Change, target: str = "replaced") -> tuple[str, str]:
-    bench = make_bench(target)
-    change(bench)
-    bench.run()
-    if bench.phase == "Preflight":  # a transient problem gets two minutes
-        bench.later(minutes=2)
-        bench.run()
-    assert bench.step.endswith("/1-preflight")
-    assert bench.live.effects == []
-    assert bench.mode in (None, "replaced" if target == "enabled" else None)
-    assert bench.lock is not None
-    return bench.paused
+    harness = make_harness(target)
+    change(harness)
+    harness.run()
+    if harness.phase == "Preflight":  # a transient problem gets two minutes
+        harness.later(minutes=2)
+        harness.run()
+    assert harness.step.endswith("/1-preflight")
+    assert harness.live.effects == []
+    assert harness.mode in (None, "replaced" if target == "enabled" else None)
+    assert harness.lock is not None
+    return harness.paused
 
 
-def cp(bench: PlanHarness) -> Any:
-    return bench.live.machines["cp-2"]
+def cp(harness: PlanHarness) -> Any:
+    return harness.live.machines["cp-2"]
 
 
-def overridden(bench: PlanHarness) -> None:
-    bench.live.overrides = [{"object": "kube-system/edge", "value": "true", "nodes": ["node-2"]}]
+def overridden(harness: PlanHarness) -> None:
+    harness.live.overrides = [{"object": "kube-system/edge", "value": "true", "nodes": ["node-2"]}]
 
 
 def denied(component: str, versions: str) -> Change:
-    def change(bench: PlanHarness) -> None:
+    def change(harness: PlanHarness) -> None:
         entry = {"component": component, "versions": versions, "reason": "takes nodes off the net"}
-        bench.cluster["spec"]["cni"]["deniedVersions"] = [entry]
+        harness.cluster["spec"]["cni"]["deniedVersions"] = [entry]
 
     return change
 
 
-def kept_port(bench: PlanHarness) -> None:
-    bench.live.service_host, bench.live.service_port = "localhost", "6443"
+def kept_port(harness: PlanHarness) -> None:
+    harness.live.service_host, harness.live.service_port = "localhost", "6443"
 
 
 def without_base(machine: Any) -> None:
@@ -120,52 +120,52 @@ def test_every_class_that_cannot_ride_along_stops_with_its_path(cls: str) -> Non
 
 
 def test_a_safe_path_rides_along() -> None:
-    bench = make_bench("replaced")
-    cp(bench).pending.append({"path": "cluster.inlineManifests", "class": "safe"})
-    cp(bench).pending.append({"path": "cluster.proxy.disabled", "class": "kube-proxy"})
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("replaced")
+    cp(harness).pending.append({"path": "cluster.inlineManifests", "class": "safe"})
+    cp(harness).pending.append({"path": "cluster.proxy.disabled", "class": "kube-proxy"})
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_all_refusals_are_shown_together() -> None:
-    def change(bench: PlanHarness) -> None:
-        cp(bench).staged = True
-        bench.live.machines["node-1"].prism = False
-        overridden(bench)
+    def change(harness: PlanHarness) -> None:
+        cp(harness).staged = True
+        harness.live.machines["node-1"].prism = False
+        overridden(harness)
 
     _, message = refused(change)
     assert all(word in message for word in ("StagedConfigPending", "KubePrismNotHealthy", "NodeOverridePresent"))
 
 
 def test_a_version_that_is_not_known_cannot_pass_the_deny_list() -> None:
-    def change(bench: PlanHarness) -> None:
-        denied("cilium", "1.19.x")(bench)
-        bench.live.cilium_version = ""
+    def change(harness: PlanHarness) -> None:
+        denied("cilium", "1.19.x")(harness)
+        harness.live.cilium_version = ""
 
     assert refused(change)[0] == "VersionDenied"
 
 
 def test_kube_prism_is_not_asked_for_where_cilium_uses_another_address() -> None:
-    bench = make_bench("replaced")
-    bench.live.service_host = "192.0.2.10"
-    bench.live.machines["node-1"].prism = False
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("replaced")
+    harness.live.service_host = "192.0.2.10"
+    harness.live.machines["node-1"].prism = False
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_kube_prism_is_not_asked_for_when_kube_proxy_comes_back() -> None:
-    bench = make_bench("enabled")
-    bench.live.machines["node-1"].prism = False
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("enabled")
+    harness.live.machines["node-1"].prism = False
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_a_worker_that_does_not_answer_does_not_stop_the_preflight() -> None:
-    bench = make_bench("replaced")
-    bench.live.service_host = "192.0.2.10"
-    bench.live.machines["node-1"].reachable = False
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("replaced")
+    harness.live.service_host = "192.0.2.10"
+    harness.live.machines["node-1"].reachable = False
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_where_cilium_will_ask_kube_prism_every_machine_must_say_that_it_answers() -> None:
@@ -175,25 +175,25 @@ def test_where_cilium_will_ask_kube_prism_every_machine_must_say_that_it_answers
 
 
 def test_the_port_that_cilium_uses_already_is_the_one_that_is_asked_for() -> None:
-    bench = make_bench("replaced")
-    bench.live.service_host, bench.live.service_port = "localhost", "7446"
-    for machine in bench.live.machines.values():
+    harness = make_harness("replaced")
+    harness.live.service_host, harness.live.service_port = "localhost", "7446"
+    for machine in harness.live.machines.values():
         machine.prism_port = 7446
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_a_form_that_the_cluster_names_replaces_the_one_that_the_machines_have() -> None:
-    bench = make_bench("replaced")
-    bench.cluster["spec"]["contract"] = "v1.14"
-    bench.live.machines["cp-1"].contract = "v1.14"
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("replaced")
+    harness.cluster["spec"]["contract"] = "v1.14"
+    harness.live.machines["cp-1"].contract = "v1.14"
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_one_document_among_older_machines_without_either_form_stops_before_anything_is_touched() -> None:
-    def mixed(bench: PlanHarness) -> None:
-        for name, machine in bench.live.machines.items():
+    def mixed(harness: PlanHarness) -> None:
+        for name, machine in harness.live.machines.items():
             first = name == "cp-1"
             machine.contract, machine.version = ("v1.14", "v1.14.0") if first else ("", "v1.13.2")
 
@@ -204,94 +204,94 @@ def test_one_document_among_older_machines_without_either_form_stops_before_anyt
 
 
 def test_machines_of_one_release_without_either_form_beside_one_document_may_be_migrated() -> None:
-    bench = make_bench("replaced")
-    for name, machine in bench.live.machines.items():
+    harness = make_harness("replaced")
+    for name, machine in harness.live.machines.items():
         machine.contract = "v1.14" if name == "cp-1" else ""
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 @pytest.mark.parametrize(("target", "value"), [("enabled", "false"), ("replaced", "true")])
 def test_there_is_something_to_do_while_the_side_of_the_target_does_not_serve(target: str, value: str) -> None:
-    bench = make_bench(target)
-    live, enabled = bench.live, target == "enabled"
+    harness = make_harness(target)
+    live, enabled = harness.live, target == "enabled"
     live.change_cni(value)
     live.proxy, live.proxy_pods = enabled, 5 if enabled else 0
     live.proxy_ready, live.agents_ready = not enabled, enabled
     for machine in live.machines.values():
         machine.proxy = "enabled" if enabled else "disabled"
-    bench.run()
-    assert bench.phase == "VerifyingNewSide"
+    harness.run()
+    assert harness.phase == "VerifyingNewSide"
     live.proxy_ready = live.agents_ready = True
-    bench.run()
-    assert (bench.phase, live.effects) == ("Succeeded", [])
+    harness.run()
+    assert (harness.phase, live.effects) == ("Succeeded", [])
 
 
 def test_nothing_to_do_ends_at_once_and_says_so() -> None:
-    bench = make_bench("replaced")
-    bench.live.value, bench.live.agents_run = "true", "replaced"
-    bench.live.proxy, bench.live.proxy_pods = False, 0
-    for machine in bench.live.machines.values():
+    harness = make_harness("replaced")
+    harness.live.value, harness.live.agents_run = "true", "replaced"
+    harness.live.proxy, harness.live.proxy_pods = False, 0
+    for machine in harness.live.machines.values():
         machine.proxy = "disabled"
-    bench.run()
-    assert bench.phase == "Succeeded"
-    assert bench.condition("Succeeded")["reason"] == "NothingToDo"
-    assert bench.live.effects == []
-    assert bench.mode == "replaced"
-    assert bench.lock is None
+    harness.run()
+    assert harness.phase == "Succeeded"
+    assert harness.condition("Succeeded")["reason"] == "NothingToDo"
+    assert harness.live.effects == []
+    assert harness.mode == "replaced"
+    assert harness.lock is None
 
 
 def test_the_live_value_decides_whether_there_is_something_to_do_and_neither_status_nor_spec() -> None:
-    bench = make_bench("replaced")
-    bench.live.proxy, bench.live.proxy_pods = False, 0
-    for machine in bench.live.machines.values():
+    harness = make_harness("replaced")
+    harness.live.proxy, harness.live.proxy_pods = False, 0
+    for machine in harness.live.machines.values():
         machine.proxy = "disabled"
-    bench.rest()
-    bench.cluster["status"]["cni"]["kubeProxy"] = "replaced"
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
-    assert "live kube-proxy-replacement is false" in bench.condition("AwaitingCNIChange")["message"]
+    harness.rest()
+    harness.cluster["status"]["cni"]["kubeProxy"] = "replaced"
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
+    assert "live kube-proxy-replacement is false" in harness.condition("AwaitingCNIChange")["message"]
 
 
 def test_machines_that_differ_are_something_to_do_although_the_mode_is_set() -> None:
-    bench = make_bench("replaced")
-    bench.live.value, bench.live.agents_run = "true", "replaced"
-    bench.live.change_cni("true")
+    harness = make_harness("replaced")
+    harness.live.value, harness.live.agents_run = "true", "replaced"
+    harness.live.change_cni("true")
     for name in ("cp-1", "cp-2"):
-        bench.live.machines[name].proxy = "disabled"
-    bench.run()
-    assert bench.phase == "Succeeded"
-    assert len([effect for effect in bench.live.effects if "5-switch" in effect]) == 3
+        harness.live.machines[name].proxy = "disabled"
+    harness.run()
+    assert harness.phase == "Succeeded"
+    assert len([effect for effect in harness.live.effects if "5-switch" in effect]) == 3
 
 
 def test_a_refusal_that_was_cleared_is_passed_after_a_resume() -> None:
-    bench = make_bench("replaced")
-    cp(bench).staged = True
-    bench.run()
-    assert bench.paused[0] == "StagedConfigPending"
-    cp(bench).staged = False
-    bench.run()
-    assert bench.phase == "Paused"
-    bench.steer(resume=1)
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
-    assert bench.status["operation"]["resume"] == 1
+    harness = make_harness("replaced")
+    cp(harness).staged = True
+    harness.run()
+    assert harness.paused[0] == "StagedConfigPending"
+    cp(harness).staged = False
+    harness.run()
+    assert harness.phase == "Paused"
+    harness.steer(resume=1)
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
+    assert harness.status["operation"]["resume"] == 1
 
 
 def test_a_machine_that_answers_again_within_two_minutes_stops_nothing() -> None:
-    bench = make_bench("replaced")
-    cp(bench).reachable = False
-    bench.run()
-    assert bench.phase == "Preflight"
-    assert "cp-2" in bench.condition("Succeeded")["message"]
-    cp(bench).reachable = True
-    bench.run()
-    assert bench.phase == "AwaitingCNIChange"
+    harness = make_harness("replaced")
+    cp(harness).reachable = False
+    harness.run()
+    assert harness.phase == "Preflight"
+    assert "cp-2" in harness.condition("Succeeded")["message"]
+    cp(harness).reachable = True
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
 
 
 def test_a_refusal_that_cannot_pass_pauses_immediately_whatever_else_is_away() -> None:
-    bench = make_bench("replaced")
-    cp(bench).reachable = False
-    bench.live.machines["node-1"].staged = True
-    bench.run()
-    assert bench.phase == "Paused"
+    harness = make_harness("replaced")
+    cp(harness).reachable = False
+    harness.live.machines["node-1"].staged = True
+    harness.run()
+    assert harness.phase == "Paused"

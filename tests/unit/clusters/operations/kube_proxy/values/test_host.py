@@ -54,12 +54,12 @@ def test_a_host_over_a_place_that_cannot_be_read_is_said_without_an_observation(
 def test_a_person_is_not_told_to_set_a_host_that_is_kept(host: bytes, live: str | None) -> None:
     text = OVER_A_SECRET["release.yaml"].replace(b"  values:\n", b"  values:\n" + host)
     desired = DesiredValues("replaced", live_host=live)
-    told = [
+    reported = [
         planned({"release.yaml": text}, desired).manual_steps,
         refused({"release.yaml": text.replace(b"1.18.3", b"1.13.0")}, desired).manual_steps,
         refused({"release.yaml": text.replace(b"false", b"&off false")}, desired).manual_steps,
     ]
-    assert all("kubeProxyReplacement" in item and "k8sService" not in item for item in told)
+    assert all("kubeProxyReplacement" in item and "k8sService" not in item for item in reported)
 
 
 @pytest.mark.parametrize(("reference", "is_kept"), [("{name: api, key: host}", True), ("{name: api, key: ~}", False)])

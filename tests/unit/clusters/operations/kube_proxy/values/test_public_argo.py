@@ -411,5 +411,5 @@ ROWS = (
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.repository)
-def test_a_repository_of_this_form_changes_in_exactly_the_wanted_lines(row):
+def test_a_repository_of_this_form_changes_in_exactly_the_desired_lines(row):
     require_row(row)
