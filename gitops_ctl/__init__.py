@@ -5,4 +5,4 @@ A change passes through the packages in this order: `git` fetches a commit, `tru
 is the map.
 """
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"

@@ -17431,7 +17431,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -17444,7 +17444,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 automountServiceAccountToken: false
 ---
@@ -17455,7 +17455,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -17542,7 +17542,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -17679,7 +17679,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -17755,7 +17755,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -17773,7 +17773,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -17791,7 +17791,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -17810,7 +17810,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -17837,7 +17837,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -17858,7 +17858,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -17896,7 +17896,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -17915,7 +17915,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -17934,7 +17934,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -17953,7 +17953,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -17970,7 +17970,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 ---
 apiVersion: v1
@@ -17981,7 +17981,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 data:
   workerNamespace: gpustack-system
@@ -18402,7 +18402,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -19273,7 +19273,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-authorising-annotations
@@ -19291,7 +19291,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-config-status
@@ -19309,7 +19309,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-lock
@@ -19323,7 +19323,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-operations
@@ -19341,7 +19341,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-topology
@@ -19355,7 +19355,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-installation
@@ -19381,7 +19381,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -19401,7 +19401,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-kube-proxy-consent
@@ -19415,7 +19415,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-owner-marks
@@ -19433,7 +19433,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-blocks
@@ -19451,7 +19451,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-deletion
@@ -19465,7 +19465,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-finalizers
@@ -19483,7 +19483,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-deletion
@@ -19497,7 +19497,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-policy
@@ -19515,7 +19515,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-leaves
@@ -19533,7 +19533,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-status
@@ -19551,7 +19551,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-status-writers
@@ -19569,7 +19569,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-records
@@ -19587,7 +19587,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-steering
@@ -19605,7 +19605,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-consents
@@ -19623,7 +19623,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-endpoints
@@ -19637,7 +19637,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-references
@@ -19656,7 +19656,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   replicas: 1
@@ -19690,7 +19690,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: manager
-        image: gitops-ctl:0.2.0
+        image: gitops-ctl:0.3.0
         imagePullPolicy: IfNotPresent
         args:
         - manager
