@@ -69,6 +69,7 @@ nav:
           - howto/read-status.md
       - How it works:
           - explanation/device-configuration.md
+          - explanation/grants.md
           - explanation/device-transactions.md
           - reference/iosxr.md
       - The data:
