@@ -37,18 +37,23 @@ async def await_members(state: TransactionState) -> str:
     clock = state.context.clock
     is_joining = state.attempt.group_stage is GroupStage.READY
     assert state.context.read_group is not None
-    end_s = clock.boot_s() + (JOIN_TIMEOUT_S if is_joining else -state.compute_overdue_s() - state.options.margin_s)
+    end_s = state.compute_confirm_by_s()
+    if is_joining:
+        end_s = clock.boot_s() + JOIN_TIMEOUT_S
+
     while True:
         members = await await_callback(state.context.read_group())
         behind = [member for member in members if not _has_reached(state, member)]
         if not behind:
             break
+
         # One that has failed before may be about to try again.
         if not is_joining and (failed := next((member for member in behind if member.failure), None)):
             return f"{failed.name} of the group failed ({failed.failure})"
         if clock.boot_s() + _POLL_S > end_s:
             return f"{behind[0].name} of the group did not {'start' if is_joining else 'finish'} its change in time"
         await clock.sleep(_POLL_S)
+
     if is_joining:  # each timer has to outlast the slowest check
         attempts = (state.attempt, *(member.attempt for member in members if member.attempt))
         state.begin(msgspec.structs.replace(state.attempt, check_s=max(attempt.check_s for attempt in attempts)))
@@ -60,6 +65,7 @@ def _has_reached(state: TransactionState, member: GroupMember) -> bool:
     attempt = member.attempt
     if attempt is None or member.failure:
         return member.is_done
+
     cutoff = state.context.clock.wall() + timedelta(seconds=2 * state.options.margin_s)
     return attempt.step in _CONFIRMED or (
         attempt.group_stage >= state.attempt.group_stage and attempt.deadline > cutoff

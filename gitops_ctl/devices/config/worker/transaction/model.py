@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from enum import IntEnum, StrEnum
-from typing import NamedTuple, Protocol
+from typing import NamedTuple, Protocol, TypedDict
 
 import msgspec
 
@@ -87,6 +87,20 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
+
+
+class AttemptChanges(TypedDict, total=False):
+    """The fields of an `Attempt`, other than its step, that change while a transaction runs."""
+
+    deadline: datetime
+    session_id: int
+    after_digest: str
+    cause: TransactionReason | None
+    detail: str
+    cli_sent: tuple[str, ...]
+    cli_current: str
+    unchecked: bool
+    group_stage: GroupStage
 
 
 class GroupMember(NamedTuple):

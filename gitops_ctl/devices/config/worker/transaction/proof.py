@@ -47,6 +47,7 @@ class ChangeProver:
         The session of the last call is closed first, because a device has few.
         """
         await self._sessions.aclose()
+
         keeper = self._state.context.keeper
         self.session = await self._sessions.enter_async_context(
             self._state.connect(keeper.for_proof if keeper else None)
@@ -64,7 +65,8 @@ class ChangeProver:
         """
         state = self._state
         state.note("transaction step", step="Verifying")
-        retries = state.plan_retries("log in and read", confirm_by_s - (change.check.settle_s if change.check else 0))
+        settle_s = change.check.settle_s if change.check else 0
+        retries = state.plan_retries("log in and read", confirm_by_s - settle_s)
 
         async def may_cut_access() -> bool:
             return change.may_cut_access is not None and await run_callback(partial(change.may_cut_access, before))
@@ -79,7 +81,8 @@ class ChangeProver:
             login.turns.expect_password_change()
 
         read = partial(self._read, state.context.filter)
-        return await state.take_snapshot(await self._run_in_new_session(read, retries, shorten_if_cut_off))
+        payload = await self._run_in_new_session(read, retries, shorten_if_cut_off)
+        return await state.take_snapshot(payload)
 
     async def read_all(self) -> Payload | None:
         """Log in again and return the whole configuration, for a caller that has lost the first session."""
@@ -99,10 +102,12 @@ class ChangeProver:
             grace_end_s = clock.boot_s() + check.grace_s
             while failure := await self._judge(check, session):
                 reason, message = failure
-                is_unreadable = reason is TransactionReason.NETWORK_UNREADABLE
-                end_s = max(grace_end_s, confirm_by_s - _CHECK_POLL_S) if is_unreadable else grace_end_s
+                end_s = grace_end_s
+                if reason is TransactionReason.NETWORK_UNREADABLE:
+                    end_s = max(grace_end_s, confirm_by_s - _CHECK_POLL_S)
                 if (left_s := end_s - clock.boot_s()) <= 0:
                     break
+
                 state.note("trying again", action="check the network", cause=message)
                 await clock.sleep(min(left_s, _CHECK_POLL_S))
             return failure
@@ -151,7 +156,8 @@ class ChangeProver:
         """Log in and call `run`, again and again while `retries` allows it; raises ChangeFailed."""
         while True:
             try:
-                return await run(await self._log_in_by(retries.until_s))
+                session = await self._log_in_by(retries.until_s)
+                return await run(session)
             except GitopsError as error:
                 if on_first_failure is not None:
                     await on_first_failure()

@@ -50,6 +50,7 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
     if state.attempt.step is TransactionStep.SENDING_CLI:
         # After a longer outage the device may have been reloaded, which drops the blocks unnoticed.
         retries.until_s = min(retries.until_s, state.context.clock.boot_s() + CUT_OFF_RETRY_S)
+
     is_confirmed = False
     while True:
         is_connected = False
@@ -61,7 +62,10 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
                 settled = await _settle(state, session)
                 is_confirmed = isinstance(settled, DatastoreSnapshot)
                 await session.unlock()
-            return settled if isinstance(settled, TransactionOutcome) else await _save_settled(state, settled)
+
+            if isinstance(settled, TransactionOutcome):
+                return settled
+            return await _save_settled(state, settled)
         except GitopsError as error:
             if is_confirmed or not _is_urgent(state) or not await retries.wait(error):
                 return _report_unreadable(state, error, latest_deadline, is_connected=is_connected)
@@ -98,6 +102,7 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
     if state.attempt.cli_current and state.attempt.cause is None:
         detail = f"CLI block {state.attempt.cli_current} got no reply and may be in effect; it is not sent again"
         state.update(cause=TransactionReason.CLI_UNKNOWN, detail=detail)
+
     running = await state.read(session)
     if state.is_old(running) and not await state.is_new(running):
         if state.attempt.cause is None:
@@ -114,15 +119,18 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
     """
     has_candidate = session.mode.has_candidate
     step_age_s = state.compute_overdue_s() + state.timer_s
+
     holder = await _take_lock(state, session)
     # Read after the lock: once our earlier session is gone, none of its requests can still take effect.
     running = await state.read(session)
+
     is_timer_over = state.compute_overdue_s() >= state.options.margin_s
     if is_timer_over and await _end_lost_session(state, session, holder, running, step_age_s):
         holder = await _take_lock(state, session)
         running = await state.read(session)
     if holder and holder == state.attempt.session_id and not (is_timer_over and state.is_old(running)):
         return _wait(state, TransactionReason.LOCK_HELD, f"the interrupted session {holder} still holds its lock")
+
     if state.attempt.step is TransactionStep.EDITING:
         settled: TransactionOutcome | DatastoreSnapshot = state.build_outcome(
             TransactionResult.BLOCKED,
@@ -133,6 +141,7 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
         settled = await _settle_commit(state, session, running, is_locked_by_other=bool(holder))
     else:
         settled = await _settle_without_timer(state, running)
+
     if has_candidate and not holder and isinstance(settled, TransactionOutcome) and settled.attempt is None:
         await discard_own_changes(state, session, await state.read(session))
     return settled
@@ -189,29 +198,41 @@ async def _settle_commit(
     """
     if state.attempt.step is TransactionStep.CONFIRMING:
         return await _await_confirmation(state, running)
-    if state.attempt.step is TransactionStep.COMMITTING:
-        may_confirm = not is_locked_by_other and await _may_confirm(state, session, running)
-        async with state.keep_alive(session):
-            problem = await await_members(state) if may_confirm and state.attempt.group_stage else ""
-        if may_confirm and not problem:
-            changes = {"deadline": state.compute_deadline(), "session_id": session.id}
-            if await confirm_commit(
-                state, session, after_digest=running.digest if state.is_comparable else "", **changes
-            ):
-                return await state.read(session)
-        else:
-            cause, detail = (
-                (TransactionReason.GROUP_FAILED, problem) if problem else await _explain_unconfirmed(state, running)
-            )
-            await state.record(
-                TransactionStep.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline()
-            )
+
+    is_undecided = state.attempt.step is TransactionStep.COMMITTING
+    if is_undecided and await _confirm_if_safe(state, session, running, is_locked_by_other=is_locked_by_other):
+        return await state.read(session)
+
     await cancel_commit(state, session)
     if state.is_old(await state.read(session)):
         return report_restored(state)
     if state.compute_overdue_s() < state.options.margin_s:
         return _wait_for_timer(state, state.attempt.cause or TransactionReason.NOT_CONFIRMED, state.attempt.detail)
     return await _report_not_restored(state, running)
+
+
+async def _confirm_if_safe(
+    state: TransactionState, session: ConfigSession, running: DatastoreSnapshot, *, is_locked_by_other: bool
+) -> bool:
+    """Confirm the pending commit and return True, or store the step `RollingBack` with its cause and return False."""
+    may_confirm = not is_locked_by_other and await _may_confirm(state, session, running)
+
+    problem = ""
+    if may_confirm and state.attempt.group_stage:
+        async with state.keep_alive(session):
+            problem = await await_members(state)
+
+    if may_confirm and not problem:
+        digest = running.digest if state.is_comparable else ""
+        deadline = state.compute_deadline()
+        return await confirm_commit(state, session, after_digest=digest, deadline=deadline, session_id=session.id)
+
+    if problem:
+        cause = TransactionReason.GROUP_FAILED
+    else:
+        cause, problem = await _explain_unconfirmed(state, running)
+    await state.record(TransactionStep.ROLLING_BACK, cause=cause, detail=problem, deadline=state.compute_deadline())
+    return False
 
 
 async def _may_confirm(state: TransactionState, session: ConfigSession, running: DatastoreSnapshot) -> bool:
@@ -258,8 +279,11 @@ async def _await_confirmation(
         return report_restored(state)
     if state.compute_overdue_s() < state.options.margin_s:
         return _wait_for_timer(state, TransactionReason.CONFIRMATION_UNKNOWN, "the confirm got no reply")
+    if is_new:
+        return running
+
     # Neither old nor new: it was confirmed, and the device has rewritten it since.
-    return running if is_new else _report_unverifiable(state)
+    return _report_unverifiable(state)
 
 
 async def _settle_without_timer(
@@ -271,6 +295,7 @@ async def _settle_without_timer(
     """
     if state.is_old(running):
         return report_restored(state)
+
     if await state.is_new(running):
         is_undone = state.attempt.cause in (TransactionReason.NETWORK_DEGRADED, TransactionReason.GROUP_FAILED)
         is_waiting = state.attempt.group_stage is GroupStage.CHECKED
@@ -281,6 +306,7 @@ async def _settle_without_timer(
             return state.build_outcome(
                 TransactionResult.APPLIED, TransactionReason.NETWORK_UNCHECKED, message, running=running.payload
             )
+
     if state.attempt.step is TransactionStep.COMMITTING or state.attempt.cause in RETRIED_CAUSES:
         # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.
         return _report_unverifiable(state)
@@ -292,6 +318,7 @@ async def _report_not_restored(state: TransactionState, running: DatastoreSnapsh
     has_change = await state.is_new(running)
     if not state.is_comparable and not has_change:
         return _report_unverifiable(state)
+
     finding = "still has the change" if has_change else "has neither the previous nor the new configuration"
     detail = state.attempt.detail or "the transaction was interrupted"
     return state.build_outcome(
@@ -323,6 +350,7 @@ def _report_unreadable(
         )
     if is_connected:
         return _wait(state, TransactionReason.READ_FAILED, error.message)
+
     message = f"no new session could be opened after the change: {error.message}"
     if attempt.step is TransactionStep.COMMITTING:
         # If the device comes back without the change, after a reload for example, it must not be sent again.
@@ -334,15 +362,19 @@ def _report_unreadable(
         last = attempt.cli_sent[-1]
         earlier = attempt.cli_sent[:-1]
         state.update(cli_sent=earlier, cli_current=last, cause=TransactionReason.CLI_UNKNOWN, detail=message)
+
     is_timer_running = attempt.mode.has_rollback_timer and state.attempt.step in (
         TransactionStep.CONFIRMING,
         TransactionStep.ROLLING_BACK,
     )
     if is_timer_running and state.compute_overdue_s() < state.options.margin_s:
         return _wait_for_timer(state, TransactionReason.MANAGEMENT_LOST, message)
+
     outcome = _wait(state, TransactionReason.MANAGEMENT_LOST, message)
     may_lock_account = is_login_refused(error) or isinstance(error, LoginUnanswered)
-    return state.keep_attempt(outcome, LOGIN_RETRY_S.first_s) if may_lock_account else outcome
+    if may_lock_account:
+        return state.keep_attempt(outcome, LOGIN_RETRY_S.first_s)
+    return outcome
 
 
 def _wait_for_timer(state: TransactionState, reason: TransactionReason, detail: str) -> TransactionOutcome:

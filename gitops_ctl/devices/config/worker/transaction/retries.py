@@ -29,7 +29,8 @@ class Retries:
         self.until_s = until_s
         self._clock = clock
         self._on_retry = on_retry
-        self._failures = self._unanswered = 0
+        self._failures = 0
+        self._unanswered = 0
 
     async def wait(self, error: Exception) -> bool:
         """Wait before the next try after `error` and return True, or return False at once if there is to be none.
@@ -38,10 +39,12 @@ class Retries:
         """
         self._failures += 1
         self._unanswered += isinstance(error, LoginUnanswered)
+
         delay_s = compute_backoff_s(self._failures, first_s=FIRST_DELAY_S, cap_s=LONGEST_DELAY_S)
         is_late = self._clock.boot_s() + delay_s >= self.until_s
         if is_late or is_login_refused(error) or self._unanswered >= MAX_UNANSWERED_LOGINS:
             return False
+
         self._on_retry(describe_cause(error))
         await self._clock.sleep(delay_s)
         return True

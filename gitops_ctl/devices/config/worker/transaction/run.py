@@ -1,7 +1,7 @@
 """One configuration transaction on one device: lock, write, prove, confirm and save.
 
 Three things can go wrong with a write: it cuts off the access to the device, a reply is lost, or the worker dies between
-two requests. The order of the steps makes each of them end in the old or the new configuration:
+two requests. The steps of `_Transaction.apply_change` make each of them end in the old or the new configuration:
 
 1. Lock, read, and let the caller plan from that read. A plan from an earlier read could overwrite someone's change.
 2. Write with a confirmed commit, which the device undoes by itself when its timer ends. A device without a timer is
@@ -23,6 +23,7 @@ device as a killed process would.
 
 from contextlib import AsyncExitStack
 from dataclasses import replace
+from datetime import datetime
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -85,13 +86,38 @@ class _LockedRead(NamedTuple):
     took_s: float
 
 
+class _Proof(NamedTuple):
+    """What a new login showed after an edit.
+
+    Attributes:
+        resend: what the device has dropped.
+        confirm_by_s: the latest time to send the confirm.
+        latest_deadline: the latest time at which the device's rollback timer can end.
+    """
+
+    running: DatastoreSnapshot
+    resend: Payload | None
+    confirm_by_s: float
+    latest_deadline: datetime
+
+
+class _EndedEarly(Exception):
+    """A step has ended the transaction with this outcome, and no rollback is to be sent."""
+
+    def __init__(self, outcome: TransactionOutcome) -> None:
+        super().__init__(outcome.message)
+        self.outcome = outcome
+
+
 def compute_extension_s(check: ChangeCheck | None, read_s: float) -> int:
     """Return the seconds to add to the rollback timer: for the network check, and for slow reads.
 
     `read_s` is how long the reads took before the change. Above ten seconds, twice that is added, up to a limit.
     """
     check_s = check.settle_s + check.grace_s if check else 0
-    return max(check_s, min(check_s + 2 * round(read_s), MAX_EXTENSION_S)) if read_s > _SLOW_READ_S else check_s
+    if read_s <= _SLOW_READ_S:
+        return check_s
+    return max(check_s, min(check_s + 2 * round(read_s), MAX_EXTENSION_S))
 
 
 async def read_running(
@@ -110,7 +136,10 @@ async def run_transaction(context: TransactionContext, prepare: Prepare) -> Tran
     """
     state = TransactionState(context)
     try:
-        return _note_outcome(state, await _run(state, prepare))
+        outcome = await _apply_in_first_session(state, prepare)
+        if outcome is None:
+            outcome = await recover_attempt(state)
+        return _note_outcome(state, outcome)
     except CallbackError as wrapper:
         error = wrapper.error
     raise error
@@ -137,23 +166,37 @@ def _note_outcome(state: TransactionState, outcome: TransactionOutcome) -> Trans
     return outcome
 
 
-async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
-    """Run a transaction in one locked session. If that fails midway or leaves no outcome, recover from a new one."""
+async def _apply_in_first_session(state: TransactionState, prepare: Prepare) -> TransactionOutcome | None:
+    """Open a session, apply the change in it, and unlock. Return None if a recovery has to find the outcome."""
     keeper = state.context.keeper
     state.note("transaction step", step="Locking")
+
     try:
         async with state.connect(keeper.for_locks if keeper else None) as session, AsyncExitStack() as probes:
-            outcome = await _Transaction(state, session, ChangeProver(state, session, probes)).run(prepare)
-        if outcome is not None:
+            transaction = _Transaction(state, session, ChangeProver(state, session, probes))
+            try:
+                outcome = await transaction.apply_change(prepare)
+            except DeviceBusy as busy:
+                outcome = state.build_outcome(TransactionResult.BLOCKED, busy.reason, str(busy))
+            except _EndedEarly as end:
+                outcome = end.outcome
+
+            # Closing the session releases the locks too, so a failure here does not change the outcome.
+            with state.suppress(GitopsError, action="unlock"):
+                await session.unlock()
             return outcome
     except GitopsError as error:
-        if not state.is_recorded:
-            reason = (
-                TransactionReason.READ_FAILED if isinstance(error, NetconfRefused) else TransactionReason.UNREACHABLE
-            )
-            return state.build_outcome(TransactionResult.BLOCKED, reason, error.message)
+        return _report_failed_session(state, error)
+
+
+def _report_failed_session(state: TransactionState, error: GitopsError) -> TransactionOutcome | None:
+    """Return the outcome `Blocked` if the session failed before its first step, and None if one may have been sent."""
+    if state.is_recorded:
         state.note("first session failed", cause=error.message)
-    return await recover_attempt(state)
+        return None
+    if isinstance(error, NetconfRefused):
+        return state.build_outcome(TransactionResult.BLOCKED, TransactionReason.READ_FAILED, error.message)
+    return state.build_outcome(TransactionResult.BLOCKED, TransactionReason.UNREACHABLE, error.message)
 
 
 class _Transaction:
@@ -166,63 +209,60 @@ class _Transaction:
         self._state = state
         self._session = session
         self._prover = prover
-        self._mode = state.mode = session.mode
+        self._mode = session.mode
+        state.mode = session.mode
 
-    async def run(self, prepare: Prepare) -> TransactionOutcome | None:
-        try:
-            await lock_device(self._state, self._session)
-            outcome = await self._prepare_and_write(prepare)
-        except DeviceBusy as busy:
-            outcome = self._block(busy.reason, str(busy))
-        # Closing the session releases the locks too, so a failure here does not change the outcome.
-        with self._state.suppress(GitopsError, action="unlock"):
-            await self._session.unlock()
-        return outcome
-
-    def _check_mode(self) -> TransactionOutcome | None:
-        """Return the outcome `Blocked` if the device cannot be written, or has no timer and no opt-in."""
-        if self._mode is TransactionMode.READ_ONLY:
-            return self._block(
-                TransactionReason.NOT_WRITABLE, "the device offers neither a candidate nor a writable running"
-            )
-        if self._mode in _MISSING_TIMER and not self._state.options.allow_without_timer:
-            reason, offer = _MISSING_TIMER[self._mode]
-            return self._block(reason, f"the device offers {offer}, so it cannot undo a change that cuts it off")
-        return None
-
-    async def _prepare_and_write(self, prepare: Prepare) -> TransactionOutcome | None:
-        """Read under the lock, let the caller plan from that read, and write the result."""
+    async def apply_change(self, prepare: Prepare) -> TransactionOutcome | None:
+        """Take the device through the five steps, and roll the change back if it is refused or fails a check."""
         state = self._state
-        before, whole, read_s = await self._read_under_lock()
-        change = await await_callback(prepare(RunningConfig(self._mode, before.payload)))
-        if change is None:
-            return state.build_outcome(
-                TransactionResult.UNCHANGED, TransactionReason.NO_CHANGE, "nothing to write", running=before.payload
-            )
-        if change.cli and not isinstance(self._session, CliSession):
-            return self._block(TransactionReason.NOT_WRITABLE, "the device's driver sends no CLI blocks")
-        if (turns := state.context.endpoint.login.turns) is not None:
-            turns.require_try_left()  # the change could not be proved without a new login
-        state.is_applied = change.is_applied
-        state.before_payload = before.payload
-        state.begin(
-            Attempt(
-                mode=self._mode,
-                step=TransactionStep.EDITING,
-                deadline=state.compute_deadline(),
-                persist_id=state.context.new_persist_id() if self._mode is TransactionMode.CONFIRMED_COMMIT else "",
-                session_id=self._session.id,
-                running_locked=state.running_locked,
-                filter_digest=state.filter_digest,
-                before_digest=before.digest,
-                check_s=compute_extension_s(change.check, read_s + change.check_read_s),
-            )
-        )
-        if change.edit is None:
-            state.update(after_digest=before.digest)
+
+        # 1. Lock, read, and let the caller plan from that read.
+        await lock_device(state, self._session)
+        before = await self._read_under_lock()
+        change = await self._plan_change(prepare, before.filtered)
+        self._begin_attempt(change, before)
+
+        if change.edit is None:  # only CLI blocks or a save
+            state.update(after_digest=before.filtered.digest)
             await self._unlock(change)
-            return await self._finish(change, before)
-        return self._check_mode() or await self._write_or_undo(change, change.edit, whole)
+            return await self._send_cli_and_save(change, before.filtered)
+
+        sender = await self._prepare_for_edit(change, before)
+        sent_at = state.context.clock.wall()
+        edit: Payload | None = change.edit
+        try:
+            # A device may drop a part of an edit, at the commit or after the confirm. That part is the next edit.
+            while edit is not None:
+                # 2. Write, under the device's rollback timer if it has one.
+                self._mark_unchecked(change)
+                await sender.send(edit)
+
+                # 3. Log in again and read the change back.
+                proof = await self._prove_with_new_login(sender, change)
+                if proof.resend is not None:
+                    edit = proof.resend
+                    continue
+
+                # 4. Check that the device has lost no neighbor, and wait for the others of a group.
+                await self._check_network_and_group(change, proof)
+
+                # 5. Confirm, see that the device keeps the change, send the CLI blocks, and save.
+                if not await self._confirm(sender, proof):
+                    return None
+                await self._unlock(change)
+                running = await self._read_after_sync()
+                edit = await self._prepare_resend(sender, change, proof, running)
+
+            state.update(after_digest=running.digest)
+            return await self._send_cli_and_save(change, running)
+        except ChangeFailed as failure:
+            outcome = await self._roll_back(sender, failure)
+            if outcome is not None:
+                self._excuse_rejected_logins(sent_at)
+            return outcome
+        except CallbackError:
+            await sender.discard_uncommitted()
+            raise
 
     async def _read_under_lock(self) -> _LockedRead:
         """Read running. If the caller has read its part before, one whole read serves the plan and the history."""
@@ -256,103 +296,160 @@ class _Transaction:
             await await_callback(history.keep(replace(earlier, payload=whole)))
         return whole, took_s
 
-    async def _write_or_undo(
-        self, change: PreparedChange, edit: Payload, whole: Payload | None
-    ) -> TransactionOutcome | None:
-        """Write the edit once the candidate is clean and the group is ready, and roll it back if it fails."""
+    async def _plan_change(self, prepare: Prepare, before: DatastoreSnapshot) -> PreparedChange:
+        """Return the caller's change. End the transaction if there is none, or if the driver cannot send it."""
         state = self._state
+        change = await await_callback(prepare(RunningConfig(self._mode, before.payload)))
+
+        if change is None:
+            unchanged = state.build_outcome(
+                TransactionResult.UNCHANGED, TransactionReason.NO_CHANGE, "nothing to write", running=before.payload
+            )
+            raise _EndedEarly(unchanged)
+        if change.cli and not isinstance(self._session, CliSession):
+            raise self._build_blocked(TransactionReason.NOT_WRITABLE, "the device's driver sends no CLI blocks")
+        return change
+
+    def _begin_attempt(self, change: PreparedChange, before: _LockedRead) -> None:
+        """Create the record of the write in memory. Raises GitopsError if the account has no login to spare."""
+        state = self._state
+        if (turns := state.context.endpoint.login.turns) is not None:
+            turns.require_try_left()  # the change could not be proved without a new login
+
+        persist_id = ""
+        if self._mode is TransactionMode.CONFIRMED_COMMIT:
+            persist_id = state.context.new_persist_id()
+
+        state.is_applied = change.is_applied
+        state.before_payload = before.filtered.payload
+        state.begin(
+            Attempt(
+                mode=self._mode,
+                step=TransactionStep.EDITING,
+                deadline=state.compute_deadline(),
+                persist_id=persist_id,
+                session_id=self._session.id,
+                running_locked=state.running_locked,
+                filter_digest=state.filter_digest,
+                before_digest=before.filtered.digest,
+                check_s=compute_extension_s(change.check, before.took_s + change.check_read_s),
+            )
+        )
+
+    async def _prepare_for_edit(self, change: PreparedChange, before: _LockedRead) -> EditSender:
+        """Return the sender of the edit, once the mode is allowed, the candidate is clean and the group is ready."""
+        state = self._state
+        self._require_writable_mode()
+
+        whole = before.whole
         if whole is None:
             whole = await state.read_all(self._session)
-        sender = EditSender(state, self._session, change, whole)
         if self._mode.has_candidate:
-            await require_clean_candidate(state, self._session, sender.before)
+            await require_clean_candidate(state, self._session, whole)
+
         if state.context.read_group is not None:
             async with state.keep_alive(self._session):
                 problem = await reach_stage(state, GroupStage.READY)
             if problem:
-                return self._block(TransactionReason.GROUP_INCOMPLETE, f"{problem}; running is unchanged")
+                raise self._build_blocked(TransactionReason.GROUP_INCOMPLETE, f"{problem}; running is unchanged")
 
-        sent_at = state.context.clock.wall().timestamp()
-        try:
-            return await self._write(sender, change, edit)
-        except ChangeFailed as failure:
-            outcome = await self._roll_back(sender, failure)
-            turns = state.context.endpoint.login.turns
-            if outcome is not None and self._prover.is_cut_off and turns is not None:
-                turns.excuse_rejections(sent_at)
-            return outcome
-        except CallbackError:
-            await sender.discard_uncommitted()
-            raise
+        return EditSender(state, self._session, change, whole)
 
-    async def _write(self, sender: EditSender, change: PreparedChange, edit: Payload) -> TransactionOutcome | None:
-        """Write and confirm the change, then send its CLI blocks and save. Return None if the confirm failed.
+    def _require_writable_mode(self) -> None:
+        """End the transaction if the device cannot be written, or has no timer and no opt-in."""
+        if self._mode is TransactionMode.READ_ONLY:
+            message = "the device offers neither a candidate nor a writable running"
+            raise self._build_blocked(TransactionReason.NOT_WRITABLE, message)
 
-        What the device drops when it synchronizes its datastore after the confirm is written again before the save.
-        """
+        if self._mode in _MISSING_TIMER and not self._state.options.allow_without_timer:
+            reason, offer = _MISSING_TIMER[self._mode]
+            raise self._build_blocked(reason, f"the device offers {offer}, so it cannot undo a change that cuts it off")
+
+    def _mark_unchecked(self, change: PreparedChange) -> None:
+        """Keep a recovery from confirming the next edit, if that needs a check of the network or of the group first."""
+        awaits_group = self._state.attempt.group_stage is GroupStage.READY
+        self._state.update(unchecked=change.check is not None or awaits_group)
+
+    async def _prove_with_new_login(self, sender: EditSender, change: PreparedChange) -> _Proof:
+        """Read the edit that was just sent through a new login. Raises ChangeFailed if it has to be rolled back."""
         state = self._state
-        while (confirmed := await self._write_protected(sender, change, edit)) is not None:
-            await self._unlock(change)
-            if state.options.force_sync:
-                with state.suppress(NetconfRefused, action="start a sync"):
-                    await self._session.start_sync()
-            await await_sync(state, self._session)
-            running = await state.read(self._session)
-            is_same = running.digest == confirmed.digest
-            review = WriteVerdict() if is_same else await self._review(sender, change, running, is_locked=False)
-            if review.failure and state.is_old(running):
-                state.update(cause=TransactionReason.VERIFICATION_FAILED, detail=review.failure)
-                return report_restored(state)
-            if review.resend is None:
-                state.update(after_digest=running.digest)
-                return await self._finish(change, running)
-            try:
-                await sender.lock_again()
-            except DeviceBusy as busy:
-                message = f"the device dropped a part of the change, which is sent again before it is saved: {busy}"
-                return self._block(busy.reason, message)
-            edit = review.resend
-        return None
 
-    async def _write_protected(
-        self, sender: EditSender, change: PreparedChange, edit: Payload
-    ) -> DatastoreSnapshot | None:
-        """Send the edit, verify it through a new login, check the network, and confirm. Return the verified read.
+        # The device started its timer between the request and the reply: confirm by the first, wait for the second.
+        confirm_by_s = state.compute_confirm_by_s()
+        latest_deadline = state.compute_deadline()
 
-        What the device dropped is sent again. Returns None if the device refused the confirm, and raises ChangeFailed
-        if the change has to be rolled back. Without a rollback timer, there is no confirm.
-        """
-        state = self._state
-        resend: Payload | None = edit
-        state.update(unchecked=change.check is not None or state.attempt.group_stage is GroupStage.READY)
-        while resend is not None:
-            await sender.send(resend)
-            # The device started its timer between the request and the reply: confirm by the first, wait for the second.
-            confirm_by_s = state.compute_confirm_by_s()
-            latest_deadline = state.compute_deadline()
-            async with state.keep_alive(self._session):
-                running = await self._prover.read_running(change, sender.before, confirm_by_s)
-            review = WriteVerdict()
-            if not sender.is_verified or running.digest != state.attempt.after_digest:
-                review = await self._review(sender, change, running, is_locked=state.running_locked)
-            if review.failure:
-                raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, review.failure)
-            resend = review.resend
-        state.update(after_digest=running.digest)
         async with state.keep_alive(self._session):
+            running = await self._prover.read_running(change, sender.before, confirm_by_s)
+
+        verdict = WriteVerdict()
+        if not sender.is_verified or running.digest != state.attempt.after_digest:
+            verdict = await self._review(sender, change, running, is_locked=state.running_locked)
+        if verdict.failure:
+            raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, verdict.failure)
+
+        if verdict.resend is None:
+            state.update(after_digest=running.digest)
+        return _Proof(running, verdict.resend, confirm_by_s, latest_deadline)
+
+    async def _check_network_and_group(self, change: PreparedChange, proof: _Proof) -> None:
+        """Check the network once all of the group have written, and wait for their checks; raises ChangeFailed."""
+        async with self._state.keep_alive(self._session):
             await self._await_group(GroupStage.WRITTEN)
+
             if change.check is not None:
-                await self._prover.check_network(change.check, confirm_by_s)
-            state.update(unchecked=False)
+                await self._prover.check_network(change.check, proof.confirm_by_s)
+            self._state.update(unchecked=False)
+
             await self._await_group(GroupStage.CHECKED)
+
+    async def _confirm(self, sender: EditSender, proof: _Proof) -> bool:
+        """Stop the rollback timer, if any. Return False if the device refuses; raise ChangeFailed if it is too late."""
+        state = self._state
         if not self._mode.has_rollback_timer:
-            return running
-        if state.context.clock.boot_s() > confirm_by_s:
+            return True
+
+        if state.context.clock.boot_s() > proof.confirm_by_s:
             detail = f"the change was not verified within the confirm timeout of {state.timer_s} s"
             raise ChangeFailed(TransactionReason.NOT_CONFIRMED, detail)
-        is_confirmed = await confirm_commit(state, self._session, deadline=latest_deadline)
+
+        is_confirmed = await confirm_commit(state, self._session, deadline=proof.latest_deadline)
         sender.note_confirmed()
-        return running if is_confirmed else None
+        return is_confirmed
+
+    async def _read_after_sync(self) -> DatastoreSnapshot:
+        """Wait until the unlocked device has synchronized its datastore, and read running."""
+        state = self._state
+        if state.options.force_sync:
+            with state.suppress(NetconfRefused, action="start a sync"):
+                await self._session.start_sync()
+
+        await await_sync(state, self._session)
+        return await state.read(self._session)
+
+    async def _prepare_resend(
+        self, sender: EditSender, change: PreparedChange, proof: _Proof, running: DatastoreSnapshot
+    ) -> Payload | None:
+        """Return what the device has dropped since the proof, and lock it again for that. None if nothing is to be sent.
+
+        The transaction ends if the change has failed and running is as before, or if the device stays busy.
+        """
+        state = self._state
+        if running.digest == proof.running.digest:
+            return None
+
+        verdict = await self._review(sender, change, running, is_locked=False)
+        if verdict.failure and state.is_old(running):
+            state.update(cause=TransactionReason.VERIFICATION_FAILED, detail=verdict.failure)
+            raise _EndedEarly(report_restored(state))
+        if verdict.resend is None:
+            return None
+
+        try:
+            await sender.lock_again()
+        except DeviceBusy as busy:
+            message = f"the device dropped a part of the change, which is sent again before it is saved: {busy}"
+            raise self._build_blocked(busy.reason, message) from None
+        return verdict.resend
 
     async def _await_group(self, stage: GroupStage) -> None:
         """Wait until the other devices of the group reach `stage`; raises ChangeFailed if they do not.
@@ -374,6 +471,7 @@ class _Transaction:
             return WriteVerdict()
         if change.steps is None:
             return WriteVerdict(failure="the device accepted the change, but running lacks it")
+
         try:
             everything = await self._state.read_all(self._session)
         except TransientError as error:
@@ -390,6 +488,7 @@ class _Transaction:
                 await self._session.discard_changes()
             result = TransactionResult.BLOCKED if failure.cause in RETRIED_CAUSES else TransactionResult.REJECTED
             return state.build_outcome(result, failure.cause, f"{failure}; running is unchanged")
+
         # The change may have cut off the store too, and without a timer this session is the only way to undo it.
         with state.suppress(CallbackError, action="record the rollback"):
             await state.record(
@@ -398,7 +497,17 @@ class _Transaction:
                 detail=str(failure),
                 deadline=state.compute_deadline(),
             )
-        return report_restored(state) if state.is_old(await sender.undo()) else None
+
+        running = await sender.undo()
+        if not state.is_old(running):
+            return None
+        return report_restored(state)
+
+    def _excuse_rejected_logins(self, sent_at: datetime) -> None:
+        """Do not count rejected logins against the account if the change that was taken back has caused them."""
+        turns = self._state.context.endpoint.login.turns
+        if self._prover.is_cut_off and turns is not None:
+            turns.excuse_rejections(sent_at.timestamp())
 
     async def _unlock(self, change: PreparedChange) -> None:
         """Release the device's locks. If only the save to startup is left, first store that as the next step."""
@@ -407,15 +516,18 @@ class _Transaction:
             await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
         await self._session.unlock()
 
-    async def _finish(self, change: PreparedChange, running: DatastoreSnapshot) -> TransactionOutcome:
+    async def _send_cli_and_save(self, change: PreparedChange, running: DatastoreSnapshot) -> TransactionOutcome:
         """Send the change's CLI blocks, save to startup if that is wanted, and return the outcome.
 
         After CLI blocks, the save uses a new login, so that commands that cut off access are not saved.
         """
         await self._send_cli(change)
+
         # Commands that cut the device off must not be saved: a reload then brings it back.
-        probe = self._prover.session if self._prover.session and not change.cli else await self._prover.log_in()
-        return await save_and_report(self._state, probe, running)
+        session = self._prover.session
+        if session is None or change.cli:
+            session = await self._prover.log_in()
+        return await save_and_report(self._state, session, running)
 
     async def _send_cli(self, change: PreparedChange) -> None:
         """Send the CLI blocks in order, each after its record. Stop at the first that the device refuses."""
@@ -432,5 +544,5 @@ class _Transaction:
                 return
             state.update(cli_current="", cli_sent=(*state.attempt.cli_sent, block.id))
 
-    def _block(self, reason: TransactionReason, message: str) -> TransactionOutcome:
-        return self._state.build_outcome(TransactionResult.BLOCKED, reason, message)
+    def _build_blocked(self, reason: TransactionReason, message: str) -> _EndedEarly:
+        return _EndedEarly(self._state.build_outcome(TransactionResult.BLOCKED, reason, message))

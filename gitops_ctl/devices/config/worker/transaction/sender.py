@@ -1,6 +1,7 @@
 """Sends the edits of one change to a device, under one rollback timer if it has one, and takes them back."""
 
 import math
+from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Final
 
@@ -55,11 +56,13 @@ class EditSender:
         self._change = change
         self._mode = state.attempt.mode
         self.before = before
-        self.is_touched = self.is_verified = False
+        self.is_touched = False
+        self.is_verified = False
         self._stages: list[Payload | None] = []
         self._writes = 0
         self._took_s = 0.0
-        self._is_pending = self._may_have_run = False
+        self._is_pending = False
+        self._may_have_run = False
         self._timer_end_s = math.inf
         self._refusal: NetconfRefused | None = None
 
@@ -71,36 +74,52 @@ class EditSender:
 
         Commands that the device refuses are moved to a later stage, if another order may help.
         """
-        steps = self._change.steps
-        next_edit: Payload | None = edit
-        while next_edit is not None:
-            if (refusal := await self._write(next_edit)) is not None:
-                next_edit = await self._postpone(refusal)
-                continue
-            next_edit = await run_callback(steps.take_stage) if steps else None
-            if self._is_pending and self._took_s > _SLOW_COMMIT_S:
-                await self._restart_timer(has_next_stage=next_edit is not None)
-            if next_edit is not None and not self._mode.has_rollback_timer:
-                self._stages.append(await self._state.read_all(self._session))
+        stage: Payload | None = edit
+        while stage is not None:
+            if self._mode.has_candidate:
+                await self._edit_candidate(stage)
+                refusal = await self._change_running(self._commit)
+            else:
+                refusal = await self._change_running(partial(self._session.edit, "running", stage))
 
-    async def _write(self, edit: Payload) -> NetconfRefused | None:
-        """Bring one edit into running. Return None on success, or the device's refusal to change running."""
+            if refusal is None:
+                stage = await self._prepare_next_stage()
+            else:
+                stage = await self._postpone(refusal)
+
+    async def _prepare_next_stage(self) -> Payload | None:
+        """Return the stage after the one that running has just taken, or None, and keep the way back open for it."""
+        stage = None
+        if self._change.steps is not None:
+            stage = await run_callback(self._change.steps.take_stage)
+
+        if self._is_pending and self._took_s > _SLOW_COMMIT_S:
+            await self._restart_timer(has_next_stage=stage is not None)
+
+        # Without a timer, reverse edits take the stages back one by one.
+        if stage is not None and not self._mode.has_rollback_timer:
+            self._stages.append(await self._state.read_all(self._session))
+        return stage
+
+    async def _change_running(self, send: Callable[[], Awaitable[None]]) -> NetconfRefused | None:
+        """Store the step `Committing`, and send the commit or the edit of running. Return the refusal, if any."""
         state = self._state
-        clock = self._state.context.clock
-        if self._mode.has_candidate:
-            await self._edit_candidate(edit)
+        clock = state.context.clock
         await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
         self.is_touched = True
+
         started_s = clock.boot_s()
-        send = self._commit if self._mode.has_candidate else partial(self._session.edit, "running", edit)
         try:
-            # The first write gives up its locks instead, which the sync may be waiting for.
-            await (state.wait_while_busy(send) if self._writes else send())
+            if self._writes:
+                await state.wait_while_busy(send)
+            else:
+                await send()  # the first write gives up its locks instead, which the sync may be waiting for
         except NetconfRefused as refusal:
             # A device may find out that it lacks a resource, such as TCAM, only by applying the change and reverting it.
             is_exhausted = any(error.tag == "resource-denied" and not error.session_id for error in refusal.errors)
             self._may_have_run |= is_exhausted and not state.driver.is_sync_refusal(refusal)
             return refusal
+
         self._writes += 1
         self._took_s = clock.boot_s() - started_s
         return None
@@ -114,6 +133,7 @@ class EditSender:
         if has_next_stage:
             extension_s = 2 * round(self._took_s) + state.attempt.check_s
             state.timer_s = state.options.confirm_timeout_s + min(extension_s, MAX_EXTENSION_S)
+
         await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
         with state.suppress(NetconfRefused, action="restart the timer"):
             await self._commit()
@@ -122,6 +142,7 @@ class EditSender:
         if not self._mode.has_rollback_timer:
             await self._session.commit()
             return
+
         timeout_s = self._state.timer_s
         persist_id = self._state.attempt.persist_id
         await self._session.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
@@ -132,12 +153,18 @@ class EditSender:
         """Send an edit to the candidate, and read it back; raises ChangeFailed."""
         # No separate <validate>: a commit validates, and netconfd silently drops a candidate that it has validated.
         state = self._state
-        await state.record(TransactionStep.COMMITTING if self.is_touched else TransactionStep.EDITING, after_digest="")
+        step = TransactionStep.COMMITTING if self.is_touched else TransactionStep.EDITING
+        await state.record(step, after_digest="")
+
         send = partial(self._session.edit, "candidate", edit)
         try:
-            await (state.wait_while_busy(send) if self._writes else send())
+            if self._writes:
+                await state.wait_while_busy(send)
+            else:
+                await send()
         except NetconfRefused as refusal:
             raise await self._explain(refusal, TransactionReason.EDIT_REFUSED) from None
+
         candidate = await state.read(self._session, "candidate")
         self.is_verified = await state.check_applied(candidate)
         if self.is_verified:
@@ -153,10 +180,14 @@ class EditSender:
         """
         steps = self._change.steps
         commands = [text for error in refusal.errors for text in error.bad_commands]
-        smaller = await run_callback(partial(steps.postpone, commands)) if steps and commands else None
+        smaller = None
+        if steps is not None and commands:
+            smaller = await run_callback(partial(steps.postpone, commands))
+
         if smaller is None:
             reason = TransactionReason.COMMIT_REFUSED if self._mode.has_candidate else TransactionReason.EDIT_REFUSED
             raise await self._explain(refusal, reason)
+
         self._refusal = self._refusal or refusal
         self._state.note("sending the change in another order", cause=refusal.message)
         if self._mode.has_candidate:
@@ -171,11 +202,11 @@ class EditSender:
         busy = find_busy_reason(self._state, refusal)
         if busy is None and not any(error.path or error.bad_commands for error in refusal.errors):
             with self._state.suppress(NetconfRefused, action="ask whether the device syncs"):
-                busy = (
-                    TransactionReason.SYNCING if await self._session.read_sync_state() is DeviceSyncState.BUSY else None
-                )
+                if await self._session.read_sync_state() is DeviceSyncState.BUSY:
+                    busy = TransactionReason.SYNCING
         if busy is not None:
             return ChangeFailed(busy, f"the datastore is in use: {refusal.message}")
+
         # The first refusal is that of the change itself; a later one may be due to how it was split.
         refusal = self._refusal or refusal
         self._state.error_paths = tuple(error.path for error in refusal.errors if error.path)
@@ -199,29 +230,43 @@ class EditSender:
         state = self._state
         session = self._session
         state.is_never_live = not (self._writes or self._may_have_run) and state.is_old(await state.read(session))
+
         if self._mode.has_candidate:
             # A refused commit leaves the edit in the candidate, where it would block every later commit.
             await state.wait_while_busy(session.discard_changes)
+
         if self._mode.has_rollback_timer:
             # Also after a refusal: some servers start the timer although the commit failed.
             await cancel_commit(state, session)
         else:
             for target in (*reversed(self._stages), self.before):
                 await self._reverse(target)
+
         running = await self._read_synced()
+        if not self._is_covered_by_timer():
+            running = await self._reverse_remainder(running)
+
+        if self._mode.has_rollback_timer and state.is_old(running):
+            await discard_own_changes(state, session, running)
+        return running
+
+    def _is_covered_by_timer(self) -> bool:
+        """Return True if the device's own rollback takes back all that was written."""
         # A timer covers neither what was confirmed before nor, on some servers, what preceded a follow-up commit.
         # And netconfd keeps a change for good if its timer ends while we hold the locks.
-        is_timed = self._is_pending and state.context.clock.boot_s() < self._timer_end_s
-        is_covered = self._mode.has_rollback_timer and self._writes <= 1 and (is_timed or not self._writes)
-        for _ in range(0 if is_covered else _MAX_REVERSALS - 1):
+        is_timed = self._is_pending and self._state.context.clock.boot_s() < self._timer_end_s
+        return self._mode.has_rollback_timer and self._writes <= 1 and (is_timed or not self._writes)
+
+    async def _reverse_remainder(self, running: DatastoreSnapshot) -> DatastoreSnapshot:
+        """Send reverse edits while `running` is not as before the change, up to a limit. Return the last read."""
+        state = self._state
+        for _ in range(_MAX_REVERSALS - 1):
             if state.is_old(running):
                 break
             with state.suppress(DeviceBusy, action="send the reverse edit"):
                 await self.lock_again()
                 await self._reverse(self.before, within=running)
             running = await self._read_synced()
-        if self._mode.has_rollback_timer and state.is_old(running):
-            await discard_own_changes(state, session, running)
         return running
 
     async def lock_again(self) -> None:
@@ -256,11 +301,13 @@ class EditSender:
         build = self._change.build_reverse
         if build is None:
             return
+
         if within is None and state.running_locked:
             now = await state.read_all(self._session)
         else:
             target = state.before_payload
             now = (within or await state.read(self._session)).payload
+
         if (edit := await run_callback(partial(build, target, now))) is not None:
             datastore: Final = "candidate" if self._mode.has_candidate else "running"
             await state.wait_while_busy(partial(self._session.edit, datastore, state.driver.drop_unreadable(edit)))

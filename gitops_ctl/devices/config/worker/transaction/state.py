@@ -6,14 +6,14 @@ from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from secrets import token_hex
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar, Unpack
 
 import msgspec
 import structlog
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, NetconfSessionFactory, SshEndpoint
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
 from gitops_ctl.devices.access.netconf.reply import UnusableResponse
@@ -22,6 +22,7 @@ from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
+    AttemptChanges,
     GroupMember,
     ReadObserver,
     RunningConfig,
@@ -53,7 +54,7 @@ class TransactionContext:
     """The device and the dependencies of a transaction and of its recovery."""
 
     driver: ConfigDriver
-    client: NetconfClient
+    client: NetconfSessionFactory
     endpoint: SshEndpoint
     filter: Payload
     """Covers everything the edit touches."""
@@ -132,18 +133,24 @@ class TransactionState:
         self.driver = context.driver
         self.options = context.options
         self.is_applied = is_applied
-        self.mode: TransactionMode | None = attempt.mode if attempt else None
-        self.running_locked = attempt.running_locked if attempt else True
+        self.mode: TransactionMode | None = None
+        self.running_locked = True
         self.error_paths: tuple[str, ...] = ()
-        self.is_unexplained = self.is_never_live = False
+        self.is_unexplained = False
+        self.is_never_live = False
         self.before_payload: Payload | None = None
         """The filtered configuration before the change. It is not stored, so a recovery lacks it."""
         self.filter_digest = self.driver.compute_digest(context.filter, context.digest_key)
         self.is_recorded = attempt is not None
-        self.timer_s = self.options.confirm_timeout_s + (attempt.check_s if attempt else 0)
-        self._attempt = attempt
+        self.timer_s = self.options.confirm_timeout_s
+        self._attempt: Attempt | None = None
         self._has_waited = False
         self._digests: dict[str, str] = {}
+
+        if attempt is not None:
+            self.mode = attempt.mode
+            self.running_locked = attempt.running_locked
+            self.begin(attempt)
 
     @property
     def attempt(self) -> Attempt:
@@ -165,19 +172,22 @@ class TransactionState:
         self._attempt = attempt
         self.timer_s = self.options.confirm_timeout_s + attempt.check_s
 
-    def update(self, **changes: Any) -> None:
+    def update(self, *, step: TransactionStep | None = None, **changes: Unpack[AttemptChanges]) -> None:
         """Change the record in memory, for the next `record` or the outcome."""
         if "detail" in changes:
             changes["detail"] = changes["detail"][:_MAX_DETAIL]
-        self._attempt = msgspec.structs.replace(self.attempt, **changes)
+        self._attempt = msgspec.structs.replace(self.attempt, step=step or self.attempt.step, **changes)
 
-    async def record(self, step: TransactionStep, **changes: Any) -> None:
+    async def record(self, step: TransactionStep, **changes: Unpack[AttemptChanges]) -> None:
         """Store the record of a step before it is sent."""
         self.update(step=step, **changes)
         await await_callback(self.context.record(self.attempt))
         self.is_recorded = True
-        cause = {"cause": f"{self.attempt.cause}: {self.attempt.detail}"} if self.attempt.cause else {}
-        self.note("transaction step", step=step.value, **cause)
+
+        fields = {"step": step.value}
+        if self.attempt.cause:
+            fields["cause"] = f"{self.attempt.cause}: {self.attempt.detail}"
+        self.note("transaction step", **fields)
 
     def note(self, event: str, **fields: str) -> None:
         """Log a line about this transaction. The fields must be free of secrets."""
@@ -197,7 +207,8 @@ class TransactionState:
 
     def plan_retries(self, action: str, until_s: float | None = None) -> Retries:
         """Return a `Retries` that paces the tries of one action. By default they end at `compute_confirm_by_s`."""
-        until_s = self.compute_confirm_by_s() if until_s is None else until_s
+        if until_s is None:
+            until_s = self.compute_confirm_by_s()
         return Retries(self.context.clock, until_s, lambda cause: self.note("trying again", action=action, cause=cause))
 
     def compute_confirm_by_s(self) -> float:
@@ -284,7 +295,10 @@ class TransactionState:
 
         That goes on for up to ten minutes. Before running is changed, it is called only once.
         """
-        for poll in range(BUSY_POLLS if self.is_changed else 0):
+        if not self.is_changed:
+            return await send()
+
+        for poll in range(BUSY_POLLS):
             try:
                 return await send()
             except NetconfRefused as refusal:
@@ -317,24 +331,34 @@ class TransactionState:
         return not self.is_old(snapshot) and await self.check_applied(snapshot)
 
     async def check_applied(self, snapshot: DatastoreSnapshot) -> bool:
-        return self.is_applied is not None and await await_callback(
-            asyncio.to_thread(self.is_applied, snapshot.payload)
-        )
+        if self.is_applied is None:
+            return False
+        return await await_callback(asyncio.to_thread(self.is_applied, snapshot.payload))
 
     def build_outcome(
-        self, result: TransactionResult, reason: TransactionReason, message: str, **fields: Any
+        self, result: TransactionResult, reason: TransactionReason, message: str, *, running: Payload | None = None
     ) -> TransactionOutcome:
         """Return a `TransactionOutcome` with these values, completed from the transaction's state.
 
-        It has no `attempt`, so it ends the transaction unless `keep_attempt` adds that.
+        It has no record, so it ends the transaction unless `keep_attempt` adds that.
         """
+        outcome = TransactionOutcome(
+            result,
+            reason,
+            message,
+            self.mode,
+            running=running,
+            running_locked=self.running_locked,
+            error_paths=self.error_paths,
+            was_live=self.is_changed and not self.is_never_live,
+            is_unexplained=self.is_unexplained,
+        )
+
         if result is TransactionResult.BLOCKED:
-            fields.setdefault("check_at", self.context.clock.wall() + timedelta(seconds=RETRY_S))
+            outcome = replace(outcome, check_at=self.context.clock.wall() + timedelta(seconds=RETRY_S))
         if self._attempt is not None:
-            fields.update(cli_sent=self._attempt.cli_sent, cli_failed=self._attempt.cli_current)
-        fields.update(running_locked=self.running_locked, error_paths=self.error_paths)
-        fields.update(was_live=self.is_changed and not self.is_never_live, is_unexplained=self.is_unexplained)
-        return TransactionOutcome(result, reason, message, self.mode, **fields)
+            outcome = replace(outcome, cli_sent=self._attempt.cli_sent, cli_failed=self._attempt.cli_current)
+        return outcome
 
     def keep_attempt(self, outcome: TransactionOutcome, wait_s: float = RETRY_S) -> TransactionOutcome:
         """Return `outcome` with the attempt's record attached, so that a recovery runs after `wait_s`."""

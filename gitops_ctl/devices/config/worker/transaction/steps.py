@@ -1,12 +1,18 @@
 """Single steps of a transaction and of its recovery: lock, wait, confirm, cancel and save."""
 
 import asyncio
-from typing import Any, Final
+from dataclasses import replace
+from typing import Final, Unpack
 
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.config.reasons import TransactionReason
-from gitops_ctl.devices.config.worker.transaction.model import TransactionOutcome, TransactionResult, TransactionStep
+from gitops_ctl.devices.config.worker.transaction.model import (
+    AttemptChanges,
+    TransactionOutcome,
+    TransactionResult,
+    TransactionStep,
+)
 from gitops_ctl.devices.config.worker.transaction.retries import FIRST_DELAY_S
 from gitops_ctl.devices.config.worker.transaction.state import (
     SYNC_POLL_S,
@@ -38,12 +44,15 @@ def find_busy_reason(state: TransactionState, refusal: NetconfRefused) -> Transa
     """Return SYNCING or LOCK_HELD if a device refused a request only because it is busy, otherwise None."""
     if state.driver.is_sync_refusal(refusal):
         return TransactionReason.SYNCING
-    return TransactionReason.LOCK_HELD if state.driver.is_busy_refusal(refusal) else None
+    if state.driver.is_busy_refusal(refusal):
+        return TransactionReason.LOCK_HELD
+    return None
 
 
 async def list_uncommitted(state: TransactionState, session: ConfigSession, running: Payload | None) -> list[str]:
     """Return the paths at which the candidate differs from the whole running configuration."""
-    return await asyncio.to_thread(state.driver.list_differences, running, await state.read_all(session, "candidate"))
+    candidate = await state.read_all(session, "candidate")
+    return await asyncio.to_thread(state.driver.list_differences, running, candidate)
 
 
 async def await_sync(state: TransactionState, session: ConfigSession) -> None:
@@ -66,6 +75,7 @@ async def cancel_commit(state: TransactionState, session: ConfigSession) -> None
     # Some servers, netconfd among them, do not roll back while the datastores are locked.
     with state.suppress(NetconfRefused, action="unlock"):
         await session.unlock()
+
     if state.attempt.persist_id:
         with state.suppress(NetconfRefused, action="cancel the commit"):
             await state.wait_while_busy(lambda: session.cancel_commit(persist_id=state.attempt.persist_id))
@@ -79,6 +89,7 @@ async def discard_own_changes(state: TransactionState, session: ConfigSession, r
     candidate = await state.read(session, "candidate")
     if candidate.digest == running.digest:
         return
+
     # Without a digest of our edit, a difference within the filter is taken for ours.
     is_known = state.is_comparable and bool(state.attempt.after_digest)
     if not is_known or await state.is_new(candidate):
@@ -91,16 +102,18 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
     cause = state.attempt.cause or TransactionReason.INTERRUPTED
     result = _RESULT_BY_CAUSE.get(cause, TransactionResult.ROLLED_BACK)
     detail = state.attempt.detail or "the transaction was interrupted"
-    return state.build_outcome(result, cause, detail + RESTORED_NOTE, is_restored=True)
+    outcome = state.build_outcome(result, cause, detail + RESTORED_NOTE)
+    return replace(outcome, is_restored=True)
 
 
-async def confirm_commit(state: TransactionState, session: ConfigSession, **changes: Any) -> bool:
+async def confirm_commit(state: TransactionState, session: ConfigSession, **changes: Unpack[AttemptChanges]) -> bool:
     """Store the step `Confirming`, with `changes` to the record, and confirm the pending commit.
 
     Returns True on success, and False if the device refused, so that the change has to be rolled back.
     """
     unconfirmed = state.attempt
     await state.record(TransactionStep.CONFIRMING, **changes)
+
     try:
         await state.wait_while_busy(lambda: session.commit(persist_id=state.attempt.persist_id))
     except Unavailable:
@@ -127,8 +140,10 @@ async def save_and_report(
     message = state.attempt.detail or "the change is applied and read back"
     if not state.running_locked:
         message += "; the device refused the lock on running, so it was written without that lock"
+
     if not state.options.write_startup:
         return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
+
     if state.attempt.step is not TransactionStep.SAVING:
         await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
     try:
@@ -138,8 +153,12 @@ async def save_and_report(
         reason = state.attempt.cause or TransactionReason.SAVE_FAILED
         outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
         # A device that never saves must not block later changes.
-        return state.keep_attempt(outcome) if state.compute_overdue_s() < 0 else outcome
-    return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload, saved=True)
+        if state.compute_overdue_s() >= 0:
+            return outcome
+        return state.keep_attempt(outcome)
+
+    outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
+    return replace(outcome, saved=True)
 
 
 class DeviceBusy(Exception):
@@ -159,6 +178,7 @@ async def lock_device(state: TransactionState, session: ConfigSession) -> None:
     must be synchronized both before and after the locks are taken.
     """
     await _require_synced(state, session)
+
     state.running_locked &= await _lock_running(state, session)
     if session.mode.has_candidate:
         try:
@@ -168,6 +188,7 @@ async def lock_device(state: TransactionState, session: ConfigSession) -> None:
             await require_clean_candidate(state, session, await state.read_all(session))
             message = f"the device refused the lock on the candidate: {refusal.message}"
             raise DeviceBusy(TransactionReason.LOCK_HELD, message) from None
+
     await _require_synced(state, session)
 
 
@@ -202,6 +223,7 @@ async def _require_synced(state: TransactionState, session: ConfigSession) -> No
     # An account may lack permission for this query; the device then rejects the lock or the write while it syncs.
     with state.suppress(NetconfRefused, action="ask whether the device syncs"):
         sync = await session.read_sync_state()
+
     if sync is DeviceSyncState.CANDIDATE_DIRTY:
         await require_clean_candidate(state, session, await state.read_all(session))
         message = "the candidate has uncommitted changes, which hold back the device's sync"
