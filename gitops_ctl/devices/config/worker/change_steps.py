@@ -69,7 +69,9 @@ class _StagedEdit:
 
     def postpone(self, commands: Sequence[str]) -> Payload | None:
         """Return the current stage without the commands that the device refused; None if another order cannot help."""
-        return self._build_stage() if self._stages is not None and self._stages.postpone(commands) else None
+        if self._stages is None or not self._stages.postpone(commands):
+            return None
+        return self._build_stage()
 
     def _build_stage(self) -> Payload:
         assert self._stages is not None
@@ -123,14 +125,17 @@ class PlanSteps(_StagedEdit):
         """
         if after is None and not self._takes_second_edit:
             return WriteVerdict(failure="the device shows no configuration after the commit")
+
         new = self._parse(after)
         old = self._parse(before)
         has_effect = bool(plan_reverse(old, new, None).children or self._reverse.list_unrestorable())
         may_resend = self._takes_second_edit and (has_effect or not is_locked)
+
         resend = self._review.review(old, new, is_locked=is_locked, may_resend=may_resend)
         if resend is not None:
             self._stages = self._driver.split_edit(resend)
             return WriteVerdict(resend=self._build_stage())
+
         if self._review.destroyed and not self._takes_second_edit:
             self.failed_value = self._review.destroyed[0]
             return WriteVerdict(failure=f"the device dropped {list_names(self._review.destroyed)}, which it had before")
@@ -175,9 +180,11 @@ class UndoSteps(_StagedEdit):
         """
         if paths := self._reverse.list_unrestorable():
             raise UndoImpossible(f"before the change, the device showed only a part of {format_list(paths, limit=3)}")
+
         edit = self._reverse.plan(self._before, now)
         if not edit.children:
             raise UndoImpossible("the device does not show the values that the change has replaced")
+
         self._stages = self._driver.split_edit(edit)
         return PreparedChange(self._build_stage(), self.is_applied, self._build_reverse, steps=self)
 
@@ -193,6 +200,7 @@ class UndoSteps(_StagedEdit):
         """
         if self._resends == _MAX_UNDO_RESENDS or not is_locked:
             return WriteVerdict(failure="the device does not return to its earlier configuration")
+
         self._resends += 1
         self._stages = self._driver.split_edit(self._reverse.compare(self._before, self._last_read))
         return WriteVerdict(resend=self._build_stage())

@@ -101,19 +101,22 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
 
     The result also has the state to report. The object must not be paused or have an unfinished write.
     """
-    decision = _decide(inputs)
+    decision = _choose_action(inputs)
     if decision.readiness is not IN_SYNC:
         return decision
     if inputs.unverified:
         readiness = Readiness("Drifted", ConfigReason.VALUE_UNVERIFIED, describe_unverified(inputs.unverified), "Ready")
         return replace(decision, readiness=readiness)
-    note = f"; it keeps {list_names(inputs.rewritten)} in a form of its own" if inputs.rewritten else ""
+
+    note = ""
+    if inputs.rewritten:
+        note += f"; it keeps {list_names(inputs.rewritten)} in a form of its own"
     if inputs.accepted:
         note += f"; Git accepts that it does not show {list_names(inputs.accepted)}"
     return replace(decision, readiness=replace(IN_SYNC, message=IN_SYNC.message + note))
 
 
-def _decide(inputs: DecisionInputs) -> ConfigDecision:
+def _choose_action(inputs: DecisionInputs) -> ConfigDecision:
     """Choose the worker's action for a plan, and the state to report.
 
     Report mode, an earlier failure and an unusable Secret take precedence over the plan's changes.
@@ -127,10 +130,13 @@ def _decide(inputs: DecisionInputs) -> ConfigDecision:
         return ConfigDecision(ConfigAction.BLOCK, unusable)
     if plan.counts.total == 0:
         return _decide_in_sync(inputs)
+
     trigger = _find_trigger(inputs)
-    decision = _find_obstacle(inputs, trigger) or ConfigDecision(
-        ConfigAction.WRITE, Readiness("Planning", ConfigReason.PROGRESSING, _count_changes(plan))
-    )
+    decision = _find_obstacle(inputs, trigger)
+    if decision is None:
+        readiness = Readiness("Planning", ConfigReason.PROGRESSING, _count_changes(plan))
+        decision = ConfigDecision(ConfigAction.WRITE, readiness)
+
     if trigger == "Drift":
         decision = replace(decision, readiness=replace(decision.readiness, phase="Drifted"))
     return replace(decision, trigger=trigger)
@@ -208,10 +214,12 @@ def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
     generation = inputs.plan.generation
     if inputs.is_read_only:
         return ConfigDecision(ConfigAction.NONE, IN_SYNC)
+
     if status.grant is None or not status.grant.permits_write(generation):
         if is_settled(status, generation):
             return ConfigDecision(ConfigAction.NONE, IN_SYNC)
         return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(status.grant, generation))
+
     if status.unsaved and inputs.spec.write_startup:
         return ConfigDecision(
             ConfigAction.WRITE, Readiness("Applying", ConfigReason.SAVING, "saving the running configuration")
@@ -236,6 +244,7 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
     grant = inputs.status.grant
     if (blocked := _find_blocker(inputs)) is not None:
         return ConfigDecision(ConfigAction.BLOCK, blocked)
+
     if grant is None or not grant.permits_write(plan.generation):
         return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(grant, plan.generation))
     if not _has_consents(grant, plan):
@@ -243,6 +252,7 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
         if "ManagementChange" in plan.consents_needed and not inputs.mode.has_rollback_timer:
             message += f". The device offers no confirmed commit; {get_rollback_advice(inputs.driver)}"
         return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", ConfigReason.CONSENT_REQUIRED, message))
+
     if trigger == "Drift" and not inputs.is_due and (backoff := _find_backoff(inputs)) is not None:
         return backoff
     if grant.lacks_slot(plan, is_settled=is_settled(inputs.status, plan.generation)):
@@ -261,6 +271,7 @@ def _find_backoff(inputs: DecisionInputs) -> ConfigDecision | None:
         )
         readiness = Readiness("Drifted", TransactionReason.RETRY_LIMIT.value, message, "Stalled")
         return ConfigDecision(ConfigAction.NONE, readiness)
+
     if drift is None or drift.next_repair_at is None or inputs.now >= from_rfc3339(drift.next_repair_at):
         return None
     message = (
@@ -281,6 +292,7 @@ def _find_blocker(inputs: DecisionInputs) -> Readiness | None:
         return Readiness(
             "Pending", ConfigReason.WORKER_READ_ONLY, f"{_count_changes(plan)}; the worker runs with --read-only"
         )
+
     # Whether the device has opted in is known only from a grant for this generation.
     is_decided = read_opt_in(grant, plan.generation) is not None
     found = (item for item in plan.blockers or () if is_decided or item.reason != ConfigReason.OPT_IN_MISSING)
@@ -316,6 +328,7 @@ def find_write_blocker(mode: TransactionMode, driver: str, *, allows_unconfirmed
         return build_blocker(TransactionReason.NOT_WRITABLE.value, message)
     if allows_unconfirmed:
         return None
+
     opt_in = "allow unconfirmed writes"
     if mode.has_rollback_timer:
         return build_blocker(

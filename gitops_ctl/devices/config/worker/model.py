@@ -54,6 +54,10 @@ class ConfigBlocked(Exception):
         self.retry_s = retry_s
 
 
+class PlanOutdated(Exception):
+    """The spec, the grant or the device changed after planning, or a pause began. Nothing was written."""
+
+
 class UndoImpossible(Exception):
     """A change cannot be undone, so it stays on the device. Nothing was written."""
 

@@ -40,6 +40,7 @@ from gitops_ctl.devices.config.worker.model import (
     CLUSTER_RETRY_S,
     DEVICE_RETRY_S,
     ConfigBlocked,
+    PlanOutdated,
     Readiness,
     RetryDelays,
     Trigger,
@@ -56,7 +57,7 @@ from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, decode_attempt
 from gitops_ctl.devices.config.worker.undo import UndoRecord, is_undo_due
 from gitops_ctl.devices.config.worker.write_history import WriteHistory
-from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
+from gitops_ctl.devices.config.worker.writer import DeviceWriter, encode_filter
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.profile import DeviceProfile
 
@@ -118,38 +119,81 @@ class ConfigPipeline:
         """
         store = self._store
         try:
-            return await self._act()
-        except UndoImpossible as error:
+            _require_driver(store)
+            await store.take_over()
+
+            # An interrupted write, a pause and an undo each take the place of the comparison.
+            if attempt := store.read_attempt():
+                return await self._recover(attempt)
+            if store.spec.drift_policy == "pause":
+                await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
+                return None
+            if is_undo_due(store.status, store.generation) and not self._worker.read_only:
+                return await self._undo()
+
+            planner = await self._create_planner(self._schedule.memo)
+            if self._awaits_secrets(planner):
+                return self._back_off(CLUSTER_RETRY_S)
+            self._schedule.unusable_secrets = None
+
+            async with self._access_device() as device:
+                return await self._compare_and_write(device, planner)
+        except (UndoImpossible, PlanOutdated, ConfigBlocked, InvalidSpec) as error:
+            return await self._report_error(error)
+
+    async def _compare_and_write(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
+        """Compare the device with the spec, and write the difference if the manager's grant permits it."""
+        # Read the device, plan, and decide.
+        check = await self._compare(device, planner, current={})
+
+        # Finish what an earlier write left open.
+        await self._finish_pending_check(device)
+        await self._save_after_undo(device)
+
+        # Show the plan and any drift in the status. The history comes first, because it tells who caused the drift.
+        await self._add_drift_to_history(device, check)
+        await self._report_comparison(planner, check)
+
+        if check.decision.action is not ConfigAction.WRITE:
+            return self._plan_next_check(planner, check.decision)
+        if check.decision.trigger == "Drift":
+            await self._deps.events.flush()  # drift is announced before it is gone
+
+        writer = self._create_writer(device, check.record, planner)
+        self._schedule.chassis.note_write()
+
+        # The history gets the configuration from before and after the write.
+        history = WriteHistory(self._recorder, device)
+        async with history.record_result(self._store, check.record):
+            # Take the device's Lease, and run the transaction: lock, write, prove, confirm and save.
+            delay_s = await writer.write(planner, check.plan, check.comparison, history)
+            self._schedule_postponed_check(writer)
+            if delay_s:  # the outcome is not known yet, so a later reconcile recovers the write
+                return delay_s
+
+            # Only a new read can show that the device is in sync.
+            return await self._compare_after_write(device, planner, history, check.filter, writer.last_read)
+
+    async def _report_error(self, error: UndoImpossible | PlanOutdated | ConfigBlocked | InvalidSpec) -> float:
+        """Store the status of a reconcile that ended early, and return the seconds until the next one."""
+        store = self._store
+        if isinstance(error, UndoImpossible):
             now = self._worker.clock.wall()
             await store.update(statuses.set_undo_result(store.status, store.generation, "Skipped", str(error), now))
             return 0.0
-        except PlanOutdated:
+
+        if isinstance(error, PlanOutdated):
             await store.update(store.status)
             return self._back_off(DEVICE_RETRY_S)
-        except ConfigBlocked as blocked:
-            self._schedule.chassis.forget()
-            await self._report_unsent("Blocked", blocked.readiness)
-            return self._back_off(blocked.retry_s)
-        except InvalidSpec as invalid:
-            await self._report_unsent(
-                "Failed", Readiness("Failed", ConfigReason.CONFIGURATION_INVALID, str(invalid), "Stalled")
-            )
-            return self._draw_interval()
 
-    async def _act(self) -> float | None:
-        """Do the first that applies: finish an interrupted write, pause, undo a commit, or check the device."""
-        store = self._store
-        if problem := describe_unusable_driver(store.driver, store.kind):
-            raise ConfigBlocked(ConfigReason.DRIVER_NOT_ENABLED, problem, retry_s=CLUSTER_RETRY_S)
-        await store.take_over()
-        if attempt := store.read_attempt():
-            return await self._recover(attempt)
-        if store.spec.drift_policy == "pause":
-            await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
-            return None
-        if is_undo_due(store.status, store.generation) and not self._worker.read_only:
-            return await self._undo()
-        return await self._check_if_due(await self._create_planner(self._schedule.memo))
+        if isinstance(error, ConfigBlocked):
+            self._schedule.chassis.forget()
+            await self._report_unsent("Blocked", error.readiness)
+            return self._back_off(error.retry_s)
+
+        readiness = Readiness("Failed", ConfigReason.CONFIGURATION_INVALID, str(error), "Stalled")
+        await self._report_unsent("Failed", readiness)
+        return self._draw_interval()
 
     async def _recover(self, attempt: str) -> float:
         """Finish an interrupted write from `attempt`, its stored record. Return the seconds until the next reconcile.
@@ -161,32 +205,47 @@ class ConfigPipeline:
             raise ConfigBlocked(
                 ConfigReason.WORKER_READ_ONLY, "a write is unfinished, and the worker runs with --read-only"
             )
+
         try:
             record = decode_record(attempt)
             decode_attempt(record.transaction)
         except ValueError:
             message = "status.attempt was written by a newer version; run that version, or recreate the object"
             raise ConfigBlocked(ConfigReason.ATTEMPT_UNREADABLE, message) from None
-        planner = None
-        if record.generation == self._store.generation:
-            # The record is enough to end the write safely; the desired state only saves a needless rollback.
-            with self._store.suppress(ConfigBlocked, InvalidSpec, action="plan for a recovery"):
-                candidate = await self._create_planner()
-                await candidate.render(self._store.get_profile())
-                planner = None if candidate.unread_secrets else candidate
-        is_undo = record.trigger == "Undo"
+
+        planner = await self._create_recovery_planner(record)
         key = await self._deps.fetch_mask_key()
-        undone = await self._read_undo_record(record.generation, key) if is_undo else None
+
+        undone = None
+        is_applied = None
+        if record.trigger == "Undo":
+            undone = await self._read_undo_record(record.generation, key)
+        elif planner is not None:
+            is_applied = planner.has_desired_state
         secrets = planner.mask.values if planner else await self._deps.remember_secrets(self._device_key.name, ())
+
         self._store.on_attempt()  # a device that does not answer must not hold up the recovery of others
         async with (
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
             writer = DeviceWriter(self._store, device, record, mask_key=key, secrets=secrets)
-            delay_s = await writer.recover(planner.has_desired_state if planner and not is_undo else None, undone)
+            delay_s = await writer.recover(is_applied, undone)
             await self._store.update(self._store.status)
             return delay_s
+
+    async def _create_recovery_planner(self, record: WriteRecord) -> ConfigPlanner | None:
+        """Return a planner for the spec of an interrupted write; None if that has changed or cannot be rendered."""
+        if record.generation != self._store.generation:
+            return None
+
+        # The record is enough to end the write safely; the desired state only saves a needless rollback.
+        with self._store.suppress(ConfigBlocked, InvalidSpec, action="plan for a recovery"):
+            planner = await self._create_planner()
+            await planner.render(self._store.get_profile())
+            if not planner.unread_secrets:
+                return planner
+        return None
 
     async def _undo(self) -> float:
         """Undo the current generation's change on the device, as the manager asks, and return the seconds to wait.
@@ -196,20 +255,23 @@ class ConfigPipeline:
         """
         if hold := await self._store.fetch_hold():
             raise ConfigBlocked(hold.reason, hold.message, retry_s=CLUSTER_RETRY_S)
+
         store = self._store
         planner = await self._create_planner()
         if (undone := await self._read_undo_record(store.generation, planner.mask_key)) is None:
             raise UndoImpossible("the change had CLI blocks, or the worker was restarted during it or lost its volume")
         if blocker := next(iter(planner.unread_secrets.values()), None):
             raise ConfigBlocked(blocker.reason, blocker.message, retry_s=CLUSTER_RETRY_S)
+
         await planner.render(store.get_profile())
         steps = await planner.prepare_undo(undone)
         record = undone.build_write()
+
         async with (
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
-            writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+            writer = self._create_writer(device, record, planner)
             delay_s = await writer.undo(undone, steps)
             await store.update(store.status)
             return delay_s
@@ -218,42 +280,28 @@ class ConfigPipeline:
         store = self._store
         return await asyncio.to_thread(self._deps.undo_files.read, store.key.name, generation, uid=store.uid, key=key)
 
-    async def _check_if_due(self, planner: ConfigPlanner) -> float:
-        """Compare the device with the spec and act on the result. Return the seconds until the next reconcile.
-
-        The device is not contacted if the last check found unusable Secrets, they are unchanged, and no routine check
-        is due.
-        """
+    def _awaits_secrets(self, planner: ConfigPlanner) -> bool:
+        """Return True if the last check found unusable Secrets, they are unchanged, and no routine check is due."""
         unusable = self._schedule.unusable_secrets
-        if unusable and unusable.state == planner.secrets_state and self._worker.clock.boot_s() < unusable.compare_at_s:
-            return self._back_off(CLUSTER_RETRY_S)
-        self._schedule.unusable_secrets = None
-        async with self._access_device() as device:
-            return await self._check(device, planner)
+        if unusable is None:
+            return False
+        return unusable.state == planner.secrets_state and self._worker.clock.boot_s() < unusable.compare_at_s
 
-    async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
-        """Compare the device with the spec, record the result, and write if that is the decision."""
-        store = self._store
-        check = await self._compare(device, planner, {})
-        await self._finish_pending_check(device)
-        await self._save_after_undo(device)
-        is_new_plan = check.comparison.changes and check.plan != store.status.plan
-        is_write = check.decision.action is ConfigAction.WRITE
-        if self._recorder is not None and check.decision.trigger == "Drift" and (is_new_plan or is_write):
+    async def _add_drift_to_history(self, device: DeviceAccess, check: _CheckResult) -> None:
+        """Read the device for the history if its drift is new or about to be repaired."""
+        if self._recorder is None or check.decision.trigger != "Drift":
+            return
+
+        is_new = check.comparison.changes and check.plan != self._store.status.plan
+        if is_new or check.decision.action is ConfigAction.WRITE:
             await self._recorder.record(device)
-        await self._record_check(planner, check)
-        if check.decision.action is not ConfigAction.WRITE:
-            return self._plan_next_check(planner, check.decision)
-        if check.decision.trigger == "Drift":
-            await self._deps.events.flush()  # drift is announced before it is gone
-        writer = DeviceWriter(store, device, check.record, mask_key=planner.mask_key, secrets=planner.mask.values)
-        self._schedule.chassis.note_write()
-        history = WriteHistory(self._recorder, device)
-        async with history.record_result(store, check.record):
-            delay_s = await writer.write(planner, check.plan, check.comparison, history)
-            if (postponed := writer.postponed_check) is not None:
-                self._schedule.pending_check = PendingCheck(postponed, self._worker.clock.boot_s() + postponed.settle_s)
-            return delay_s or await self._verify(device, planner, history, check.filter, writer.last_read)
+
+    def _create_writer(self, device: DeviceAccess, record: WriteRecord, planner: ConfigPlanner) -> DeviceWriter:
+        return DeviceWriter(self._store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+
+    def _schedule_postponed_check(self, writer: DeviceWriter) -> None:
+        if (check := writer.postponed_check) is not None:
+            self._schedule.pending_check = PendingCheck(check, self._worker.clock.boot_s() + check.settle_s)
 
     async def _finish_pending_check(self, device: DeviceAccess) -> None:
         """Run the network check that an earlier write left for later, once it is due, and put a failure in the status.
@@ -265,6 +313,7 @@ class ConfigPipeline:
         pending_check = self._schedule.pending_check
         if pending_check is None or self._worker.clock.boot_s() < pending_check.due_s:
             return
+
         check = pending_check.check
         with store.suppress(ConfigBlocked, action="check the network"):
             if await device.read_state(check.judge) or store.status.network_check is not None:
@@ -280,12 +329,13 @@ class ConfigPipeline:
         undo = self._store.status.undo
         is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
         is_due = is_undone and store.status.unsaved and store.spec.write_startup and not self._worker.read_only
+
         if is_due and not await store.fetch_hold():
             with store.suppress(ConfigBlocked, action="save after an undo"):
                 await device.read_state(lambda session: session.save_config())
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
-    async def _verify(
+    async def _compare_after_write(
         self,
         device: DeviceAccess,
         planner: ConfigPlanner,
@@ -295,19 +345,25 @@ class ConfigPipeline:
     ) -> float:
         """Compare the device again after a write, and store the outcome. Return the seconds until the next reconcile.
 
-        If the device is in sync, one status write records both the outcome and the comparison.
+        If the device is in sync, one status write records both the outcome and the comparison. `last_read` is the
+        transaction's last read of `subtree`.
         """
         store = self._store
-        if store.stored_attempt:
-            # The next reconcile meets whatever goes wrong here again, and reports it.
-            with store.suppress(ConfigBlocked, InvalidSpec, GitopsError, action="compare after the write"):
-                running = await history.read_after(subtree, last_read)
-                current = {device.driver.encode(subtree): running} if running else {}
-                check = await self._compare(device, planner, current)
-                if check.decision.action is ConfigAction.ADOPT and check.decision.readiness.phase == "InSync":
-                    await self._record_check(planner, check)
-                    return self._plan_next_check(planner, check.decision)
-            await store.update(store.status)
+        if not store.stored_attempt:  # the writer has stored the outcome itself
+            return 0.0
+
+        # The next reconcile meets whatever goes wrong here again, and reports it.
+        with store.suppress(ConfigBlocked, InvalidSpec, GitopsError, action="compare after the write"):
+            current = {}
+            if (running := await history.read_after(subtree, last_read)) is not None:
+                current[device.driver.encode(subtree)] = running
+
+            check = await self._compare(device, planner, current)
+            if check.decision.action is ConfigAction.ADOPT and check.decision.readiness.phase == "InSync":
+                await self._report_comparison(planner, check)
+                return self._plan_next_check(planner, check.decision)
+
+        await store.update(store.status)
         return 0.0
 
     async def _compare(self, device: DeviceAccess, planner: ConfigPlanner, current: _ReadsByFilter) -> _CheckResult:
@@ -316,11 +372,16 @@ class ConfigPipeline:
         observed = await _observe_device(store, device, planner, self._schedule.chassis, current)
         self._worker.count_result("config", True)
         store.catch_up()
+
         comparison = await planner.compare(observed.running)
-        management = await device.read_management_path() if planner.may_risk_access(comparison) else None
+        management = None
+        if planner.may_risk_access(comparison):
+            management = await device.read_management_path()
+
         self._schedule.lacks_rollback = comparison.lacks_rollback
         self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
         plan = await planner.publish(comparison, management)
+
         declared_digest = digest_declared(comparison.changes)
         decision = decide(
             DecisionInputs(
@@ -342,6 +403,7 @@ class ConfigPipeline:
         )
         if decision.leads_to_write and (hold := await store.fetch_hold()):
             decision = hold_decision(decision, hold)
+
         record = await self._build_record(
             planner, plan, decision.trigger, encode_filter(device.driver, observed.filter), declared_digest
         )
@@ -355,16 +417,18 @@ class ConfigPipeline:
             # The Secrets are read often. The device is read again only when they change, or at its usual time.
             schedule.unusable_secrets = UnusableSecrets(planner.secrets_state, self._worker.clock.boot_s() + interval_s)
             return self._back_off(CLUSTER_RETRY_S)
+
         schedule.awaits_grant = decision.action is ConfigAction.AWAIT_GRANT
         if decision.action not in (ConfigAction.AWAIT_GRANT, ConfigAction.BLOCK):
             schedule.failures = 0
+
         grant = self._store.status.grant
         if decision.readiness.reason in HOLD_REASONS and grant is not None and not grant.needs_slot:
             # The manager has not seen the hold, so its end may change no grant.
             return self._back_off(CLUSTER_RETRY_S)
         return interval_s
 
-    async def _record_check(self, planner: ConfigPlanner, check: _CheckResult) -> None:
+    async def _report_comparison(self, planner: ConfigPlanner, check: _CheckResult) -> None:
         """Put the result of a comparison with the device into the status: its plan, its drift and the decision.
 
         Before a write that is no drift repair, that status is not stored now, but with the write's first step.
@@ -373,6 +437,7 @@ class ConfigPipeline:
         now = self._worker.clock.wall()
         comparison = planner.hide_secrets(check.comparison)
         decision = check.decision
+
         retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
         observed = {
             "plan": check.plan,
@@ -392,6 +457,7 @@ class ConfigPipeline:
             comparison.plan.resends,
         )
         status = statuses.set_last_users(status, self._find_last_users(check))
+
         if decision.action is ConfigAction.BLOCK:
             status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
         elif decision.action is ConfigAction.ADOPT:
@@ -399,6 +465,7 @@ class ConfigPipeline:
             status = statuses.record_adoption(status, check.record, ownership, now)
         else:
             status = statuses.clear_unsent_outcome(status, store.generation)
+
         if decision.action is ConfigAction.WRITE and decision.trigger != "Drift":
             store.defer(store.build_report(status, decision.readiness))
         else:
@@ -414,7 +481,9 @@ class ConfigPipeline:
         if not check.comparison.changes:
             self._recorder.note_in_sync(self._device_key.name)
             return ()
-        return self._recorder.get_last_users(self._device_key.name) if check.decision.trigger == "Drift" else ()
+        if check.decision.trigger != "Drift":
+            return ()
+        return self._recorder.get_last_users(self._device_key.name)
 
     async def _report_unsent(self, result: statuses.UnsentResult, readiness: Readiness) -> None:
         """Show why the device was not compared or written. An earlier failure of this generation is shown instead."""
@@ -423,8 +492,10 @@ class ConfigPipeline:
         if store.spec.drift_policy == "revert":
             now = self._worker.clock.wall()
             status = statuses.set_unsent_outcome(status, result, readiness, store.generation, now)
-        failure = None if store.is_request_postponed else find_failure(status, store.generation)
-        await store.report_unread(status, describe_failure(failure, store.reference) if failure else readiness)
+
+        if not store.is_request_postponed and (failure := find_failure(status, store.generation)):
+            readiness = describe_failure(failure, store.reference)
+        await store.report_unread(status, readiness)
 
     async def _create_planner(self, memo: PlanMemo | None = None) -> ConfigPlanner:
         secrets = await read_secret_values(self._worker.secrets, self._store.spec.secret_refs)
@@ -443,6 +514,7 @@ class ConfigPipeline:
         store = self._store
         grant = self._store.status.grant
         group = store.spec.checks.group if store.spec.checks and trigger == "Change" else None
+
         return WriteRecord(
             generation=store.generation,
             commit=grant.commit if grant else None,
@@ -475,6 +547,11 @@ class ConfigPipeline:
         return compute_backoff_s(self._schedule.failures, first_s=delays.first_s, cap_s=delays.longest_s)
 
 
+def _require_driver(store: ConfigStore) -> None:
+    if problem := describe_unusable_driver(store.driver, store.kind):
+        raise ConfigBlocked(ConfigReason.DRIVER_NOT_ENABLED, problem, retry_s=CLUSTER_RETRY_S)
+
+
 async def _observe_device(
     store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck, current: _ReadsByFilter
 ) -> _ObservedDevice:
@@ -484,17 +561,20 @@ async def _observe_device(
     device announces another, the stored ownership is converted to it, and the device is read again if the filter
     changes.
     """
-    known = rendered = store.get_profile()
+    known = store.get_profile()
+    rendered = known
     try:
         subtree = await planner.render(known)
     except InvalidSpec:
         # The device may have been upgraded to a release that takes the key.
         rendered = build_profile(store.driver)
         subtree = await planner.render(rendered)
+
     observation = current.get(device.driver.encode(subtree)) or await device.read(subtree)
     await device.identify(observation, chassis)
     release = (observation.release or known.release).strip()[:_MAX_RELEASE_LENGTH]
     profile = build_profile(store.driver, release, observation.platform)
+
     if profile != known or profile != rendered:
         first = subtree
         subtree = await planner.render(profile)

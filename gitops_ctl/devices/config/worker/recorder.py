@@ -230,9 +230,11 @@ class HistoryRecorder:
             if followed.login_at_s <= clock.boot_s():
                 followed.problem = None
                 followed.poll_at_s = 0.0
+
         behind = [followed for followed in devices if followed.is_behind]
         for followed in behind:
             followed.reader.trigger()
+
         deadline_s = clock.boot_s() + (_REFRESH_S if refresh else _CATCH_UP_S)
         while 0 < len(behind) <= _MAX_AWAITED_READS and clock.boot_s() < deadline_s:
             await clock.sleep(_SETTLE_S / 10)
@@ -267,19 +269,23 @@ class HistoryRecorder:
         clock = self._worker.clock
         if (left_s := followed.login_at_s - clock.boot_s()) > 0:
             return left_s
+
         await clock.sleep(_SETTLE_S if followed.users else 0)
         if not (followed.users or followed.write) and (left_s := followed.poll_at_s - clock.boot_s()) > 0:
             return left_s
+
         async with self._reads:
             # A write can hold the device for minutes, and would keep the other devices from their turn.
             context = self._deps.devices.find_context(key)
             if not self._deps.devices.is_ready or (context is not None and context.lock.locked()):
                 return _SETTLE_S
+
             interval_s = followed.poll_at_s - clock.boot_s()
             if interval_s <= 0:
                 interval_s = POLL_S * (1 - self._worker.client.draw() / 10)
                 followed.poll_at_s = clock.boot_s() + interval_s
                 followed.digest = ""  # a poll stores the same bytes too: the Secrets or the files may have changed
+
             try:
                 with followed.count_read():
                     async with access_device(self._deps, key) as device:
@@ -290,6 +296,7 @@ class HistoryRecorder:
             except (ConfigBlocked, GitopsError, OSError) as error:
                 followed.poll_at_s = 0.0
                 return self._handle_failure(name, followed, error)
+
         followed.failures = 0
         return interval_s
 
@@ -431,6 +438,7 @@ class HistoryRecorder:
         is_full = len(self._subscribed) >= self._history.max_subscriptions
         if is_full or name in self._subscribed or now_s < followed.subscribe_at_s:
             return
+
         async with AsyncExitStack() as stack:
             self._subscribed.add(name)
             stack.callback(self._subscribed.discard, name)
@@ -481,6 +489,7 @@ class HistoryRecorder:
             if self._history.purge is not None:
                 await asyncio.to_thread(self._history.purge)
             return 0.0 if self._unpushed else None
+
         del self._unpushed[name]
         try:
             await self._history.push(NamespacedName(self._worker.namespace, name))
