@@ -55,7 +55,10 @@ async def test_an_activation_that_is_merged_with_a_later_window_waits_for_it(pre
     site.harness.git.commit("Tonight", author=APPROVER)
     git("push", "--quiet", "origin", f"HEAD:{branch}")
     git("checkout", "--quiet", "main")
-    await site.harness.merge(site.purpose(ACTIVATION), author=APPROVER)
+    # The controller leaves an edited pull request open, and Gitea does not always detect that it was merged.
+    git("merge", "--quiet", "--no-ff", "-S", "-m", "Merge", f"origin/{branch}", author=APPROVER)
+    await site.harness.push()
+    await site.harness.wait_until_applied("the activation is applied")
     assert site.stage.clock.wall() < begin, "the merge came too late to show anything"
     await site.until_phases("Succeeded", ["Prepared"] * 2 + ["Succeeded"] * 2)
     await site.assert_each_is_upgraded_once(is_prepared=True)
