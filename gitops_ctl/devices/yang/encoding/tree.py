@@ -88,9 +88,11 @@ def parse_tree(
 def _parse_children(
     element: etree._Element, node: ConfigNode, mask: SecretMask | None, skipped: Collection[NodeId] = ()
 ) -> None:
-    for child_element in element.iterchildren("*"):
+    for child_element in element:
         name = node.schema.names_by_tag.get(child_element.tag)
         if name is None:
+            if callable(child_element.tag):  # a comment; to filter by "*" would slow each element
+                continue
             if node.unmapped is None:
                 node.unmapped = {}
             node.unmapped.setdefault(child_element.tag, []).append(etree.tostring(child_element, with_tail=False))
@@ -100,13 +102,23 @@ def _parse_children(
             _parse_child(child_element, name, node, mask)
 
 
+def _read_key(entry: etree._Element, schema: YangNode, leaf: YangNode) -> str:
+    if leaf is schema:
+        return entry.text or ""
+    # Keys come first, so this is quicker than `findtext`.
+    for child in entry:
+        if child.tag == leaf.tag:
+            return child.text or ""
+    return ""
+
+
 def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: SecretMask | None) -> None:
     schema = parent.schema.children[name]
     leaves: tuple[YangNode, ...] = ()
     keys: tuple[str, ...] = ()
     if schema.keys or schema.kind == "leaf-list":
         leaves = schema.key_nodes
-        keys = tuple([(element.text if leaf is schema else element.findtext(leaf.tag)) or "" for leaf in leaves])
+        keys = tuple([_read_key(element, schema, leaf) for leaf in leaves])
     node_id = build_node_id(name, schema, keys)
     node = parent.children.get(node_id) or ConfigNode(schema, node_id, keys)
     if node.schema is not schema:
